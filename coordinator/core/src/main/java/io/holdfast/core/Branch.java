@@ -20,11 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param forwardDoneWallMillis  wall time of the definite answer; 0 for none
  * @param backwardDoneWallMillis wall time of the definite answer; 0 for none
  * @param step                   the workflow step that this branch records; null in other kinds
+ * @param forwardSummary         the attempts of Confirm or action; null if none are recorded
+ * @param backwardSummary        the attempts of Cancel or compensation; null if none are recorded
  */
 public record Branch(String branchId, String forwardUrl, String backwardUrl, int payloadBytes, int payloadCrc32c,
         int tryResultBytes,
         Progress forward, Progress backward, boolean alreadyDone, String lastError, long forwardDoneWallMillis,
-        long backwardDoneWallMillis, @Nullable WorkflowStep step) {
+        long backwardDoneWallMillis, @Nullable WorkflowStep step, @Nullable CallSummary forwardSummary,
+        @Nullable CallSummary backwardSummary) {
 
     /** Try has returned nothing, or its result was not given. */
     public static final int NO_RESULT = -1;
@@ -47,12 +50,12 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
         ABANDONED
     }
 
-    /** A branch that is not a workflow step. */
+    /** A branch that is not a workflow step and has no call summaries. */
     public Branch(String branchId, String forwardUrl, String backwardUrl, int payloadBytes, int payloadCrc32c,
             int tryResultBytes, Progress forward, Progress backward, boolean alreadyDone, String lastError,
             long forwardDoneWallMillis, long backwardDoneWallMillis) {
         this(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward, backward,
-                alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, null);
+                alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, null, null, null);
     }
 
     static Branch of(BranchSpec spec, boolean awaitsTry, SharedTexts texts) {
@@ -99,6 +102,11 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
         return operation.isForward() ? forward : backward;
     }
 
+    /** The attempts of an operation; null if none are recorded. */
+    public @Nullable CallSummary summary(Operation operation) {
+        return operation.isForward() ? forwardSummary : backwardSummary;
+    }
+
     /** Where an operation is called. */
     public String url(Operation operation) {
         return operation.isForward() ? forwardUrl : backwardUrl;
@@ -107,13 +115,13 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
     Branch withForward(Progress progress, long doneWallMillis) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, progress,
                 backward,
-                alreadyDone, lastError, doneWallMillis, backwardDoneWallMillis, step);
+                alreadyDone, lastError, doneWallMillis, backwardDoneWallMillis, step, forwardSummary, backwardSummary);
     }
 
     Branch withBackward(Progress progress, long doneWallMillis) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
                 progress,
-                alreadyDone, lastError, forwardDoneWallMillis, doneWallMillis, step);
+                alreadyDone, lastError, forwardDoneWallMillis, doneWallMillis, step, forwardSummary, backwardSummary);
     }
 
     Branch with(Operation operation, Progress progress, long doneWallMillis) {
@@ -122,23 +130,32 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
 
     Branch withUrls(String newForwardUrl, String newBackwardUrl) {
         return new Branch(branchId, newForwardUrl, newBackwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
-                backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, step);
+                backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, step, forwardSummary,
+                backwardSummary);
     }
 
     Branch withTryResultBytes(int bytes) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, bytes, forward, backward,
                 alreadyDone,
-                lastError, forwardDoneWallMillis, backwardDoneWallMillis, step);
+                lastError, forwardDoneWallMillis, backwardDoneWallMillis, step, forwardSummary, backwardSummary);
     }
 
     Branch withOutcomeNote(boolean nowAlreadyDone, String error) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
                 backward,
-                nowAlreadyDone, error, forwardDoneWallMillis, backwardDoneWallMillis, step);
+                nowAlreadyDone, error, forwardDoneWallMillis, backwardDoneWallMillis, step, forwardSummary,
+                backwardSummary);
+    }
+
+    Branch withSummary(Operation operation, CallSummary summary) {
+        return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
+                backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, step,
+                operation.isForward() ? summary : forwardSummary, operation.isForward() ? backwardSummary : summary);
     }
 
     Branch withStep(WorkflowStep recorded) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
-                backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, recorded);
+                backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, recorded,
+                forwardSummary, backwardSummary);
     }
 }

@@ -13,7 +13,7 @@ final class CallCommands {
         this.ledger = ledger;
     }
 
-    Reply answered(Command.Answered answered) {
+    Reply answered(Command.Answered answered, int activeVersion) {
         Live live = ledger.live(answered.gid());
         if (live == null || answered.branchIndex() >= live.now.branches().size()) {
             return Reply.notFound(answered.gid());
@@ -29,6 +29,12 @@ final class CallCommands {
         Draft draft = ledger.draft(live);
         draft.answer(answered.branchIndex(), answered.operation(), answered.success() ? Progress.DONE : Progress.FAILED,
                 answered.alreadyDone(), Text.clip(answered.detail()));
+        CallSummary summary = answered.summary();
+        // Earlier releases skip the field, and all nodes must reach the same state.
+        if (summary != null && activeVersion >= CallSummary.SINCE_VERSION) {
+            draft.replaceBranch(answered.branchIndex(),
+                    draft.branch(answered.branchIndex()).withSummary(answered.operation(), summary));
+        }
         if (answered.success()) {
             Protocol.of(transaction.mode()).advance(draft);
         } else {

@@ -254,9 +254,17 @@ public sealed interface Command {
      * @param success     {@code false} means FAILURE, which only an {@link Operation#ACTION} may answer
      * @param alreadyDone the participant had done the work before
      * @param detail      for a failure, what the participant said
+     * @param summary     null under rules that do not store it
      */
     record Answered(String gid, int branchIndex, Operation operation, boolean success, boolean alreadyDone,
-            String detail) implements Command {}
+            String detail, @Nullable CallSummary summary) implements Command {
+
+        /** Without a summary. */
+        public Answered(String gid, int branchIndex, Operation operation, boolean success, boolean alreadyDone,
+                String detail) {
+            this(gid, branchIndex, operation, success, alreadyDone, detail, null);
+        }
+    }
 
     /** An action of a Saga with a retry limit got no definite answer. */
     record AttemptFailed(String gid, int branchIndex, String detail) implements Command {}
@@ -275,7 +283,15 @@ public sealed interface Command {
     }
 
     /** An operator's order. {@code actor} and {@code reason} go to the audit trail. */
-    record Operate(String gid, OperatorAction action, String actor, String reason) implements Command {}
+    record Operate(String gid, OperatorAction action, String actor, String reason) implements Command {
+
+        private static final int CANCEL_SINCE_VERSION = 6;
+
+        @Override
+        public int neededVersion() {
+            return action == OperatorAction.CANCEL ? CANCEL_SINCE_VERSION : 1;
+        }
+    }
 
     /** The orders of an operator. No order changes a decision. */
     enum OperatorAction {
@@ -286,7 +302,9 @@ public sealed interface Command {
         /** Call again. */
         RESUME,
         /** Finish as settled by hand: the coordinator makes no more calls. */
-        SETTLE
+        SETTLE,
+        /** Decide to cancel a transaction that {@linkplain Transaction#isCancellable allows it}. */
+        CANCEL
     }
 
     /**

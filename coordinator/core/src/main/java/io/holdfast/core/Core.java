@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Core {
 
     /** The rules by which this build applies entries. */
-    public static final int VERSION = 5;
+    public static final int VERSION = 6;
 
     /** The rules of a log that activates none: those before there were others. */
     private static final int FIRST_VERSION = 1;
@@ -88,12 +88,12 @@ public final class Core {
             case Command.Prepare prepare -> owner.prepare(prepare);
             case Command.Resolve resolve -> owner.resolve(resolve);
             case Command.RecordStep record -> steps.record(record);
-            case Command.Answered answered -> call.answered(answered);
+            case Command.Answered answered -> call.answered(answered, activeVersion);
             case Command.AttemptFailed failed -> call.attemptFailed(failed);
             case Command.ErrorNoted noted -> call.errorNoted(noted);
             case Command.AttentionNeeded needed -> call.attentionNeeded(needed);
             case Command.Heartbeat beat -> caller.heartbeat(beat);
-            case Command.Operate operate -> operator.operate(operate);
+            case Command.Operate operate -> operator.operate(operate, activeVersion);
             case Command.Boot boot -> boot(boot);
             case Command.Activate activate -> activate(activate);
             case Command.PutValue put -> values.put(put, activeVersion);

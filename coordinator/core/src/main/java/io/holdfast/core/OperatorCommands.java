@@ -5,7 +5,7 @@ import io.holdfast.api.ErrorCode;
 /** Commands of operators. None of them changes a decision (guarantee G2). */
 final class OperatorCommands {
 
-    /** Maximum lines of one audit trail. Beyond it an operator may only resume a paused transaction, or settle it. */
+    /** Maximum lines of one audit trail. Beyond it an operator may only resume a paused transaction, cancel or settle it. */
     static final int MAX_AUDIT_LINES = 1_000;
 
     private final TransactionTable ledger;
@@ -14,7 +14,10 @@ final class OperatorCommands {
         this.ledger = ledger;
     }
 
-    Reply operate(Command.Operate order) {
+    Reply operate(Command.Operate order, int activeVersion) {
+        if (order.neededVersion() > activeVersion) {
+            return Reply.refused(ErrorCode.UNSUPPORTED, "the active rules do not support this command", null);
+        }
         Live live = ledger.live(order.gid());
         if (live == null) {
             return Reply.notFound(order.gid());
@@ -25,7 +28,13 @@ final class OperatorCommands {
         if (order.reason().isBlank() && order.action() == Command.OperatorAction.SETTLE) {
             return Reply.refused(ErrorCode.INVALID, "settling by hand needs a reason", live.now);
         }
-        if (live.now.audit().size() >= MAX_AUDIT_LINES && order.action() != Command.OperatorAction.SETTLE
+        boolean cancels = order.action() == Command.OperatorAction.CANCEL;
+        if (cancels && !live.now.isCancellable()) {
+            return Reply.refused(ErrorCode.WRONG_STATE, live.now.state().isUndecided()
+                    ? "it cannot be cancelled, because its owner may already have committed"
+                    : "it is already decided: state " + live.now.state(), live.now);
+        }
+        if (live.now.audit().size() >= MAX_AUDIT_LINES && !cancels && order.action() != Command.OperatorAction.SETTLE
                 && !(order.action() == Command.OperatorAction.RESUME && live.now.isPaused())) {
             return Reply.refused(ErrorCode.TOO_LARGE, "its audit trail has " + MAX_AUDIT_LINES + " lines", live.now);
         }
@@ -37,6 +46,8 @@ final class OperatorCommands {
                 draft.pause(
                         order.reason().isBlank() ? Text.clip("paused by " + order.actor()) : Text.clip(order.reason()));
             case RESUME -> draft.resume();
+            case CANCEL -> CallerCommands.cancel(draft,
+                    order.reason().isBlank() ? "cancelled by " + order.actor() : order.reason());
             case SETTLE -> draft.apply(Event.SETTLED, Text.clip(order.reason()));
         }
         ledger.commit(live, draft);

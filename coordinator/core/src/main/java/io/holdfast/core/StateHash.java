@@ -7,6 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** SHA-256 over the state, field by field, transactions in the order of the UTF-8 bytes of their gids. */
 final class StateHash {
@@ -171,6 +172,18 @@ final class StateHash {
         put(branch.lastError());
         put(branch.forwardDoneWallMillis());
         put(branch.backwardDoneWallMillis());
+        summary("forward", branch.forwardSummary());
+        summary("backward", branch.backwardSummary());
+    }
+
+    /** An absent summary adds nothing, so earlier releases compute the same hash under their rules. */
+    private void summary(String side, @Nullable CallSummary summary) {
+        if (summary != null) {
+            put(side);
+            put(summary.attempts());
+            put(summary.firstStartWallMillis());
+            put(summary.lastTookMillis());
+        }
     }
 
     private void put(long value) {

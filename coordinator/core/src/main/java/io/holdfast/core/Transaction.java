@@ -1,6 +1,7 @@
 package io.holdfast.core;
 
 import io.holdfast.api.Mode;
+import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import java.util.List;
@@ -83,5 +84,17 @@ public record Transaction(TransactionSpec terms, State state, List<Branch> branc
 
     public boolean needsAttention() {
         return !attention.isEmpty() && !isPaused();
+    }
+
+    /** The forward and the backward operation that the coordinator calls in this mode. */
+    public List<Operation> operations() {
+        return mode() == Mode.TCC
+                ? List.of(Operation.CONFIRM, Operation.CANCEL)
+                : List.of(Operation.ACTION, Operation.COMPENSATE);
+    }
+
+    /** Whether an operator may cancel it. The owner of a message or of a prepared transaction may already have committed. */
+    public boolean isCancellable() {
+        return state.isUndecided() && !isPrepared() && kind() != TransactionKind.MESSAGE;
     }
 }

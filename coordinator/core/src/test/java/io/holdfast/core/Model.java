@@ -221,8 +221,11 @@ final class Model {
                     facts.paused = switch (operate.action()) {
                         case PAUSE -> true;
                         case RESUME -> false;
-                        case RETRY, SETTLE -> facts.paused;
+                        case RETRY, SETTLE, CANCEL -> facts.paused;
                     };
+                    if (operate.action() == Command.OperatorAction.CANCEL && version >= 6 && facts.decision == null) {
+                        facts.takeBack();
+                    }
                     facts.settled = operate.action() == Command.OperatorAction.SETTLE && !operate.reason().isEmpty();
                 }
             }

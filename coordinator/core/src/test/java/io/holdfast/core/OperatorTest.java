@@ -82,6 +82,7 @@ class OperatorTest {
         assertUnchanged(s.done(0, CONFIRM));
         assertRefused(s.confirm(), ErrorCode.WRONG_STATE);
         assertRefused(s.cancel(""), ErrorCode.WRONG_STATE);
+        s.apply(new Command.Activate(Core.VERSION));
         for (Command.OperatorAction action : Command.OperatorAction.values()) {
             assertRefused(s.operate(action, "again"), ErrorCode.WRONG_STATE);
         }

@@ -17,6 +17,7 @@ final class RandomCommands {
     private final int gids;
     /** Runs with one transaction know the newest rules from the start on, the others seldom. */
     private boolean activatesFirst;
+    private List<Command> previousBatch = List.of();
 
     RandomCommands(Random random) {
         this.random = random;
@@ -34,9 +35,16 @@ final class RandomCommands {
             activatesFirst = false;
             commands.add(new Command.Activate(Core.VERSION));
         }
+        // Phase 2 is short, so an unrelated command would hardly ever settle it.
+        for (Command previous : previousBatch) {
+            if (previous instanceof Command.Decide decide && random.nextInt(8) == 0) {
+                commands.add(new Command.Operate(decide.gid(), Command.OperatorAction.SETTLE, "ann", "because"));
+            }
+        }
         for (int count = random.nextInt(4); count > 0; count--) {
             commands.add(next());
         }
+        previousBatch = commands;
         return commands;
     }
 
@@ -57,7 +65,10 @@ final class RandomCommands {
             };
             case 6 -> new Command.Operate(gid(), operatorAction(), "ann", random.nextInt(4) == 0 ? "" : "because");
             default -> new Command.Answered(gid(), random.nextInt(4), pick(Operation.values()), random.nextInt(8) != 0,
-                    random.nextInt(5) == 0, random.nextBoolean() ? "" : "said so");
+                    random.nextInt(5) == 0, random.nextBoolean() ? "" : "said so",
+                    random.nextBoolean()
+                            ? null
+                            : new CallSummary(random.nextInt(200), random.nextLong(1L << 41), random.nextInt(3)));
         };
     }
 
@@ -69,8 +80,9 @@ final class RandomCommands {
 
     private Command.OperatorAction operatorAction() {
         Command.OperatorAction action = pick(Command.OperatorAction.values());
-        // Settling ends everything; make it rare.
-        return action == Command.OperatorAction.SETTLE && random.nextInt(4) != 0
+        // Settling and cancelling cut a run short; make them rarer.
+        boolean ends = action == Command.OperatorAction.SETTLE || action == Command.OperatorAction.CANCEL;
+        return ends && random.nextBoolean()
                 ? Command.OperatorAction.RESUME
                 : action;
     }

@@ -7,6 +7,7 @@ import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.CallSummary;
 import io.holdfast.core.Command;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
@@ -43,7 +44,11 @@ final class CommandDecoder {
             case ANSWERED -> {
                 var a = from.getAnswered();
                 yield new Command.Answered(a.getGid(), a.getBranchIndex(), operation(a.getOperation()), a.getSuccess(),
-                        a.getAlreadyDone(), a.getDetail());
+                        a.getAlreadyDone(), a.getDetail(),
+                        a.hasSummary()
+                                ? new CallSummary(a.getSummary().getAttempts(),
+                                        a.getSummary().getFirstStartWallMillis(), a.getSummary().getLastTookMillis())
+                                : null);
             }
             case ATTEMPT_FAILED -> {
                 var f = from.getAttemptFailed();
@@ -140,6 +145,7 @@ final class CommandDecoder {
             case OPERATOR_ACTION_PAUSE -> Command.OperatorAction.PAUSE;
             case OPERATOR_ACTION_RESUME -> Command.OperatorAction.RESUME;
             case OPERATOR_ACTION_SETTLE -> Command.OperatorAction.SETTLE;
+            case OPERATOR_ACTION_CANCEL -> Command.OperatorAction.CANCEL;
             case OPERATOR_ACTION_UNSPECIFIED, UNRECOGNIZED -> throw unknown("operator action");
         };
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.CallSummary;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Limits;
@@ -60,11 +61,7 @@ public final class CommandEncoder {
             case Command.RecordStep record ->
                 to.setRecordStep(io.holdfast.wire.log.v1.RecordStep.newBuilder().setGid(record.gid())
                         .setStep(KindCodec.encode(record.step())).setResult(bytes(record.result())));
-            case Command.Answered answered -> to.setAnswered(io.holdfast.wire.log.v1.Answered.newBuilder()
-                    .setGid(answered.gid()).setBranchIndex(answered.branchIndex())
-                    .setOperation(operation(answered.operation()))
-                    .setSuccess(answered.success()).setAlreadyDone(answered.alreadyDone())
-                    .setDetail(answered.detail()));
+            case Command.Answered answered -> to.setAnswered(answered(answered));
             case Command.AttemptFailed failed -> to.setAttemptFailed(io.holdfast.wire.log.v1.AttemptFailed.newBuilder()
                     .setGid(failed.gid()).setBranchIndex(failed.branchIndex()).setDetail(failed.detail()));
             case Command.ErrorNoted noted -> to.setErrorNoted(io.holdfast.wire.log.v1.ErrorNoted.newBuilder()
@@ -222,6 +219,7 @@ public final class CommandEncoder {
             case PAUSE -> OperatorAction.OPERATOR_ACTION_PAUSE;
             case RESUME -> OperatorAction.OPERATOR_ACTION_RESUME;
             case SETTLE -> OperatorAction.OPERATOR_ACTION_SETTLE;
+            case CANCEL -> OperatorAction.OPERATOR_ACTION_CANCEL;
         };
     }
 
@@ -230,5 +228,19 @@ public final class CommandEncoder {
             case CONFIRM -> Decision.DECISION_CONFIRM;
             case CANCEL -> Decision.DECISION_CANCEL;
         };
+    }
+
+    private static io.holdfast.wire.log.v1.Answered.Builder answered(Command.Answered answered) {
+        var to = io.holdfast.wire.log.v1.Answered.newBuilder()
+                .setGid(answered.gid()).setBranchIndex(answered.branchIndex())
+                .setOperation(operation(answered.operation()))
+                .setSuccess(answered.success()).setAlreadyDone(answered.alreadyDone())
+                .setDetail(answered.detail());
+        CallSummary summary = answered.summary();
+        return summary == null
+                ? to
+                : to.setSummary(io.holdfast.wire.log.v1.CallSummary.newBuilder().setAttempts(summary.attempts())
+                        .setFirstStartWallMillis(summary.firstStartWallMillis())
+                        .setLastTookMillis(summary.lastTookMillis()));
     }
 }

@@ -7,6 +7,7 @@ import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.CallSummary;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Finished;
 import io.holdfast.core.KindTerms;
@@ -217,6 +218,8 @@ public final class StoredDecoder {
         long forwardDoneWallMillis = 0;
         long backwardDoneWallMillis = 0;
         WorkflowStep step = null;
+        CallSummary forwardSummary = null;
+        CallSummary backwardSummary = null;
         for (int field = in.nextField(); field != 0; field = in.nextField()) {
             switch (field) {
                 case StoredBranch.BRANCH_ID_FIELD_NUMBER -> branchId = in.repeatedText();
@@ -235,6 +238,8 @@ public final class StoredDecoder {
                 case StoredBranch.LAST_ERROR_FIELD_NUMBER -> lastError = in.repeatedText();
                 case StoredBranch.FORWARD_DONE_WALL_MILLIS_FIELD_NUMBER -> forwardDoneWallMillis = in.int64();
                 case StoredBranch.BACKWARD_DONE_WALL_MILLIS_FIELD_NUMBER -> backwardDoneWallMillis = in.int64();
+                case StoredBranch.FORWARD_SUMMARY_FIELD_NUMBER -> forwardSummary = summary();
+                case StoredBranch.BACKWARD_SUMMARY_FIELD_NUMBER -> backwardSummary = summary();
                 case StoredBranch.STEP_FIELD_NUMBER ->
                     step = KindCodec.step(io.holdfast.wire.log.v1.WorkflowStep.parseFrom(in.bytes()));
                 default -> in.skip();
@@ -243,7 +248,25 @@ public final class StoredDecoder {
         in.leave(outer);
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes,
                 progress(forward), progress(backward), alreadyDone, lastError, forwardDoneWallMillis,
-                backwardDoneWallMillis, step);
+                backwardDoneWallMillis, step, forwardSummary, backwardSummary);
+    }
+
+    private CallSummary summary() throws IOException {
+        int outer = in.enter();
+        int attempts = 0;
+        long firstStartWallMillis = 0;
+        int lastTookMillis = 0;
+        for (int field = in.nextField(); field != 0; field = in.nextField()) {
+            switch (field) {
+                case io.holdfast.wire.log.v1.CallSummary.ATTEMPTS_FIELD_NUMBER -> attempts = in.int32();
+                case io.holdfast.wire.log.v1.CallSummary.FIRST_START_WALL_MILLIS_FIELD_NUMBER ->
+                    firstStartWallMillis = in.int64();
+                case io.holdfast.wire.log.v1.CallSummary.LAST_TOOK_MILLIS_FIELD_NUMBER -> lastTookMillis = in.int32();
+                default -> in.skip();
+            }
+        }
+        in.leave(outer);
+        return new CallSummary(attempts, firstStartWallMillis, lastTookMillis);
     }
 
     private static Transaction.Audit audit(AuditLine from) throws InvalidProtocolBufferException {

@@ -5,6 +5,7 @@ import io.holdfast.api.State;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.CallSummary;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Finished;
 import io.holdfast.core.KindTerms;
@@ -24,6 +25,7 @@ import io.holdfast.wire.store.v1.StoredBranch;
 import io.holdfast.wire.store.v1.StoredTransaction;
 import io.holdfast.wire.store.v1.UnfinishedTransaction;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts transactions and headers to messages of the store, in a reusable buffer: {@link #reset}, write one message,
@@ -164,6 +166,20 @@ public final class StoredEncoder {
             to.bytes(StoredBranch.STEP_FIELD_NUMBER, KindCodec.encode(step).toByteArray());
         }
         to.flag(StoredBranch.OF_EARLIER_RUN_FIELD_NUMBER, branch.tryResultBytes() == Branch.OF_EARLIER_RUN);
+        summary(StoredBranch.FORWARD_SUMMARY_FIELD_NUMBER, branch.forwardSummary());
+        summary(StoredBranch.BACKWARD_SUMMARY_FIELD_NUMBER, branch.backwardSummary());
+        to.end(begin);
+    }
+
+    private void summary(int field, @Nullable CallSummary summary) {
+        if (summary == null) {
+            return;
+        }
+        int begin = to.begin(field);
+        to.number(io.holdfast.wire.log.v1.CallSummary.ATTEMPTS_FIELD_NUMBER, summary.attempts());
+        to.number(io.holdfast.wire.log.v1.CallSummary.FIRST_START_WALL_MILLIS_FIELD_NUMBER,
+                summary.firstStartWallMillis());
+        to.number(io.holdfast.wire.log.v1.CallSummary.LAST_TOOK_MILLIS_FIELD_NUMBER, summary.lastTookMillis());
         to.end(begin);
     }
 
@@ -271,6 +287,7 @@ public final class StoredEncoder {
             case PAUSE -> io.holdfast.wire.log.v1.OperatorAction.OPERATOR_ACTION_PAUSE_VALUE;
             case RESUME -> io.holdfast.wire.log.v1.OperatorAction.OPERATOR_ACTION_RESUME_VALUE;
             case SETTLE -> io.holdfast.wire.log.v1.OperatorAction.OPERATOR_ACTION_SETTLE_VALUE;
+            case CANCEL -> io.holdfast.wire.log.v1.OperatorAction.OPERATOR_ACTION_CANCEL_VALUE;
         };
     }
 }

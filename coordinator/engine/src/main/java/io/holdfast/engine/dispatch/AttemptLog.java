@@ -1,7 +1,11 @@
 package io.holdfast.engine.dispatch;
 
+import io.holdfast.api.Operation;
+import io.holdfast.core.Branch;
+import io.holdfast.core.Outcome.Obligation;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.CallHistory.Attempt;
+import io.holdfast.engine.CallHistory.AttemptResult;
 import io.holdfast.engine.CallHistory.Attempts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The latest attempts of each branch. When it is full, it drops the transaction whose last attempt is the oldest. Not thread-safe. */
@@ -81,11 +86,37 @@ final class AttemptLog {
         Key key = Key.of(transaction);
         Recorded recorded = transactions.get(key);
         boolean complete = recorded == null ? key.createdSequence > incompleteThroughSequence : recorded.complete;
-        List<Attempt> attempts = new ArrayList<>();
-        if (recorded != null) {
-            recorded.byBranch.values().forEach(attempts::addAll);
+        Map<Integer, ArrayDeque<Attempt>> byBranch = recorded == null ? Map.of() : recorded.byBranch;
+        ArrayDeque<Attempt> none = new ArrayDeque<>(0);
+        List<Attempt> attempts = new ArrayList<>(byBranch.getOrDefault(Obligation.OWNER, none));
+        for (int index = 0; index < transaction.branches().size(); index++) {
+            List<Attempt> ofBranch = new ArrayList<>(byBranch.getOrDefault(index, none));
+            Branch branch = transaction.branches().get(index);
+            for (Operation operation : transaction.operations()) {
+                // The core ignores a response that arrives just as its call is given up, and stores no summary of it.
+                complete &= !isGivenUp(transaction, branch, operation)
+                        || ofBranch.stream().anyMatch(attempt -> attempt.operation() == operation);
+                immediateSuccess(branch, operation).filter(attempt -> !ofBranch.contains(attempt))
+                        .ifPresent(ofBranch::add);
+            }
+            ofBranch.sort(Comparator.comparingLong(Attempt::startWallMillis));
+            complete &= ofBranch.size() <= MAX_PER_BRANCH;
+            attempts.addAll(ofBranch.subList(Math.max(0, ofBranch.size() - MAX_PER_BRANCH), ofBranch.size()));
         }
         attempts.sort(Comparator.comparingLong(Attempt::startWallMillis));
         return new Attempts(sinceWallMillis, complete, attempts);
+    }
+
+    private static boolean isGivenUp(Transaction transaction, Branch branch, Operation operation) {
+        Branch.Progress progress = branch.progress(operation);
+        return progress == Branch.Progress.ABANDONED
+                || progress == Branch.Progress.OWED && transaction.state().isFinished();
+    }
+
+    private static Optional<Attempt> immediateSuccess(Branch branch, Operation operation) {
+        return Optional.ofNullable(branch.summary(operation))
+                .filter(summary -> summary.attempts() == 1 && branch.progress(operation) == Branch.Progress.DONE)
+                .map(summary -> new Attempt(branch.branchId(), operation, 1, summary.firstStartWallMillis(),
+                        summary.lastTookMillis(), AttemptResult.SUCCESS, ""));
     }
 }

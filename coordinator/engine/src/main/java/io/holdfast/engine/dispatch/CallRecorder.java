@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Records the dispatcher's attempts by transaction and by participant. It never affects which calls are made. Not thread-safe. */
@@ -27,6 +28,7 @@ public final class CallRecorder {
     static final int MAX_PARTICIPANTS = 1_000;
 
     private final Clock clock;
+    private final BooleanSupplier storesSummaries;
     private final AttemptLog attempts = new AttemptLog();
     /** By target name, the least recently called first. The dispatcher forgets a target as soon as it is idle. */
     private final LinkedHashMap<String, Tracked> tracked = new LinkedHashMap<>();
@@ -49,8 +51,9 @@ public final class CallRecorder {
         }
     }
 
-    CallRecorder(Clock clock) {
+    CallRecorder(Clock clock, BooleanSupplier storesSummaries) {
         this.clock = clock;
+        this.storesSummaries = storesSummaries;
     }
 
     /** Starts an empty record, because another leader may have made calls in the meantime. */
@@ -99,7 +102,12 @@ public final class CallRecorder {
         task.tookMillis = Math.clamp((now - task.startedAtNanos) / 1_000_000, 0, Integer.MAX_VALUE);
         Attempt attempt = new Attempt(task.branchId(), task.operation, task.attempts, task.startedWallMillis,
                 task.tookMillis, result, Dispatcher.loggable(error));
-        attempts.add(task.transaction, task.branchIndex, attempt);
+        // The stored summary describes an immediate success completely, so healthy traffic does not evict the retries of stuck calls.
+        boolean isStored = result == AttemptResult.SUCCESS && task.attempts == 1 && task.phase == Task.Phase.IN_FLIGHT
+                && !task.isCallback() && storesSummaries.getAsBoolean();
+        if (!isStored) {
+            attempts.add(task.transaction, task.branchIndex, attempt);
+        }
         historyOf(task.target, now).add(attempt, hasFailed, now);
     }
 

@@ -4,6 +4,7 @@ import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.CallSummary;
 import io.holdfast.core.Command;
 import io.holdfast.core.Outcome.Obligation;
 import io.holdfast.core.Payload;
@@ -47,6 +48,9 @@ public final class Dispatcher {
 
         /** Logs the decision that a callback has returned. */
         void resolve(Transaction prepared, Command.Resolve decision);
+
+        /** The version of the rules by which entries are applied. */
+        int activeVersion();
 
         /** The current logical time. */
         long logicalNowMillis();
@@ -104,7 +108,7 @@ public final class Dispatcher {
         this.random = random;
         this.options = options;
         this.schedule = new Schedule(clock, outbox::logicalNowMillis);
-        this.recorder = new CallRecorder(clock);
+        this.recorder = new CallRecorder(clock, this::storesSummaries);
     }
 
     /** Sets the first part of the epochs that calls carry. */
@@ -189,6 +193,7 @@ public final class Dispatcher {
         withdraw(task);
         Task moved = newTask(new Obligation(task.transaction, task.branchIndex, task.operation));
         moved.attempts = task.attempts;
+        moved.firstStartedWallMillis = task.firstStartedWallMillis;
         moved.startedAtNanos = task.startedAtNanos;
         moved.lastError = task.lastError;
         Objects.requireNonNull(byGid.get(task.gid())).replaceAll(each -> each == task ? moved : each);
@@ -479,6 +484,9 @@ public final class Dispatcher {
         task.attempts++;
         task.startedAtNanos = clock.nanos();
         task.startedWallMillis = clock.wallMillis();
+        if (task.attempts == 1) {
+            task.firstStartedWallMillis = task.startedWallMillis;
+        }
         task.probe = task.target.started(task.endpoint, task.startedAtNanos);
         inFlight++;
         callsStarted++;
@@ -624,7 +632,14 @@ public final class Dispatcher {
     private void answer(Task task, boolean success, boolean alreadyDone, String detail) {
         task.phase = Task.Phase.ANSWERED;
         outbox.propose(
-                new Command.Answered(task.gid(), task.branchIndex, task.operation, success, alreadyDone, detail));
+                new Command.Answered(task.gid(), task.branchIndex, task.operation, success, alreadyDone, detail,
+                        storesSummaries()
+                                ? new CallSummary(task.attempts, task.firstStartedWallMillis, task.tookMillis)
+                                : null));
+    }
+
+    private boolean storesSummaries() {
+        return outbox.activeVersion() >= CallSummary.SINCE_VERSION;
     }
 
     private void failed(Task task, String said, String saidClass) {

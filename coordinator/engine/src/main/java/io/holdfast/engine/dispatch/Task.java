@@ -42,6 +42,7 @@ final class Task {
     /** When the last attempt began; meaningless before the first. */
     long startedAtNanos;
     long startedWallMillis;
+    long firstStartedWallMillis;
     /** The duration of the last attempt that has ended. */
     int tookMillis;
     String lastError = "";

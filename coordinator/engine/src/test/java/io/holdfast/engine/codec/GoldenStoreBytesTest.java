@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -134,7 +135,7 @@ class GoldenStoreBytesTest {
             return new Transaction(terms, state, branches, "", 0, 0, 0, 0, 0, "", "", List.of());
         }
         List<Transaction.Audit> audit = new ArrayList<>();
-        for (OperatorAction action : OperatorAction.values()) {
+        for (OperatorAction action : EnumSet.range(OperatorAction.RETRY, OperatorAction.SETTLE)) {
             audit.add(new Transaction.Audit(8, action, "ann", "why", State.RUNNING));
         }
         return new Transaction(terms, state, branches, "sold out", 9, 10, 11, -12, 13, "paused", "attention", audit);

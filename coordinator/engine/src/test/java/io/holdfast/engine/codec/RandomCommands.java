@@ -7,6 +7,7 @@ import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.CallSummary;
 import io.holdfast.core.Command;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
@@ -45,7 +46,10 @@ final class RandomCommands {
                     some(() -> new Command.TryResult(branchId(), payload())), Command.CallChanges.NONE,
                     some(this::text), expectedKind());
             case 3 -> new Command.Answered(gid(), random.nextInt(4), pick(Operation.values()), random.nextBoolean(),
-                    random.nextBoolean(), text());
+                    random.nextBoolean(), text(),
+                    random.nextBoolean()
+                            ? null
+                            : new CallSummary(random.nextInt(200), random.nextLong(1L << 41), random.nextInt(3)));
             case 4 -> new Command.AttemptFailed(gid(), random.nextInt(4), text());
             case 5 -> new Command.ErrorNoted(gid(), random.nextInt(4), pick(Operation.values()), text());
             case 6 -> new Command.AttentionNeeded(gid(), text());

@@ -5,6 +5,7 @@ import io.holdfast.api.State;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.CallSummary;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Finished;
 import io.holdfast.core.Limits;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Transactions with fields of every size, whether a core would ever have them or not. */
 final class RandomTransactions {
@@ -73,7 +75,13 @@ final class RandomTransactions {
         return new Branch(text(), text(), text(), random.nextInt(2) * random.nextInt(1 << 20),
                 random.nextInt(2) * random.nextInt(), random.nextInt(300) - 1, pick(Branch.Progress.values()),
                 pick(Branch.Progress.values()), random.nextBoolean(), text(), number(), number(),
-                random.nextBoolean() ? null : kinds().step());
+                random.nextBoolean() ? null : kinds().step(), summary(), summary());
+    }
+
+    private @Nullable CallSummary summary() {
+        return random.nextBoolean()
+                ? null
+                : new CallSummary(random.nextInt(200), random.nextLong(1L << 41), random.nextInt(3));
     }
 
     private RandomKinds kinds() {

@@ -10,6 +10,7 @@ import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.CallSummary;
 import io.holdfast.core.Command;
 import io.holdfast.core.Outcome.Obligation;
 import io.holdfast.core.Payload;
@@ -76,6 +77,8 @@ final class Bench {
     final Dispatcher dispatcher;
     /** How many more calls the participants' side takes. */
     int room = Integer.MAX_VALUE;
+    /** By default answers carry no times, so that tests can compare them. */
+    int rulesVersion = CallSummary.SINCE_VERSION - 1;
     Map<String, Integer> limits = Map.of();
     private final Map<String, BiFunction<Call, Integer, @Nullable Answer>> scripts = new HashMap<>();
     private final Map<String, Integer> attempts = new HashMap<>();
@@ -125,6 +128,11 @@ final class Bench {
             public void resolve(Transaction prepared, Command.Resolve decision) {
                 proposed.add(decision);
                 answered.add(Obligation.callback(prepared));
+            }
+
+            @Override
+            public int activeVersion() {
+                return rulesVersion;
             }
 
             @Override

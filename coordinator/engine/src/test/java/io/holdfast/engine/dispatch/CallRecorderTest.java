@@ -3,6 +3,8 @@ package io.holdfast.engine.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Operation;
+import io.holdfast.core.CallSummary;
+import io.holdfast.core.Command;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.CallHistory;
 import io.holdfast.engine.CallHistory.Trend;
@@ -54,6 +56,17 @@ class CallRecorderTest {
                 .map(a -> a.number() + " " + a.tookMillis() + " " + a.result() + " " + a.error())
                 .containsExactly("1 20 UNEXPECTED_ANSWER http://u:***@h", "2 30 ONGOING ", "3 40 SUCCESS ");
         assertThat(attempts(transaction).complete()).isTrue();
+    }
+
+    @Test
+    void answerSummarizesItsAttempts() {
+        bench.rulesVersion = CallSummary.SINCE_VERSION;
+        long start = bench.clock.wallMillis();
+        bench.host(HOST, (call, number) -> new Bench.Answer(10L * number, number < 3 ? Bench.HUNG : Bench.OK));
+        owe("g");
+        bench.run(60_000);
+        assertThat(bench.proposed(Command.Answered.class).getFirst().summary())
+                .isEqualTo(new CallSummary(3, start, 30));
     }
 
     @Test

@@ -2,6 +2,9 @@ package io.holdfast.server.monitoring;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.api.Operation;
+import io.holdfast.core.Branch;
+import io.holdfast.core.CallSummary;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.CallHistory;
 import io.holdfast.protocol.Answers;
@@ -27,7 +30,22 @@ final class CallJson {
             putTime(json, "at", attempt.startWallMillis());
             putText(json, "error", attempt.error());
         }
+        addCompletedCalls(body.putArray("completedCalls"), transaction);
         return body;
+    }
+
+    private static void addCompletedCalls(ArrayNode calls, Transaction transaction) {
+        for (Branch branch : transaction.branches()) {
+            for (Operation operation : transaction.operations()) {
+                CallSummary summary = branch.summary(operation);
+                if (summary != null) {
+                    ObjectNode json = calls.addObject().put("branchId", branch.branchId())
+                            .put("operation", operation.wireName())
+                            .put("attempts", summary.attempts()).put("lastTookMillis", summary.lastTookMillis());
+                    putTime(json, "firstAt", summary.firstStartWallMillis());
+                }
+            }
+        }
     }
 
     static ObjectNode participants(CallHistory.ParticipantList list) {

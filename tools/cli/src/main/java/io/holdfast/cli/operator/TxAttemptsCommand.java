@@ -31,6 +31,21 @@ final class TxAttemptsCommand extends ReportCommand {
         if (!report.path("complete").asBoolean()) {
             out.println("Attempts may be missing: the leader keeps only the latest ones since " + cell(report, "since")
                     + ".");
+            printSummaries(report.path("completedCalls"), out);
         }
+    }
+
+    private static void printSummaries(JsonNode calls, PrintWriter out) {
+        if (calls.isEmpty()) {
+            return;
+        }
+        Table table = new Table("FIRST STARTED", "BRANCH", "OPERATION", "ATTEMPTS", "LAST DURATION");
+        for (JsonNode row : calls) {
+            table.row(cell(row, "firstAt"), cell(row, "branchId"), cell(row, "operation"), cell(row, "attempts"),
+                    millis(row, "lastTookMillis"));
+        }
+        out.println();
+        out.println("Completed calls, as stored with the transaction:");
+        table.lines().forEach(out::println);
     }
 }

@@ -124,6 +124,7 @@ final class ProtoNames {
             case PAUSE -> OperatorAction.OPERATOR_ACTION_PAUSE;
             case RESUME -> OperatorAction.OPERATOR_ACTION_RESUME;
             case SETTLE -> OperatorAction.OPERATOR_ACTION_SETTLE;
+            case CANCEL -> OperatorAction.OPERATOR_ACTION_UNSPECIFIED;
         };
     }
 
