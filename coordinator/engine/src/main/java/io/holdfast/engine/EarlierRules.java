@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Submits commands during a rolling upgrade, while the cluster still applies rules that do not enforce kinds. It checks the kind before a
+ * Submits commands during a rolling upgrade, while the cluster applies earlier rules. If they do not enforce kinds, it checks the kind before a
  * command is logged, which is safe because a kind never changes, and logs only commands that earlier releases understand. Thread-safe.
  */
 final class EarlierRules {
@@ -44,6 +44,9 @@ final class EarlierRules {
                             "a node of this cluster may run an earlier release that does not support this request,"
                                     + " so it was not applied. Upgrade all nodes, and start those that are down",
                             null));
+        }
+        if (version >= KindTerms.SINCE_VERSION) {
+            return log.apply(command);
         }
         if (command instanceof Command.Begin begin && begin.imported() == null) {
             Attributes attributes = LegacyKinds.annotated(begin);

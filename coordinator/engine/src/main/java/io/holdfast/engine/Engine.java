@@ -117,6 +117,11 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
             }
 
             @Override
+            public int activeVersion() {
+                return Engine.this.activeVersion();
+            }
+
+            @Override
             public long logicalNowMillis() {
                 return logAgent.logicalNowMillis();
             }

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages and workflows behave the same during a rolling upgrade and after it. */
 @ParameterizedClass
-@ValueSource(ints = {3, Core.VERSION})
+@ValueSource(ints = {3, 5, Core.VERSION})
 class PreparedTransactionsTest {
 
     private static final Callback OWNER = new Callback("http://owner/check", 10_000);

@@ -17,12 +17,16 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Converts an exception of the HTTP client to the result of a call. */
 final class CallFailure {
 
     private static final Pattern OF_THE_SYSTEM = Pattern.compile("^.*error\\(-?\\d+\\): |: [^ ]*/[^ ]+$");
+
+    /** The name of a system function or of a nested exception. */
+    private static final Pattern JAVA_PREFIX = Pattern.compile("^.*error\\(-?\\d+\\): |\\b[\\w.$]{1,200}Exception: ");
 
     private CallFailure() {
     }
@@ -81,7 +85,23 @@ final class CallFailure {
         }
         String text = cause instanceof AddressRejected && message != null
                 ? message
-                : cause.getClass().getSimpleName() + (message == null ? "" : ": " + message);
+                : describe(cause, troubleOf(failure))
+                        + (message == null ? "" : ": " + JAVA_PREFIX.matcher(message).replaceAll(""));
         return CleanText.of(text, Interpretation.MAX_DETAIL_CHARS);
+    }
+
+    private static String describe(Throwable cause, Trouble trouble) {
+        if (cause instanceof UnknownHostException) {
+            return "unknown host";
+        }
+        if (cause instanceof SSLException) {
+            return "TLS failed";
+        }
+        return switch (trouble) {
+            case NOT_CONNECTED -> "no connection";
+            case TIMED_OUT -> "response timed out";
+            case CONNECTION_LOST -> "connection lost";
+            case UNEXPECTED_ANSWER, NOT_ALLOWED, NO_BODY, WORKER_LOST -> "no valid response";
+        };
     }
 }
