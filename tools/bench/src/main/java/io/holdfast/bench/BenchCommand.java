@@ -33,24 +33,24 @@ public final class BenchCommand implements Callable<Integer> {
 
     private static final List<Benchmark> USUAL = List.of(new CommandsBench(), new GroupBench(),
             new SagaBench(), new SlowParticipantBench(10), new DtmSagaBench(DtmSagaBench.CALLERS),
-            new TccBench(), new PlatformBench(), new CallsBench(),
+            new TccBench(), new PlatformBench(), new ConsoleBench(), new CallsBench(),
             new RandomIdsBench(), new RestartBench(RestartBench.TURNS, true), new HeapBench(), new TimerBench());
 
     private static final int HTTP_PORT = 80;
 
     private final String serverMain;
 
-    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: commands, group, saga, slow-participant, dtm-saga, tcc, platform, calls, random-ids, restart, heap, timer.")
+    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: commands, group, saga, slow-participant, dtm-saga, tcc, platform, console, calls, random-ids, restart, heap, timer.")
     private List<String> only = List.of();
 
     @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Measurement time in seconds for each side of a throughput benchmark, baseline and Holdfast"
             + " (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--transactions", defaultValue = "1000000", paramLabel = "N", description = "Number of open transactions in the restart, heap and timer benchmarks (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--transactions", defaultValue = "1000000", paramLabel = "N", description = "Number of open transactions in the restart, heap and timer benchmarks, and up to 10,000 in the console benchmark (default: ${DEFAULT-VALUE}).")
     private int transactions;
 
-    @Option(names = "--archived", defaultValue = "1000000", paramLabel = "N", description = "Number of archived transactions in the random-ids benchmark (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--archived", defaultValue = "1000000", paramLabel = "N", description = "Number of archived transactions in the random-ids and console benchmarks (default: ${DEFAULT-VALUE}).")
     private int archived;
 
     @Option(names = "--peer", paramLabel = "URL", description = "Additional server to measure in the saga benchmark, for example http://127.0.0.1:36789. It must"

@@ -59,6 +59,15 @@ class BenchmarksIT {
 
     @Test
     @Tag("nightly")
+    void console() throws Exception {
+        List<BenchResult> rows = run(new ConsoleBench());
+
+        assertThat(rows).extracting(BenchResult::name).containsExactly("console-queries", "console-open");
+        assertThat(rows.getFirst().details()).containsEntry("unfinished", Math.min(TRANSACTIONS, 10_000));
+    }
+
+    @Test
+    @Tag("nightly")
     void platform() throws Exception {
         assertThat(run(new PlatformBench())).extracting(BenchResult::name).containsExactly("platform-saga",
                 "platform-tcc");

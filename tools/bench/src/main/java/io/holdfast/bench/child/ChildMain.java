@@ -14,6 +14,7 @@ public final class ChildMain {
     public static final String PARTICIPANT = "participant";
     public static final String RELAY = "relay";
     public static final String PREPARE = "prepare";
+    public static final String ORDER_HISTORY = "order-history";
     public static final String HEAP = "heap";
     public static final String TIMERS = "timers";
 
@@ -32,6 +33,7 @@ public final class ChildMain {
                 case PARTICIPANT -> YesParticipant.serve(parent);
                 case RELAY -> BareRelay.serve(parent);
                 case PREPARE -> Prepare.run(parent, rest);
+                case ORDER_HISTORY -> OrderHistory.run(parent, rest);
                 case HEAP -> LiveSet.run(parent, rest);
                 case TIMERS -> Timers.run(parent, rest);
                 default -> throw new IllegalArgumentException("unknown child process: " + arguments[0]);
