@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * One order for every unfinished transaction that is selected by a filter or by its gid.
  *
  * @param dryRun       whether to return only the matching transactions
- * @param confirmCount for settle: the number of matches that a dry run returned; null if not given
+ * @param confirmCount for settle and cancel: the number of matches that a dry run returned; null if not given
  * @param cursor       where to continue; empty for the beginning
  */
 public record BatchOrder(OperatorCommand order, Selection selection, boolean dryRun, @Nullable Integer confirmCount,
@@ -31,8 +31,12 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
         if (selection instanceof Gids && !cursor.isEmpty()) {
             throw ApiProblem.field("cursor", "given", "only with a filter");
         }
-        if (confirmCount != null && order.action() != OperatorAction.SETTLE) {
-            throw ApiProblem.field("confirmCount", "given", "only with the action settle");
+        if (confirmCount != null && !OperatorCommand.isIrreversible(order.action())) {
+            throw ApiProblem.field("confirmCount", "given", "only with the action settle or cancel");
+        }
+        if (order.action() == OperatorAction.CANCEL && selection instanceof Filter && !dryRun && confirmCount == null) {
+            throw ApiProblem.field("confirmCount", "missing",
+                    "the number of matches from a dry run, or gids instead of a filter");
         }
         if (order.action() == OperatorAction.SETTLE && !dryRun && confirmCount == null) {
             throw ApiProblem.field("confirmCount", "missing",

@@ -81,9 +81,16 @@ final class BatchRun {
             exclude(gid, ErrorCode.NOT_FOUND, "no transaction has this gid");
         } else if (transaction.state().isFinished()) {
             exclude(gid, ErrorCode.WRONG_STATE, "the transaction is finished: state " + transaction.state());
+        } else if (!isEligible(transaction)) {
+            exclude(gid, ErrorCode.WRONG_STATE,
+                    "a decided or prepared transaction or a message cannot be cancelled: state " + transaction.state());
         } else {
             gids.add(gid);
         }
+    }
+
+    private boolean isEligible(Transaction transaction) {
+        return batch.order().action() != OperatorAction.CANCEL || transaction.isCancellable();
     }
 
     private void exclude(String gid, ErrorCode code, String message) {
@@ -124,6 +131,9 @@ final class BatchRun {
     private boolean take(BatchOrder.Filter filter, Page page) {
         for (int i = 0; i < page.transactions().size(); i++) {
             Transaction transaction = page.transactions().get(i);
+            if (!isEligible(transaction)) {
+                continue;
+            }
             if (filter.matches(transaction, page.calls().get(i))) {
                 gids.add(transaction.gid());
             } else if (transaction.isPaused() && filter.matchesTarget(transaction)) {

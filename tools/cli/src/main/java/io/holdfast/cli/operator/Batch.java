@@ -28,7 +28,13 @@ final class Batch {
     private record Page(String cursor, int matched) {}
 
     /** The result of a dry run. */
-    record Found(List<Page> pages, List<String> gids) {}
+    record Found(List<Page> pages, List<String> gids) {
+
+        /** For a command that names the gids. */
+        Found asOnePage() {
+            return new Found(List.of(new Page("", gids.size())), gids);
+        }
+    }
 
     /**
      * The result of an order. {@code refused} has gid, code and message of the transactions for which it was not carried out, or may not

@@ -107,6 +107,11 @@ abstract class OrderCommand implements Callable<Integer> {
         return batch.carryOut(found);
     }
 
+    /** The refusals that make the command fail. */
+    List<JsonNode> problems(Batch.Done done) {
+        return done.problems();
+    }
+
     /** The result in one sentence, without its full stop. */
     String sum(Batch.Done done) {
         return action() + " requested by " + Words.clean(actor) + " for " + done.applied() + " of them";
@@ -297,9 +302,9 @@ abstract class OrderCommand implements Callable<Integer> {
         }
         Batch.Done done = carryOut(client, batch, found, matches, line -> told(line, out));
         end(found, matches, done, sum(done) + ".", out);
-        done.problems().forEach(
+        problems(done).forEach(
                 one -> err.println("holdfast: " + Words.text(one, "gid") + ": " + Words.text(one, "message")));
-        return done.problems().isEmpty() ? OK : FAILED;
+        return problems(done).isEmpty() ? OK : FAILED;
     }
 
     /** Shows the matches before any question or order. */

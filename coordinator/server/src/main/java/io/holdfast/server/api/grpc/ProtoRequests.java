@@ -133,7 +133,7 @@ final class ProtoRequests {
         OperatorFilter filter = known(from.getFilter());
         var action = ProtoNames.action(from.getAction());
         // A dry run of a settle needs no reason.
-        boolean asksOnly = from.getDryRun() && action == Command.OperatorAction.SETTLE && from.getReason().isBlank();
+        boolean asksOnly = from.getDryRun() && OperatorCommand.isIrreversible(action) && from.getReason().isBlank();
         return new BatchOrder(
                 new OperatorCommand(action, from.getActor(), asksOnly ? "dry run" : from.getReason()),
                 new BatchOrder.Filter(filter.getStatesList().stream().map(ProtoNames::state).toList(),

@@ -195,9 +195,9 @@ final class RequestJson {
                     dryRun == null ? "true or false" : "an object with at least one condition, or gids instead");
         }
         Integer confirmCount = body.integer("confirmCount", 0, Bounds.MAX_AT_ONCE);
-        // A dry run of a settle needs no reason.
+        // A dry run needs no reason.
         String reason = body.text("reason");
-        boolean asksOnly = dryRun && action == OperatorAction.SETTLE && reason.isBlank();
+        boolean asksOnly = dryRun && OperatorCommand.isIrreversible(action) && reason.isBlank();
         BatchOrder order = new BatchOrder(
                 new OperatorCommand(action, body.text("actor"), asksOnly ? "dry run" : reason),
                 filter == null || !gids.isEmpty() ? new BatchOrder.Gids(gids) : filter(filter), dryRun, confirmCount,

@@ -77,7 +77,7 @@ final class TransactionJson {
         putText(json, "attentionReason", transaction.attention());
         json.put("paused", transaction.isPaused());
         putText(json, "pausedReason", transaction.paused());
-        return json;
+        return transaction.isCancellable() ? json.put("cancellable", true) : json;
     }
 
     private static void putLabels(ObjectNode json, Transaction transaction) {

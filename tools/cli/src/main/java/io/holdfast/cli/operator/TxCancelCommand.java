@@ -1,0 +1,70 @@
+package io.holdfast.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.cli.client.ClientException;
+import io.holdfast.cli.client.ServerClient;
+import java.util.List;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+
+/** {@code holdfast tx cancel}. */
+@Command(name = "cancel", description = {
+        "Cancels an undecided transaction and rolls back its branches. This cannot be undone. Messages and prepared transactions cannot be cancelled.",
+        "Requires --reason. Several transactions also require confirmation or --yes, and exactly the listed ones are cancelled."}, mixinStandardHelpOptions = true)
+final class TxCancelCommand extends HarmlessOrder.Calling {
+
+    /** The limit of one request. */
+    private static final int MAX_AT_ONCE = 1_000;
+
+    TxCancelCommand(Prompt prompt) {
+        super(prompt);
+    }
+
+    @Override
+    String action() {
+        return "cancel";
+    }
+
+    @Override
+    void check() {
+        super.check();
+        String why = reason();
+        if (why == null || why.isBlank()) {
+            throw usage("cancel requires --reason for the audit trail");
+        }
+    }
+
+    @Override
+    String effect(JsonNode transaction) {
+        return transaction.path("cancellable").asBoolean()
+                ? "The transaction would be cancelled, and its branches rolled back. It could no longer be confirmed."
+                : "The transaction is decided, prepared or a message, so the command would be rejected.";
+    }
+
+    @Override
+    String tooMany(int count) {
+        return count <= MAX_AT_ONCE
+                ? ""
+                : count + " match, but at most " + MAX_AT_ONCE + " can be cancelled at once; narrow the filter";
+    }
+
+    @Override
+    int shown(int count) {
+        return count <= MAX_AT_ONCE ? count : super.shown(count);
+    }
+
+    @Override
+    Batch.Done carryOut(ServerClient client, Batch batch, Batch.Found found, Matches matches, Consumer<String> told)
+            throws ClientException, InterruptedException {
+        ObjectNode command = signed();
+        found.gids().forEach(command.putArray("gids")::add);
+        return new Batch(client, action(), command).carryOut(found.asOnePage());
+    }
+
+    /** A transaction that was decided in the meantime may have been confirmed. */
+    @Override
+    List<JsonNode> problems(Batch.Done done) {
+        return done.refused();
+    }
+}
