@@ -497,7 +497,7 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
 
     @Override
     public CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex) {
-        return storeAgent.ask(from -> bodies.find(gid, branchIndex, Outcome.PayloadKind.TRY_RESULT));
+        return storeAgent.ask(from -> bodies.tryResult(gid, branchIndex));
     }
 
     @Override

@@ -92,8 +92,7 @@ final class PayloadStore {
         return found;
     }
 
-    @Nullable
-    Payload find(String gid, int branchIndex, PayloadKind kind) throws StorageException {
+    private @Nullable Payload find(String gid, int branchIndex, PayloadKind kind) throws StorageException {
         Payload found = findInHeap(gid, branchIndex, kind);
         return found == null ? store.body(gid, branchIndex, kind) : found;
     }
@@ -118,6 +117,12 @@ final class PayloadStore {
     @Nullable
     Payload payload(String gid, int branchIndex) throws StorageException {
         return find(gid, branchIndex, PayloadKind.PAYLOAD);
+    }
+
+    /** Null if there is none. */
+    @Nullable
+    Payload tryResult(String gid, int branchIndex) throws StorageException {
+        return find(gid, branchIndex, PayloadKind.TRY_RESULT);
     }
 
     /** The payloads of an unfinished transaction by branch index; an empty array where there is none. */
