@@ -113,8 +113,9 @@ final class ProtoNames {
             case OPERATOR_ACTION_PAUSE -> Command.OperatorAction.PAUSE;
             case OPERATOR_ACTION_RESUME -> Command.OperatorAction.RESUME;
             case OPERATOR_ACTION_SETTLE -> Command.OperatorAction.SETTLE;
+            case OPERATOR_ACTION_CANCEL -> Command.OperatorAction.CANCEL;
             case OPERATOR_ACTION_UNSPECIFIED, UNRECOGNIZED ->
-                throw unknown("action", "retry, pause, resume, settle");
+                throw unknown("action", "retry, pause, resume, settle, cancel");
         };
     }
 
@@ -124,7 +125,7 @@ final class ProtoNames {
             case PAUSE -> OperatorAction.OPERATOR_ACTION_PAUSE;
             case RESUME -> OperatorAction.OPERATOR_ACTION_RESUME;
             case SETTLE -> OperatorAction.OPERATOR_ACTION_SETTLE;
-            case CANCEL -> OperatorAction.OPERATOR_ACTION_UNSPECIFIED;
+            case CANCEL -> OperatorAction.OPERATOR_ACTION_CANCEL;
         };
     }
 
