@@ -9,4 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param advice  how to fix it
  * @param command carries out the advice; null if no command can, as for a change of the user's code
  */
-public record Finding(String subject, String message, String advice, @Nullable ShellCommand command) {}
+public record Finding(String subject, String message, String advice, @Nullable ShellCommand command) {
+
+    Finding withServerOptions(String options) {
+        return command == null ? this : new Finding(subject, message, advice, command.withServerOptions(options));
+    }
+}

@@ -21,6 +21,15 @@ public record ShellCommand(String text, boolean usesServer) {
         return new ShellCommand("holdfast " + of(arguments).text(), true);
     }
 
+    /** Appends a value that only the user knows. The shell refuses the command while the variable is unset. */
+    public ShellCommand variable(String name) {
+        return new ShellCommand(text + " \"${" + name + ":?}\"", usesServer);
+    }
+
+    public ShellCommand then(String... words) {
+        return new ShellCommand(text + " " + of(words).text(), usesServer);
+    }
+
     /** @param options already quoted, each preceded by a space */
     public ShellCommand withServerOptions(String options) {
         return usesServer && !options.isEmpty() ? new ShellCommand(text + options, false) : this;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.engine.EngineFigures;
 import io.holdfast.protocol.Answers;
 import io.holdfast.server.http.Lifecycle;
+import io.holdfast.server.identity.TokenUsage;
 import io.holdfast.server.process.Version;
 import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.settings.SettingsDocument;
@@ -24,12 +25,15 @@ final class LocalNode {
     private final Lifecycle lifecycle;
     private final MeterRegistry registry;
     private final LiveSettings settings;
+    private final TokenUsage tokens;
     private final Statistics statistics;
 
-    LocalNode(Lifecycle lifecycle, MeterRegistry registry, LiveSettings settings, Statistics statistics) {
+    LocalNode(Lifecycle lifecycle, MeterRegistry registry, LiveSettings settings, TokenUsage tokens,
+            Statistics statistics) {
         this.lifecycle = lifecycle;
         this.registry = registry;
         this.settings = settings;
+        this.tokens = tokens;
         this.statistics = statistics;
     }
 
@@ -65,6 +69,8 @@ final class LocalNode {
     private void putSettings(ObjectNode json) {
         SourceStatus status = settings.status();
         json.put("settingsRefused", status.refusal() != null);
+        json.put("settingsUnreadable", status.failure() != null || status.ageSeconds(Instant.now()) > 0);
+        tokens.unusedSeconds().forEach(json.putObject("unusedTokenSeconds")::put);
         SettingsDocument document = status.document();
         if (document != null) {
             json.put("settingsSha256", document.sha256());

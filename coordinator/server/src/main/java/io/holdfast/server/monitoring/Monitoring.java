@@ -10,6 +10,7 @@ import io.holdfast.engine.EngineFigures;
 import io.holdfast.protocol.Answers;
 import io.holdfast.server.cluster.ClusterPart;
 import io.holdfast.server.http.Lifecycle;
+import io.holdfast.server.identity.TokenUsage;
 import io.holdfast.server.settings.LiveSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -50,11 +51,12 @@ public final class Monitoring implements AutoCloseable {
             @Nullable ClusterPart cluster) {}
 
     /** @param token for other nodes; null for none */
-    public Monitoring(Lifecycle lifecycle, MeterRegistry registry, LiveSettings settings, @Nullable AccessToken token) {
+    public Monitoring(Lifecycle lifecycle, MeterRegistry registry, LiveSettings settings, TokenUsage tokens,
+            @Nullable AccessToken token) {
         this.lifecycle = lifecycle;
         this.registry = registry;
         this.token = token;
-        this.local = new LocalNode(lifecycle, registry, settings, statistics);
+        this.local = new LocalNode(lifecycle, registry, settings, tokens, statistics);
     }
 
     /** Starts sampling. Until then, queries fail with {@link Coordinator.EngineUnavailable}. */

@@ -1,0 +1,57 @@
+package io.holdfast.server.health;
+
+import io.holdfast.server.settings.FlowRule;
+import io.holdfast.server.settings.NamedToken;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Commands that edit the settings document with yq 4, which preserves comments. Each is null if a name cannot be written safely. */
+final class SettingsEdits {
+
+    private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_.-]+");
+
+    private SettingsEdits() {
+    }
+
+    /** Keeps the entry, so that its branch names stay reserved. */
+    static ShellCommand disableToken(NamedToken token) {
+        return edit(".tokens[\"" + token.name() + "\"].sha256 = []");
+    }
+
+    static ShellCommand restrictToService(NamedToken token) {
+        return edit(".tokens[\"" + token.name() + "\"].role = \"service\"");
+    }
+
+    /** Appends {@code version} again, because it must be the last field. */
+    static ShellCommand addTenantQuota(long count) {
+        return edit(".flow-rules += [{\"resource\": \"*\", \"limitApp\": \"other\", \"grade\": \"THREAD\", \"count\": "
+                + count + "}] | .version as $v | del(.version) | .version = $v");
+    }
+
+    static @Nullable ShellCommand removeRule(FlowRule rule) {
+        return select(rule).map(selected -> edit("del" + selected)).orElse(null);
+    }
+
+    static @Nullable ShellCommand setCount(FlowRule rule, long count) {
+        return select(rule).map(selected -> edit(selected + ".count = " + count)).orElse(null);
+    }
+
+    /** Selects by name, because other edits change the positions. */
+    private static Optional<String> select(FlowRule rule) {
+        boolean isAny = rule.resource().equals(FlowRule.ANY_RESOURCE);
+        if (!PLAIN_NAME.matcher(rule.limitApp() + (isAny ? "" : rule.resource())).matches()) {
+            return Optional.empty();
+        }
+        // In a comparison, yq treats * as a wildcard.
+        String resource = isAny ? "(.resource | test(\"^[*]$\"))" : ".resource == \"" + rule.resource() + "\"";
+        return Optional.of("(.flow-rules[] | select(" + resource + " and (.limitApp // \"default\") == \""
+                + rule.limitApp() + "\" and (.grade // 1 | tostring | test(\"(?i)" + rule.grade() + "|"
+                + (rule.grade() == FlowRule.Grade.QPS ? 1 : 0) + "\"))))");
+    }
+
+    /** The user names the file: a node's own copy is usually deployed from somewhere else. */
+    private static ShellCommand edit(String expression) {
+        return ShellCommand.of("yq", "-i", expression).variable("SETTINGS_FILE");
+    }
+}

@@ -1,0 +1,48 @@
+package io.holdfast.server.identity;
+
+import io.holdfast.config.Caller;
+import io.holdfast.server.settings.LiveSettings;
+import io.holdfast.server.settings.NamedToken;
+import io.holdfast.server.settings.Settings;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Records which named tokens this node has never seen. A token counts once, because its stream may stay open for weeks. Thread-safe. */
+public final class TokenUsage {
+
+    private final Map<String, Long> unusedSinceNanos = new ConcurrentHashMap<>();
+    private Set<String> enabled = Set.of();
+
+    /** Must be created before the credential store, so that it knows a new token before its first use. */
+    public TokenUsage(LiveSettings settings) {
+        settings.onChange(this::update);
+    }
+
+    private synchronized void update(Settings settings) {
+        Set<String> next = settings.tokens().values().stream().filter(token -> !token.sha256().isEmpty())
+                .map(NamedToken::name).collect(Collectors.toSet());
+        unusedSinceNanos.keySet().retainAll(next);
+        next.stream().filter(name -> !enabled.contains(name))
+                .forEach(name -> unusedSinceNanos.put(name, System.nanoTime()));
+        enabled = next;
+    }
+
+    void record(Caller caller) {
+        // The lookup takes no lock, unlike the removal.
+        if (caller instanceof Caller.Authenticated known && unusedSinceNanos.containsKey(known.principal().name())) {
+            unusedSinceNanos.remove(known.principal().name());
+        }
+    }
+
+    /** How long each unused token has been valid on this node. */
+    public Map<String, Long> unusedSeconds() {
+        Map<String, Long> seconds = new TreeMap<>();
+        unusedSinceNanos
+                .forEach((name, since) -> seconds.put(name, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - since)));
+        return seconds;
+    }
+}

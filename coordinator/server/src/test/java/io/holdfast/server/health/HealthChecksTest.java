@@ -1,0 +1,98 @@
+package io.holdfast.server.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.server.settings.Settings;
+import io.holdfast.server.worker.InstanceView;
+import io.holdfast.server.worker.InstanceView.ImplementedBranch;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HealthChecksTest {
+
+    private final CheckResult.Builder result = CheckResult.of(Risk.NODES);
+
+    private static InstanceView instance(@Nullable String version, @Nullable String tenant, String hash,
+            String... fences) {
+        return new InstanceView("stock", version, "stock", "service", tenant, true, 1, 0, true,
+                Stream.of(fences)
+                        .map(fence -> new ImplementedBranch("stock", fence, "local", hash, false, null,
+                                List.of("stock")))
+                        .toList(),
+                List.of(new InstanceView.CalledBranch("stock", hash, false)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({", FOUND", "1.9.0, FOUND", "1.10.0-SNAPSHOT, FOUND", "1.10.0, CLEAN", "2.0.0, CLEAN",
+            "unknown, SKIPPED"})
+    void comparesClientVersions(@Nullable String version, CheckResult.Status expected) {
+        new InstanceChecks(List.of(instance(version, null, "h", "a"))).versions("1.10.0", result);
+
+        assertThat(result.build().status()).isEqualTo(expected);
+    }
+
+    @Test
+    void tenantsAndRoutedDatabasesDoNotConflict() {
+        InstanceChecks checks = new InstanceChecks(
+                List.of(instance("1", "acme", "h", "a", "b"), instance("1", "acme", "h", "b", "a"),
+                        instance("1", "zeta", "other", "c")));
+        checks.contracts(result);
+        checks.fences(result);
+        checks.cycles(result);
+
+        assertThat(result.build().findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5000, 0, 0, CLEAN", "5001, 0, 0, FOUND", "0, -3000, 10, FOUND", "0, 3000, 1500, CLEAN"})
+    void toleratesSomeLagAndUncertainClocks(long lag, long offset, long uncertainty, CheckResult.Status expected) {
+        ObjectNode cluster = new ObjectMapper().createObjectNode();
+        cluster.putArray("nodes").addObject().put("reachable", true).put("ready", true).put("logFreeBytes", 1)
+                .put("storeFreeBytes", 1)
+                .put("lagEntries", lag).put("clockOffsetMillis", offset).put("clockUncertaintyMillis", uncertainty);
+
+        NodeChecks.availability(cluster, result);
+
+        assertThat(result.build().status()).isEqualTo(expected);
+    }
+
+    @Test
+    void aPauseEndsAPeriodOfRejections() {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        RejectionHistory history = new RejectionHistory(meters);
+        List<Long> lengths = Stream.of(0, 20, 40, 80).map(second -> {
+            meters.timer("holdfast.http.request", "status", "429").record(Duration.ZERO);
+            return history.sample(TimeUnit.SECONDS.toNanos(second)).values().iterator().next().toSeconds();
+        }).toList();
+
+        assertThat(lengths).containsExactly(0L, 20L, 40L, 0L);
+    }
+
+    @Test
+    void failedSourcesMakeTheirChecksIncomplete() {
+        HealthReport report = new Observations(Instant.EPOCH, Settings.EMPTY, true, 1, new InstanceChecks(List.of()),
+                new ObjectMapper().createObjectNode(), Map.of(), null, failed(), failed(), failed(), failed())
+                .evaluate(Thresholds.DEFAULT);
+
+        assertThat(report.checks()).filteredOn(check -> check.status() == CheckResult.Status.INCOMPLETE)
+                .extracting(CheckResult::id)
+                .containsExactly("R5", "R6", "R8", "R10", "R12", "R15", "R17", "R19", "R21");
+    }
+
+    private static <T> CompletableFuture<T> failed() {
+        return CompletableFuture.failedFuture(new TimeoutException());
+    }
+}
