@@ -1,31 +1,33 @@
 package io.holdfast.cli.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.client.ServerOptions;
-import io.holdfast.config.ConfigException;
-import io.holdfast.files.TextFile;
-import io.holdfast.server.ops.SettingsEndpoints;
-import io.holdfast.server.settings.Settings;
-import io.holdfast.server.settings.SettingsDocument;
-import io.holdfast.server.settings.SettingsParser;
-import java.io.IOException;
+import io.holdfast.cli.doctor.ReportFiles;
+import io.holdfast.cli.doctor.ReportOptions;
+import io.holdfast.cli.doctor.ReportText;
+import io.holdfast.cli.reconcile.FenceOptions;
+import io.holdfast.server.health.CheckResult;
+import io.holdfast.server.health.HealthReport;
+import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Checks a settings document. Changes nothing. */
-@Command(name = "doctor", mixinStandardHelpOptions = true, description = "Checks a settings document and compares it with the running nodes.")
+/** Prints the health report, or checks a settings document. Changes nothing. */
+@Command(name = "doctor", mixinStandardHelpOptions = true, description = {
+        "Reports operational risks and how to fix them. Read-only.",
+        "Exits with 1 if there is a finding or a check is incomplete."})
 public final class DoctorCommand implements Callable<Integer> {
 
     @Spec
@@ -34,98 +36,65 @@ public final class DoctorCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions server = new ServerOptions();
 
-    @Option(names = "--settings", paramLabel = "FILE", required = true, description = "Settings document to check.")
-    private Path file = Path.of("");
+    @Mixin
+    private ReportOptions options = new ReportOptions();
 
-    @Option(names = "--offline", description = "Checks only the document, without contacting a server.")
+    @Mixin
+    private FenceOptions fences = new FenceOptions();
+
+    @Mixin
+    private ReportFiles files = new ReportFiles();
+
+    @Option(names = "--settings", paramLabel = "FILE", description = "Checks this settings document instead, and compares it with the running nodes.")
+    private @Nullable Path settings;
+
+    @Option(names = "--offline", description = "With --settings: checks only the document, without contacting a server.")
     private boolean offline;
 
     @Option(names = "--json", description = "Prints JSON.")
     private boolean json;
 
-    private final DoctorReport report = new DoctorReport();
-
     @Override
     public Integer call() throws ClientException, InterruptedException {
-        var commandLine = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
-        try {
-            String text = TextFile.read(file);
-            SettingsDocument document = SettingsParser.parse(file.toString(), text);
-            report.describe(document);
-            if (!offline) {
-                compare(text, document, commandLine.getParseResult().hasMatchedOption("--server"));
-            }
-        } catch (IOException e) {
-            report.refuse(file + " cannot be read: " + e.getMessage());
-        } catch (ConfigException e) {
-            report.refuse(String.valueOf(e.getMessage()));
+        CommandLine commandLine = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
+        if (settings != null) {
+            return checkSettings(commandLine, settings);
         }
+        if (offline) {
+            throw new ParameterException(commandLine, "--offline requires --settings FILE");
+        }
+        try (ServerClient client = server.open()) {
+            HealthReport report = options.collect(client, fences.check(client), commandLine.getErr());
+            print(report.withServerOptions(server.again()), commandLine.getOut());
+            boolean isWritten = files.write(report, client, commandLine.getErr());
+            return isWritten
+                    && report.count(CheckResult.Status.FOUND) + report.count(CheckResult.Status.INCOMPLETE) == 0
+                            ? 0
+                            : 1;
+        }
+    }
+
+    private void print(HealthReport report, PrintWriter out) {
+        if (json) {
+            out.println(Words.json(report.toJson()));
+        } else {
+            ReportText.lines(report).forEach(out::println);
+        }
+        out.flush();
+    }
+
+    private int checkSettings(CommandLine commandLine, Path file) throws ClientException, InterruptedException {
+        var parsed = commandLine.getParseResult();
+        Optional<OptionSpec> ofReport = commandLine.getCommandSpec().mixins().values().stream()
+                .filter(mixin -> !(mixin.userObject() instanceof ServerOptions))
+                .flatMap(mixin -> mixin.options().stream())
+                .filter(parsed::hasMatchedOption).findFirst();
+        if (ofReport.isPresent()) {
+            throw new ParameterException(commandLine,
+                    ofReport.get().longestName() + " cannot be combined with --settings");
+        }
+        SettingsReport report = new SettingsCheck(server, file).run(offline, parsed.hasMatchedOption("--server"));
         report.print(commandLine.getOut(), json);
         return report.hasFindings() ? 1 : 0;
-    }
-
-    private void compare(String text, SettingsDocument document, boolean isServerNamed)
-            throws ClientException, InterruptedException {
-        try (ServerClient client = server.open()) {
-            JsonNode current;
-            try {
-                current = client.get(SettingsEndpoints.PATH);
-            } catch (ClientException e) {
-                if (e.isNoAnswer() && !isServerNamed) {
-                    report.warn("not compared with a server: " + e.getMessage());
-                } else {
-                    report.find(problem(e));
-                }
-                return;
-            }
-            Settings settings = SettingsParser.parse(file.toString(), text, current.path("requiresToken").asBoolean())
-                    .settings();
-            Map<String, JsonNode> nodes = nodes(client, current);
-            nodes.forEach((name, status) -> inspect(name, status, document));
-            if (nodes.values().stream().map(status -> status.path("sha256").asText()).distinct().count() > 1) {
-                report.find("the nodes use different settings");
-            }
-            SettingsImpact.of(client, current, settings).forEach(report::find);
-        }
-    }
-
-    private Map<String, JsonNode> nodes(ServerClient client, JsonNode current)
-            throws ClientException, InterruptedException {
-        JsonNode cluster;
-        try {
-            cluster = client.get("/api/v1/cluster");
-        } catch (ClientException e) {
-            if (e.isNotFound()) {
-                return Map.of("server", current);
-            }
-            throw e;
-        }
-        Map<String, JsonNode> nodes = new TreeMap<>(Map.of(cluster.path("node").asText(), current));
-        for (JsonNode member : cluster.path("members")) {
-            String id = member.path("id").asText();
-            if (!nodes.containsKey(id)) {
-                try (ServerClient node = server.open(member.path("api").asText())) {
-                    nodes.put(id, node.get(SettingsEndpoints.PATH));
-                } catch (ClientException | ParameterException e) {
-                    report.find(id + ": " + problem(e));
-                }
-            }
-        }
-        return nodes;
-    }
-
-    private void inspect(String node, JsonNode status, SettingsDocument document) {
-        report.node(node, status.path("sha256").asText().equals(document.sha256()));
-        if (!status.path("configured").asBoolean()) {
-            report.find(node + ": no settings source is configured; set settings in holdfast.yaml and restart");
-        } else if (status.has("problem")) {
-            report.find(node + ": " + status.path("problem").asText());
-        }
-    }
-
-    private static String problem(Exception failure) {
-        return failure instanceof ClientException e && e.isNotFound()
-                ? "the server does not support settings; upgrade it"
-                : String.valueOf(failure.getMessage());
     }
 }

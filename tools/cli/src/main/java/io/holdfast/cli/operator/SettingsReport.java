@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The output of {@code doctor}. Findings fail the command; warnings do not. */
-final class DoctorReport {
+/** The output of {@code doctor --settings}. Findings fail the command; warnings do not. */
+final class SettingsReport {
 
     private final List<String> findings = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();

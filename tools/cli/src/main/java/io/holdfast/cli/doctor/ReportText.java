@@ -1,0 +1,60 @@
+package io.holdfast.cli.doctor;
+
+import io.holdfast.cli.client.TerminalText;
+import io.holdfast.server.health.CheckResult;
+import io.holdfast.server.health.Finding;
+import io.holdfast.server.health.HealthReport;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats a health report for a terminal. */
+public final class ReportText {
+
+    private static final String INDENT = "     ";
+
+    private ReportText() {
+    }
+
+    public static List<String> lines(HealthReport report) {
+        List<String> lines = new ArrayList<>();
+        Map<String, List<String>> risksByNote = new LinkedHashMap<>();
+        for (CheckResult check : report.checks()) {
+            if (check.findingCount() > 0) {
+                addFindings(check, lines);
+            }
+            check.notes().forEach(note -> risksByNote.computeIfAbsent(note, _ -> new ArrayList<>()).add(check.id()));
+        }
+        if (!risksByNote.isEmpty()) {
+            lines.add("Not checked, or only in part:");
+            risksByNote.forEach((note, risks) -> lines.add(heading(String.join(", ", risks), note)));
+            lines.add("");
+        }
+        lines.add("Risks: " + Stream.of(CheckResult.Status.FOUND, CheckResult.Status.CLEAN,
+                CheckResult.Status.INCOMPLETE, CheckResult.Status.SKIPPED)
+                .map(status -> report.count(status) + " " + status.wireName()).collect(Collectors.joining(", ")));
+        return lines.stream().map(TerminalText::oneLine).toList();
+    }
+
+    private static void addFindings(CheckResult check, List<String> lines) {
+        lines.add(heading(check.id(), check.title()));
+        for (Finding finding : check.findings()) {
+            lines.add(INDENT + finding.subject() + ": " + finding.message());
+            lines.add(INDENT + finding.advice());
+            if (finding.command() != null) {
+                lines.add(INDENT + "  " + finding.command().text());
+            }
+            lines.add("");
+        }
+        if (check.omittedFindings() > 0) {
+            lines.addAll(List.of(INDENT + "and " + check.omittedFindings() + " more", ""));
+        }
+    }
+
+    private static String heading(String risks, String text) {
+        return "%-4s %s".formatted(risks, text);
+    }
+}
