@@ -15,6 +15,7 @@ import io.holdfast.server.access.AccessControl;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.api.grpc.GrpcEndpoints;
 import io.holdfast.server.api.grpc.HelloReplies;
+import io.holdfast.server.api.rest.HealthReportEndpoint;
 import io.holdfast.server.api.rest.MonitoringEndpoints;
 import io.holdfast.server.api.rest.RestEndpoints;
 import io.holdfast.server.api.rest.StepEndpoints;
@@ -37,6 +38,7 @@ import io.holdfast.server.dtm.DtmWorkflowRefusals;
 import io.holdfast.server.dtm.MigrationEndpoints;
 import io.holdfast.server.flow.FlowClock;
 import io.holdfast.server.flow.FlowControl;
+import io.holdfast.server.health.HealthReporter;
 import io.holdfast.server.http.AccessFilter;
 import io.holdfast.server.http.AuditFilter;
 import io.holdfast.server.http.Connections;
@@ -55,6 +57,7 @@ import io.holdfast.server.http.ServerMetrics;
 import io.holdfast.server.http.ServerOperations;
 import io.holdfast.server.identity.JwtVerifier;
 import io.holdfast.server.identity.SettingsCredentials;
+import io.holdfast.server.identity.TokenUsage;
 import io.holdfast.server.monitoring.Monitoring;
 import io.holdfast.server.ops.OpsEndpoints;
 import io.holdfast.server.ops.SettingsEndpoints;
@@ -123,6 +126,7 @@ public final class HttpServer implements AutoCloseable {
     private final ClusterEndpoints cluster = new ClusterEndpoints();
     private final MemberEndpoints members;
     private final Monitoring monitoring;
+    private final HealthReporter health;
     private final AccessControl access;
     private final ForwardToLeader forward;
     private final HelloReplies hellos;
@@ -200,8 +204,11 @@ public final class HttpServer implements AutoCloseable {
         new GrpcEndpoints(entrance, api, workers, config.token(), hellos, config.maxRequestBytes()).bind(builder, dtm);
         workers.follow(settings);
         new WorkerService(workers).bind(builder);
-        monitoring = new Monitoring(lifecycle, metrics.registry(), settings, config.token());
+        TokenUsage tokens = new TokenUsage(settings);
+        monitoring = new Monitoring(lifecycle, metrics.registry(), settings, tokens, config.token());
         new MonitoringEndpoints(entrance, api, monitoring).bind(builder);
+        health = new HealthReporter(config, settings, monitoring, workers, tracing, metrics.registry());
+        new HealthReportEndpoint(entrance, health).bind(builder);
         new WorkerEndpoints(workers).bind(builder, metrics);
         new StepEndpoints(entrance, api, workers.workflowSteps()).bind(builder);
         cluster.bind(builder, metrics);
@@ -211,7 +218,9 @@ public final class HttpServer implements AutoCloseable {
         members.bind(builder, traffic, bodies, metrics);
         new TopicEndpoints().bind(builder, entrance);
         new TenantEndpoints(settings, tenants, flow).bind(builder, entrance);
-        SettingsCredentials credentials = settings.isConfigured() ? new SettingsCredentials(settings, jwt) : null;
+        SettingsCredentials credentials = settings.isConfigured()
+                ? new SettingsCredentials(settings, jwt, tokens)
+                : null;
         AccessPolicy policy = new AccessPolicy(config.token(), config.trusted(), tls != null, ServerOperations.TABLE,
                 credentials, new ConsoleEndpoints(config, credentials).bind(builder, metrics));
         AuditLog activeAudit = settings.isConfigured() ? audit : null;
@@ -273,6 +282,7 @@ public final class HttpServer implements AutoCloseable {
 
     /** Starts the monitoring API. Called before {@link #serve}. */
     public void monitor(RunningEngine engine) {
+        health.start();
         monitoring.start(new Monitoring.Sources(engine::figures, engine::callHistory, engine.cluster()));
     }
 
@@ -395,6 +405,7 @@ public final class HttpServer implements AutoCloseable {
         jwt.close();
         CompletableFuture<Void> stopped = server.stop();
         backups.close();
+        health.close();
         monitoring.close();
         forward.close();
         while (!stopped.isDone() && !(server.activePorts().isEmpty() && server.numConnections() == 0)) {

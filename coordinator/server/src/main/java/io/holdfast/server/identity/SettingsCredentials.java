@@ -20,11 +20,13 @@ public final class SettingsCredentials implements CredentialStore {
     private static final Pattern TOKEN = Pattern.compile("hf_[0-9a-fA-F]{64}");
 
     private final JwtVerifier jwt;
+    private final TokenUsage usage;
     private volatile Map<String, Caller> byHash = Map.of();
     private volatile boolean hasTenants;
 
-    public SettingsCredentials(LiveSettings settings, JwtVerifier jwt) {
+    public SettingsCredentials(LiveSettings settings, JwtVerifier jwt, TokenUsage usage) {
         this.jwt = jwt;
+        this.usage = usage;
         settings.onChange(this::index);
     }
 
@@ -68,7 +70,9 @@ public final class SettingsCredentials implements CredentialStore {
 
     /** The holder of the named token with this hash; anonymous if the current settings have none. */
     Caller withHash(String hash) {
-        return byHash.getOrDefault(hash, Caller.UNKNOWN);
+        Caller caller = byHash.getOrDefault(hash, Caller.UNKNOWN);
+        usage.record(caller);
+        return caller;
     }
 
     /** The hash by which the settings name a token. */

@@ -1,5 +1,9 @@
 package io.holdfast.server.settings;
 
+import io.holdfast.config.Principal;
+import java.util.Set;
+import java.util.function.Predicate;
+
 /**
  * A limit on new transactions, with Sentinel's field names.
  *
@@ -31,6 +35,16 @@ public record FlowRule(String resource, String limitApp, Grade grade, double cou
         public boolean queues() {
             return this == RATE_LIMITER || this == WARM_UP_RATE_LIMITER;
         }
+    }
+
+    /** Whether {@link #resource} can match a caller. */
+    public boolean namesCaller(Predicate<String> isCaller) {
+        return resource.equals(ANY_RESOURCE) || Principal.RESERVED_NAMES.contains(resource) || isCaller.test(resource);
+    }
+
+    /** Whether {@link #limitApp} can match a transaction. */
+    public boolean namesTenant(Set<String> tenants) {
+        return limitApp.equals(DEFAULT_APP) || limitApp.equals(OTHER_APP) || tenants.contains(limitApp);
     }
 
     /** Returns the name, which is unique within a document. */

@@ -1,7 +1,6 @@
 package io.holdfast.server.settings;
 
 import io.holdfast.api.internal.TenantNames;
-import io.holdfast.config.Principal;
 import io.holdfast.server.settings.FlowRule.ControlBehavior;
 import io.holdfast.server.settings.FlowRule.Grade;
 import java.util.ArrayList;
@@ -104,13 +103,11 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
                     "maxQueueingTimeMs has no effect here; it requires RATE_LIMITER or WARM_UP_RATE_LIMITER");
         }
         String resource = rule.resource();
-        if (!resource.equals(FlowRule.ANY_RESOURCE) && !Principal.RESERVED_NAMES.contains(resource)
-                && !isCaller.test(resource)) {
+        if (!rule.namesCaller(isCaller)) {
             diagnostics.warn(entry.required("resource"),
                     "no token is named " + resource + ", so the rule has no effect");
         }
-        if (!Set.of(FlowRule.DEFAULT_APP, FlowRule.OTHER_APP).contains(rule.limitApp())
-                && !tenants.contains(rule.limitApp())) {
+        if (!rule.namesTenant(tenants)) {
             diagnostics.warn(entry.required("limitApp"),
                     "no tenant is named " + rule.limitApp() + ", so the rule has no effect");
         }

@@ -23,11 +23,13 @@ final class TracedCoordinator extends ForwardingCoordinator {
 
     private final Spans spans;
     private final TraceContext caller;
+    private final TraceCoverage coverage;
 
-    TracedCoordinator(Coordinator next, Spans spans, TraceContext caller) {
+    TracedCoordinator(Coordinator next, Spans spans, TraceContext caller, TraceCoverage coverage) {
         super(next);
         this.spans = spans;
         this.caller = caller;
+        this.coverage = coverage;
     }
 
     @Override
@@ -49,6 +51,7 @@ final class TracedCoordinator extends ForwardingCoordinator {
         Attributes traced = new Attributes(given.wire(), Spans.traceparent(span), given.businessKey(),
                 given.customData(), given.headers(), given.waitResult(), given.labels());
         CompletableFuture<Reply> result = next.submit(begin.with(traced));
+        coverage.observe(result, Spans.spanOf(parent).isValid());
         if (span.isRecording()) {
             var unused = result.whenComplete((reply, failure) -> {
                 // A retry without trace context would only add a second root.

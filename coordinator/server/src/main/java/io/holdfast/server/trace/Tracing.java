@@ -22,6 +22,7 @@ public final class Tracing implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Tracing.class);
 
     private final @Nullable Spans spans;
+    private final TraceCoverage coverage = new TraceCoverage();
 
     private Tracing(@Nullable Spans spans) {
         this.spans = spans;
@@ -58,9 +59,14 @@ public final class Tracing implements AutoCloseable {
         return spans != null;
     }
 
+    /** Empty while tracing is disabled. */
+    public TraceCoverage coverage() {
+        return coverage;
+    }
+
     /** Returns the coordinator for one request, which records its begin or decision. */
     public Coordinator forRequest(Coordinator coordinator, TraceContext caller) {
-        return spans == null ? coordinator : new TracedCoordinator(coordinator, spans, caller);
+        return spans == null ? coordinator : new TracedCoordinator(coordinator, spans, caller, coverage);
     }
 
     public Coordinator forRequest(Coordinator coordinator, RequestHeaders headers) {

@@ -26,7 +26,8 @@ class ConsoleSessionsTest {
     private final LiveSettings settings = new LiveSettings(TestTokens.settings());
     @AutoClose
     private final JwtVerifier jwt = new JwtVerifier(settings, InstantSource.system());
-    private final ConsoleSessions sessions = new ConsoleSessions(token, new SettingsCredentials(settings, jwt),
+    private final ConsoleSessions sessions = new ConsoleSessions(token,
+            new SettingsCredentials(settings, jwt, new TokenUsage(settings)),
             () -> now);
 
     @Test

@@ -70,7 +70,7 @@ public final class FaultyLibc {
     }
 
     /** Every sync that begins takes so much longer. */
-    void slowSyncs(long millis) {
+    public void slowSyncs(long millis) {
         page.putLong(SYNC_MILLIS, millis);
     }
 

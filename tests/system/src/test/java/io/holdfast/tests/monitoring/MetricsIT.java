@@ -105,6 +105,8 @@ class MetricsIT {
         for (String query : MonitoringFiles.queries()) {
             wanted.addAll(MonitoringFiles.metrics(query));
         }
+        // The doctor command writes these to a file.
+        wanted.removeIf(name -> name.startsWith("holdfast_doctor_"));
         return wanted;
     }
 

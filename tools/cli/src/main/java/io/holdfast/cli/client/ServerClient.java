@@ -128,6 +128,19 @@ public final class ServerClient implements AutoCloseable {
         }
     }
 
+    /** Like {@link #get}, for a response that is not JSON. */
+    public String getText(String path) throws ClientException, InterruptedException {
+        try {
+            HttpResponse<String> response = http.send(request(path).GET().build(), BodyHandlers.ofString());
+            if (response.statusCode() / 100 != 2) {
+                checked(response, response.body());
+            }
+            return response.body();
+        } catch (IOException e) {
+            throw ClientException.noAnswer("no response from " + server + ": " + reason(e), e);
+        }
+    }
+
     private HttpRequest.Builder request(String path) {
         HttpRequest.Builder request = HttpRequest.newBuilder(server.resolve(path)).timeout(ANSWER_LIMIT);
         if (token != null) {
