@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lints shell (ShellCheck), Python (Ruff; mypy outside tests), Go (go vet) and JavaScript (ESLint).
+# Lints shell (ShellCheck), Python (Ruff; mypy outside tests), Go (go vet) and JavaScript (ESLint; tsc for the console).
 #
 #   scripts/lint.sh
 #
@@ -13,10 +13,13 @@ ruff_package=ruff==0.17.8
 mypy_package=mypy==2.5.0
 go_toolchain=go1.26.8
 eslint_packages=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.15.1)
+typescript_packages=(typescript@5.9.3 openapi-typescript@7.13.0 lit-html@3.3.1)
 
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 config=$PWD/scripts/config
 cache=$PWD/target/lint
+console=coordinator/console/src/main/resources/io/holdfast/console/js
+openapi=coordinator/server/src/main/resources/io/holdfast/server/api/rest/openapi.json
 status=0
 
 abort() { # exit code, message
@@ -71,15 +74,30 @@ lint_go() {
     done
 }
 
+install_node_packages() { # directory, packages...
+    local prefix=$1
+    shift
+    if [ -f "$prefix/installed" ] && [ "$(<"$prefix/installed")" = "$*" ]; then return; fi
+    npm install --prefix "$prefix" --loglevel=error --no-audit --no-fund --ignore-scripts "$@" ||
+        abort 3 "cannot install $*; Node.js 20.19 or newer with npm is required"
+    echo "$*" >"$prefix/installed"
+}
+
 lint_javascript() {
-    local prefix
-    prefix=$cache/eslint-$(cksum <<<"${eslint_packages[*]}" | cut -d' ' -f1)
-    if [ ! -x "$prefix/node_modules/.bin/eslint" ]; then
-        npm install --prefix "$prefix" --loglevel=error --no-audit --no-fund --ignore-scripts "${eslint_packages[@]}" ||
-            abort 3 "cannot install ESLint; Node.js 20.19 or newer with npm is required"
-    fi
+    local prefix=$cache/eslint
+    install_node_packages "$prefix" "${eslint_packages[@]}"
     NODE_PATH=$prefix/node_modules "$prefix/node_modules/.bin/eslint" --max-warnings 0 --config "$config/eslint.config.cjs" -- "$@" ||
         status=1
+}
+
+# The types of requests and responses are generated from the OpenAPI document, so the console is also checked against the API.
+check_console_types() {
+    local prefix=$cache/typescript
+    install_node_packages "$prefix" "${typescript_packages[@]}"
+    # The server publishes lit-html under lib/.
+    ln -sfn node_modules "$prefix/lib"
+    "$prefix/node_modules/.bin/openapi-typescript" "$openapi" --default-non-nullable=false >"$prefix/openapi.d.ts" || status=1
+    "$prefix/node_modules/.bin/tsc" --project "$config/tsconfig.console.json" || status=1
 }
 
 [ $# = 0 ] || abort 2 "unexpected argument $1; usage: scripts/lint.sh"
@@ -117,5 +135,6 @@ done
 [ ${#python[@]} = 0 ] || lint_python "${python[@]}"
 [ ${#go[@]} = 0 ] || lint_go "${go[@]}"
 [ ${#javascript[@]} = 0 ] || lint_javascript "${javascript[@]}"
+[ ! -d "$console" ] || check_console_types
 echo "lint: checked ${#shell[@]} shell, ${#python[@]} Python, ${#go[@]} Go and ${#javascript[@]} JavaScript files"
 exit "$status"

@@ -5,4 +5,15 @@ const globals = require("globals");
 module.exports = [
   js.configs.recommended,
   { languageOptions: { globals: { ...globals.browser, ...globals.node } } },
+  {
+    files: ["coordinator/console/**/*.js"],
+    rules: {
+      "eqeqeq": "error",
+      "prefer-const": "error",
+      "no-restricted-properties": [
+        "error",
+        ...["innerHTML", "outerHTML", "insertAdjacentHTML"].map(property => ({ property, message: "Use a lit-html template." })),
+      ],
+    },
+  },
 ];

@@ -49,7 +49,11 @@ export const steps = (gid, branchId, after) => get(branchPath(gid, branchId, 'st
 /** @type {(gid: string, action: Schemas['OperatorAction'], body: Schemas['OperatorRequest']) => Promise<unknown>} */
 export const command = (gid, action, body) => request('POST', transactionPath(gid, `/operator/${action}`), body);
 
-/** @type {(action: Schemas['OperatorAction'], body: Schemas['OperatorBatchRequest']) => Promise<Schemas['OperatorBatchReply']>} */
+/**
+ * @param {Schemas['OperatorAction']} action
+ * @param {Omit<Schemas['OperatorBatchRequest'], 'filter'> & ({filter: Filter} | {gids: string[]})} body
+ * @returns {Promise<Schemas['OperatorBatchReply']>}
+ */
 export const batchCommand = (action, body) => request('POST', `operator/${action}`, body);
 
 /** @type {() => Promise<Overview>} */
