@@ -7,9 +7,10 @@
 #
 # It starts nothing and registers no service: the packages chosen contain none, PostgreSQL, whose package would, is always
 # unpacked and never installed. Each test starts its own process on a free port with a directory of its own.
+# With --browser it also provides Chromium and its dependencies, for the console's tests.
 # HOLDFAST_COMPONENTS overrides the directory.
 #
-# Exit codes: 0 all present, 1 a step failed, 3 this machine lacks something that the message names.
+# Exit codes: 0 all present, 1 a step failed, 2 invalid usage, 3 this machine lacks something that the message names.
 set -euo pipefail
 
 components_dir=${HOLDFAST_COMPONENTS:-${HOME:-/tmp}/.cache/holdfast/components}
@@ -28,6 +29,7 @@ unpacked_libraries=(liburing2 libaio1 libnuma1 libpcre2-8-0 libsnappy1v5 liblz4-
 # Those that PostgreSQL needs beside them, where it is unpacked too. Not that of its compiler for queries (LLVM, 100 MB), which nobody
 # here switches on.
 postgres_libraries=(libicu72 libicu74 libicu76 libxml2 libxslt1.1 libzstd1)
+browser_packages=(chromium fonts-dejavu-core fonts-wqy-microhei)
 
 # Looks where the tests look. Not command -v, which is content with files that cannot be executed.
 found() {
@@ -80,11 +82,15 @@ private_apt() {
     -o Dir::State::status=/var/lib/dpkg/status -o APT::Sandbox::User= "$@"
 }
 
-unpack_as_user() {
+prepare_private_apt() {
   work=$(mktemp -d)
   trap 'rm -rf "$work"' EXIT
   mkdir -p "$work/state" "$work/lists/partial" "$work/cache/archives/partial" "$work/debs" "$components_dir"
   private_apt apt-get -q update >"$work/apt.log" 2>&1 || { cat "$work/apt.log" >&2; exit 1; }
+}
+
+unpack_as_user() {
+  prepare_private_apt
   local wanted=("${packages[@]}") library
   local -a libraries=("${unpacked_libraries[@]}")
   if ! found_postgres; then libraries+=("${postgres_libraries[@]}"); fi
@@ -142,22 +148,69 @@ unpack_programs() {
   done
 }
 
-if present; then
-  echo "components: all present"
-  exit 0
+install_servers() (
+  { command -v apt-get && command -v dpkg-deb; } >/dev/null || say_how_by_hand "apt-get is not available"
+  if [ "$(id -u)" = 0 ]; then
+    echo "components: installing ${packages[*]}"
+    log=$(mktemp)
+    trap 'rm -rf "$log" "$log.d"' EXIT
+    export DEBIAN_FRONTEND=noninteractive
+    { apt-get -q update && apt-get -q install -y --no-install-recommends "${packages[@]}" &&
+      unpack_programs "$log.d" apt-get && install_postgres_libraries && unpack_postgres "$log.d" env; } >"$log" 2>&1 ||
+      { cat "$log" >&2; exit 1; }
+  else
+    echo "components: not root, unpacking ${packages[*]} postgresql into $components_dir"
+    unpack_as_user
+  fi
+  present || say_how_by_hand "the installed packages do not provide it"
+)
+
+found_browser() {
+  found chromium || found chromium-browser || found google-chrome
+}
+
+browser_unavailable() {
+  echo "components: Chromium is missing, and $1." >&2
+  echo "components: put chromium, chromium-browser or google-chrome on the PATH; otherwise the console's tests are skipped." >&2
+  exit 3
+}
+
+# Chromium gets its own folder, so that its libraries do not affect the other programs.
+unpack_browser() {
+  local folder=$components_dir/chromium deb
+  private_apt apt-get -q install -y --download-only --no-install-recommends "${browser_packages[@]}" || return
+  mkdir -p "$folder" "$components_dir/usr/bin"
+  for deb in "$work"/cache/archives/*.deb; do
+    dpkg-deb -x "$deb" "$folder" || return
+  done
+  cat >"$components_dir/usr/bin/chromium" <<'LAUNCHER'
+#!/bin/sh
+folder=$(cd "$(dirname "$0")/../../chromium" && pwd)
+libraries=lib/$(uname -m)-linux-gnu
+export LD_LIBRARY_PATH="$folder/usr/$libraries:$folder/usr/$libraries/pulseaudio:$folder/$libraries" XDG_DATA_HOME="$folder/usr/share"
+[ -f /etc/fonts/fonts.conf ] || export FONTCONFIG_PATH="$folder/etc/fonts"
+exec "$folder/usr/lib/chromium/chromium" "$@"
+LAUNCHER
+  chmod +x "$components_dir/usr/bin/chromium"
+}
+
+install_browser() (
+  command -v apt-get >/dev/null || browser_unavailable "apt-get is not available"
+  prepare_private_apt
+  # Ubuntu offers Chromium only as a snap.
+  [ -n "$(private_apt apt-cache show chromium 2>/dev/null)" ] || browser_unavailable "apt has no such package"
+  echo "components: installing ${browser_packages[*]}"
+  if [ "$(id -u)" = 0 ]; then
+    apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get -q install -y --no-install-recommends "${browser_packages[@]}"
+  else
+    unpack_browser
+  fi >"$work/apt.log" 2>&1 || { cat "$work/apt.log" >&2; exit 1; }
+)
+
+if [ $# != 0 ] && [ "$*" != --browser ]; then
+  echo "components: unexpected argument $*; usage: scripts/components.sh [--browser]" >&2
+  exit 2
 fi
-command -v apt-get >/dev/null && command -v dpkg-deb >/dev/null || say_how_by_hand "apt-get is not available"
-if [ "$(id -u)" = 0 ]; then
-  echo "components: installing ${packages[*]}"
-  log=$(mktemp)
-  trap 'rm -rf "$log" "$log.d"' EXIT
-  export DEBIAN_FRONTEND=noninteractive
-  { apt-get -q update && apt-get -q install -y --no-install-recommends "${packages[@]}" &&
-    unpack_programs "$log.d" apt-get && install_postgres_libraries && unpack_postgres "$log.d" env; } >"$log" 2>&1 ||
-    { cat "$log" >&2; exit 1; }
-else
-  echo "components: not root, unpacking ${packages[*]} postgresql into $components_dir"
-  unpack_as_user
-fi
-present || say_how_by_hand "the installed packages do not provide it"
+if ! present; then install_servers; fi
+if [ "$*" = --browser ] && ! found_browser; then install_browser; fi
 echo "components: all present"
