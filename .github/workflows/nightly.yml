@@ -41,7 +41,7 @@ jobs:
           java-version: "25"
       - if: matrix.name == 'fence-databases'
         uses: mamba-org/setup-micromamba@v2
-      - run: sudo scripts/components.sh
+      - run: sudo scripts/components.sh --browser
       # The repository variable DTM_URL names a dtm executable. Without it, the jobs that need one fail as skipped.
       - if: vars.DTM_URL != ''
         run: |
