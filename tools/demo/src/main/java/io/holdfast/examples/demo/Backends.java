@@ -58,12 +58,25 @@ record Backends(Map<MallService, String> urls, @Nullable Integer redisPort) {
             }
             Provisioning.addTenants(backends.urls, market, Tenant.first(settings.tenants()));
         }
-        if (backends.redisPort != null) {
-            try (RedisStock redis = RedisStock.connect(backends.redisPort)) {
+        backends.stockRedis(market);
+        return backends;
+    }
+
+    /** Prepares the databases for a run with more orders. */
+    void enlarge(Market provisioned, Market larger) throws IOException, SQLException {
+        try (Connection stock = DriverManager.getConnection(url(MallService.STOCK));
+                Connection coupon = DriverManager.getConnection(url(MallService.COUPON))) {
+            OpeningStock.enlarge(provisioned, larger, stock, coupon);
+        }
+        stockRedis(larger);
+    }
+
+    private void stockRedis(Market market) throws IOException {
+        if (redisPort != null) {
+            try (RedisStock redis = RedisStock.connect(redisPort)) {
                 OpeningStock.putHotOnSale(market, redis);
             }
         }
-        return backends;
     }
 
     String url(MallService service) {

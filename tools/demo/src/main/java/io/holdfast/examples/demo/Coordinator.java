@@ -52,17 +52,17 @@ final class Coordinator {
     /**
      * @param mainClass   supports {@code server --data DIR --port P --config FILE}
      * @param size        the number of nodes
-     * @param withWorkers whether workers make its calls
+     * @param extraConfig YAML that is added to the configuration of every node
      * @param options     further options of the server
      */
-    static Coordinator start(WorkDirectory directory, String mainClass, int size, boolean withWorkers,
+    static Coordinator start(WorkDirectory directory, String mainClass, int size, String extraConfig,
             List<String> options)
             throws IOException {
-        return start(directory, "coordinator", mainClass, size, withWorkers, options);
+        return start(directory, "coordinator", mainClass, size, extraConfig, options);
     }
 
     /** @param base begins the names of the nodes */
-    static Coordinator start(WorkDirectory directory, String base, String mainClass, int size, boolean withWorkers,
+    static Coordinator start(WorkDirectory directory, String base, String mainClass, int size, String extraConfig,
             List<String> options)
             throws IOException {
         List<Integer> ports = freePorts(2 * size);
@@ -72,7 +72,7 @@ final class Coordinator {
             String name = size == 1 ? base : base + "-" + (i + 1);
             Path config = Files.writeString(directory.resolve(name + ".yaml"),
                     (size == 1 ? "" : "cluster:\n  node: n" + (i + 1) + "\n  members:\n" + members)
-                            + (withWorkers ? "workers:\n  required: true\n" : ""));
+                            + extraConfig);
             JavaProcess program = new JavaProcess(name, JVM_FLAGS, mainClass,
                     Stream.concat(Stream.of("server", "--data", directory.resolve(name + "-data").toString(), "--port",
                             ports.get(i).toString(), "--config", config.toString()), options.stream()).toList());

@@ -38,7 +38,13 @@ final class Demo {
     private static final Duration SETTLE_WAIT = Duration.ofSeconds(60);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final DemoSettings settings;
+    /** Receives the report while the shop is still running. */
+    interface Publisher {
+        void publish(Report report) throws IOException;
+    }
+
+    /** An automatic rate starts at its minimum, and is raised after the warm-up. */
+    private DemoSettings settings;
     private final String coordinatorMainClass;
     private final PrintWriter out;
     private final Recovery recovery = new Recovery();
@@ -46,19 +52,20 @@ final class Demo {
 
     /** @param coordinatorMainClass supports {@code server --data DIR --port P} */
     Demo(DemoSettings settings, String coordinatorMainClass, PrintWriter out) {
-        this.settings = settings;
+        this.settings = settings.automaticRate() ? settings.withRate(AutomaticRate.lowest(settings)) : settings;
         this.coordinatorMainClass = coordinatorMainClass;
         this.out = out;
     }
 
     /**
-     * Runs the demo inside the directory.
+     * Runs the demo inside the directory. With {@code --keep}, returns only if the verification fails.
      *
      * @throws MissingMeansException if the machine lacks something
      * @throws IOException           if a process of the run fails
      */
-    Report run(WorkDirectory directory) throws MissingMeansException, IOException, SQLException, InterruptedException {
-        say("seed " + settings.seed() + ": " + settings.orders() + " orders in " + settings.seconds() + " s, faults "
+    Report run(WorkDirectory directory, Publisher publisher)
+            throws MissingMeansException, IOException, SQLException, InterruptedException {
+        say("seed " + settings.seed() + ": starting the shop, faults "
                 + (settings.faults() ? "on" : "off") + ", kills " + settings.kills());
         Stage stage = Stage.start(settings, directory, coordinatorMainClass);
         try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
@@ -78,10 +85,34 @@ final class Demo {
             if (stage.evidence().redisPort() != null) {
                 say("hot items in Redis, port " + stage.evidence().redisPort());
             }
-            try (JournalWriter journal = new JournalWriter(stage.evidence().journal())) {
-                return play(stage, http, coordinator, journal);
+            say("console  " + stage.consoleUrl()
+                    + (settings.keep() || settings.move() ? "" : " (add --keep to use it after the run)"));
+            if (stage.tokens() != null) {
+                say("         sign in with the token in " + stage.tokens().adminFile());
             }
+            Report report;
+            try (JournalWriter journal = new JournalWriter(stage.evidence().journal())) {
+                report = play(stage, http, coordinator, journal);
+            }
+            publisher.publish(report);
+            if (settings.keep() && report.isOk()) {
+                new KeptShop(settings, stage, http, coordinator, out).run();
+            }
+            return report;
         }
+    }
+
+    private void warmUp(Stage stage, GatewayClient gateway) throws IOException, SQLException {
+        say("warming up");
+        Market provisioned = settings.market();
+        double ordersPerSecond = new WarmUp(provisioned, gateway).run();
+        String origin = "";
+        if (settings.automaticRate()) {
+            settings = settings.withRate(AutomaticRate.choose(settings, ordersPerSecond));
+            stage.backends().enlarge(provisioned, settings.market());
+            origin = " (the warm-up reached " + Math.round(ordersPerSecond) + ")";
+        }
+        say(settings.orders() + " orders in " + settings.seconds() + " s, " + settings.rate() + " per second" + origin);
     }
 
     private void awaitReady(RestClient client, Coordinator coordinator) throws IOException, InterruptedException {
@@ -98,12 +129,15 @@ final class Demo {
     private Report play(Stage stage, HttpClient http, RestClient coordinator, JournalWriter journal)
             throws IOException, SQLException, InterruptedException {
         FaultTotals faults = new FaultTotals(http);
-        Market market = settings.market();
         Killer killer;
         try (GatewayClient gateway = new GatewayClient(stage.gateway().url())) {
-            new WarmUp(market, gateway).run();
-            LoadGenerator load = new LoadGenerator(market, gateway, journal, tally, recovery, settings.orders(),
+            warmUp(stage, gateway);
+            LoadGenerator load = new LoadGenerator(settings.market(), gateway, journal, tally, recovery,
+                    settings.orders(),
                     settings.rate());
+            if (settings.automaticRate()) {
+                load.pauseAt(AutomaticRate.MAX_OPEN_ORDERS);
+            }
             killer = runLoad(stage, coordinator, load, () -> faults.add(stage.gateway().url()));
         }
         say("waiting for pending calls to complete");
@@ -121,7 +155,8 @@ final class Demo {
             unfinished += move.awaitEnd(SETTLE_WAIT);
             moved = move.result();
         }
-        if (System.getenv().keySet().stream().anyMatch(name -> name.startsWith("OTEL_EXPORTER_OTLP_"))) {
+        if (!settings.keep()
+                && System.getenv().keySet().stream().anyMatch(name -> name.startsWith("OTEL_EXPORTER_OTLP_"))) {
             stage.coordinator().stop();
         }
         Findings findings = Judge.judge(stage.evidence(), settings.tenants());

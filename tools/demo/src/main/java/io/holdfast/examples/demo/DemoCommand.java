@@ -47,8 +47,9 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "60", paramLabel = "N", description = "Duration of the load in seconds (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--rate", defaultValue = "60", paramLabel = "N", description = "Orders per second (default: ${DEFAULT-VALUE}).")
-    private int rate;
+    @Option(names = "--rate", paramLabel = "N", description = "Orders per second (default: a rate that this machine sustains, at most "
+            + AutomaticRate.MAX_RATE + ").")
+    private @Nullable Integer rate;
 
     @Option(names = "--seed", paramLabel = "N", description = "Seed for orders, faults and kills (default: a random seed, which is printed).")
     private @Nullable Long seed;
@@ -64,6 +65,9 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Option(names = "--workers", defaultValue = "0", paramLabel = "N", description = "Number of workers. With 0, the coordinator calls participants directly (default: ${DEFAULT-VALUE}).")
     private int workers;
+
+    @Option(names = "--local-workers", defaultValue = "0", paramLabel = "N", description = "Lets each node run 1 to N workers of its own, depending on load and schedule (default: none).")
+    private int localWorkers;
 
     @Option(names = "--components", defaultValue = "embedded", paramLabel = "embedded|real", description = "'embedded' uses the bundled PostgreSQL; 'real' uses the locally installed MariaDB, PostgreSQL,"
             + " Redis and Python (default: ${DEFAULT-VALUE}).")
@@ -88,6 +92,10 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Option(names = "--report", defaultValue = "./report.json", paramLabel = "FILE", description = "Path of the JSON report (default: ${DEFAULT-VALUE}).")
     private Path report = Path.of("report.json");
+
+    @Option(names = "--keep", description = "After a run that passes, keeps the shop and the console running until Ctrl-C, with one stuck order"
+            + " to repair.")
+    private boolean keep;
 
     @Option(names = "--keep-logs", description = "Saves the logs and the client journal next to the report, even if the run passes.")
     private boolean keepLogs;
@@ -129,15 +137,7 @@ public final class DemoCommand implements Callable<Integer> {
         // Deletes an old report, so that the file always belongs to this run, even without a result.
         Files.deleteIfExists(settings.report());
         try (interrupt; directory) {
-            Report report = play(settings, directory, interrupt, out);
-            report.print(out);
-            report.write(settings.report());
-            out.println("report   " + settings.report().toAbsolutePath().normalize());
-            if (keepLogs || !report.isOk()) {
-                out.println("evidence " + directory.saveEvidence(evidenceOf(settings.report())));
-            }
-            out.flush();
-            return report.isOk() ? CommandLine.ExitCode.OK : EXIT_FAILED;
+            return play(settings, directory, interrupt, out).isOk() ? CommandLine.ExitCode.OK : EXIT_FAILED;
         } catch (IOException | SQLException | RedisException | IllegalStateException e) {
             if (interrupt.isInterrupted()) {
                 return EXIT_INTERRUPTED;
@@ -149,7 +149,8 @@ public final class DemoCommand implements Callable<Integer> {
     private Report play(DemoSettings settings, WorkDirectory directory, EndOnInterrupt interrupt, PrintWriter out)
             throws IOException, SQLException, MissingMeansException, InterruptedException {
         try {
-            return new Demo(settings, coordinatorMainClass, out).run(directory);
+            return new Demo(settings, coordinatorMainClass, out).run(directory,
+                    result -> publish(result, directory, out));
         } catch (IOException | SQLException | RedisException | IllegalStateException e) {
             if (!interrupt.isInterrupted()) {
                 out.println("evidence " + directory.saveEvidence(evidenceOf(settings.report())));
@@ -157,6 +158,16 @@ public final class DemoCommand implements Callable<Integer> {
             }
             throw e;
         }
+    }
+
+    private void publish(Report result, WorkDirectory directory, PrintWriter out) throws IOException {
+        result.print(out);
+        result.write(report);
+        out.println("report   " + report.toAbsolutePath().normalize());
+        if (keepLogs || !result.isOk()) {
+            out.println("evidence " + directory.saveEvidence(evidenceOf(report)));
+        }
+        out.flush();
     }
 
     private static Path evidenceOf(Path report) {
@@ -171,13 +182,14 @@ public final class DemoCommand implements Callable<Integer> {
                     "--report=" + report + ", allowed: a file in an existing, writable directory");
         }
         try {
-            return new DemoSettings(seconds, rate, chosenSeed, choose("--faults", faults, "on", "off").equals("on"),
+            return new DemoSettings(seconds, rate == null ? AutomaticRate.MAX_RATE : rate, chosenSeed,
+                    choose("--faults", faults, "on", "off").equals("on"),
                     kills, nodes, workers,
                     choose("--components", components, "embedded", "real").equals("real")
                             ? Components.REAL
                             : Components.EMBEDDED,
                     separate, report, PlantedBug.ofOption(choose("--plant", plant, PlantedBug.optionNames())),
-                    move || old != null, old, kinds(), tenants);
+                    move || old != null, old, kinds(), tenants, rate == null, keep, localWorkers);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(commandLine(), String.valueOf(e.getMessage()), e);
         }

@@ -31,12 +31,15 @@ import org.jspecify.annotations.Nullable;
  * @param old        the old engine, which speaks dtm's interface; null for a second Holdfast
  * @param kinds      the kinds of orders, used in turn
  * @param tenants    the number of tenants, 0 to 1000
+ * @param automaticRate whether the demo adapts the rate to the machine
+ * @param keep       whether the shop keeps running after a run that passed
+ * @param localWorkers the maximum number of workers that each node starts itself, 0 to 16
  */
 record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills, int nodes, int workers,
         Components components, boolean separate, Path report, PlantedBug plant, boolean move, @Nullable URI old,
-        List<OrderMode> kinds, int tenants) {
+        List<OrderMode> kinds, int tenants, boolean automaticRate, boolean keep, int localWorkers) {
     private static final int MOST_SECONDS = 3600;
-    private static final int MOST_RATE = 1000;
+    static final int MOST_RATE = 1000;
     private static final int MOST_KILLS = 20;
     private static final int MOST_NODES = 5;
     private static final int MOST_WORKERS = 16;
@@ -51,6 +54,10 @@ record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills,
         requireRange("--rate", rate, 1, MOST_RATE);
         requireRange("--kills", kills, 0, MOST_KILLS);
         requireRange("--workers", workers, 0, MOST_WORKERS);
+        requireRange("--local-workers", localWorkers, 0, MOST_WORKERS);
+        if (workers > 0 && localWorkers > 0) {
+            throw new IllegalArgumentException("--local-workers is not allowed with --workers " + workers);
+        }
         if (nodes < 1 || nodes > MOST_NODES || nodes % 2 == 0) {
             throw new IllegalArgumentException("--nodes=" + nodes + ", allowed: 1, 3 or 5");
         }
@@ -63,6 +70,9 @@ record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills,
             throw new IllegalArgumentException(
                     "--kinds is not allowed with --move, where the engine determines the kind");
         }
+        if (move && keep) {
+            throw new IllegalArgumentException("--keep is not allowed with --move");
+        }
         if (move && nodes != 1) {
             throw new IllegalArgumentException("--nodes=" + nodes + ", allowed: 1 with --move");
         }
@@ -70,6 +80,11 @@ record DemoSettings(int seconds, int rate, long seed, boolean faults, int kills,
             throw new IllegalArgumentException(
                     "--plant=" + plant.optionName() + ", allowed: with --components embedded only");
         }
+    }
+
+    DemoSettings withRate(int ordersPerSecond) {
+        return new DemoSettings(seconds, ordersPerSecond, seed, faults, kills, nodes, workers, components, separate,
+                report, plant, move, old, kinds, tenants, automaticRate, keep, localWorkers);
     }
 
     /** How many transactions have to be unfinished at a kill. At the first steps of a move there are few. */

@@ -44,7 +44,7 @@ record Mover(WorkDirectory directory, String mainClass, String journal, URI old,
     /** Steps after the first one, which a person takes. */
     private static final int STEPS = 5;
     /** Orders per second. With fewer, most of the run would pass until some of them belong to 5 %. */
-    private static final int ENOUGH_FOR_5 = 30;
+    static final int ENOUGH_FOR_5 = 30;
     private static final long LOOK_MILLIS = 2_000;
     private static final long COMMAND_SECONDS = 60;
     /** A contradiction that lasts for so long is no delay. */
@@ -70,7 +70,7 @@ record Mover(WorkDirectory directory, String mainClass, String journal, URI old,
             throws IOException {
         URI given = settings.old();
         URI old = given == null
-                ? Coordinator.start(directory, "old-engine", mainClass, 1, false, List.of()).urls().getFirst()
+                ? Coordinator.start(directory, "old-engine", mainClass, 1, "", List.of()).urls().getFirst()
                 : given;
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(journal);

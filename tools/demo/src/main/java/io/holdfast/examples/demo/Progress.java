@@ -7,9 +7,11 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
-/** Shows the progress of the run once a second: in place on a terminal, otherwise line by line. */
+/** Shows the progress of the run in one line that a terminal updates every second. A file gets a line every ten seconds. */
 final class Progress implements AutoCloseable {
-    private static final String CLEAR_REST = "\033[K";
+    /** Clears the line and disables wrapping while it is written: a carriage return cannot go back to an earlier row. */
+    private static final String IN_PLACE = "\r\033[K\033[?7l%s\033[?7h";
+    private static final int FILE_INTERVAL_SECONDS = 10;
 
     private final PrintWriter out;
     private final Tally tally;
@@ -51,8 +53,8 @@ final class Progress implements AutoCloseable {
     private void tick() {
         try {
             while (true) {
-                Thread.sleep(TimeUnit.SECONDS.toMillis(1));
                 show();
+                TimeUnit.SECONDS.sleep(isTerminal ? 1 : FILE_INTERVAL_SECONDS);
             }
         } catch (InterruptedException e) {
             // closed
@@ -61,12 +63,12 @@ final class Progress implements AutoCloseable {
 
     private void show() {
         String line = String.format(Locale.ROOT,
-                "%4d s  placed %6d  confirmed %6d  rejected %5d  unknown %4d  in flight %4d  kills %d",
+                "%4d s  placed %5d  confirmed %5d  rejected %5d  open %4d  kills %d",
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedAtNanos), tally.placedCount(),
-                tally.confirmedCount(), tally.rejectedCount(), tally.unknownCount(), tally.unfinishedCount(),
+                tally.confirmedCount(), tally.rejectedCount(), tally.unknownCount() + tally.unfinishedCount(),
                 kills.getAsInt());
         if (isTerminal) {
-            out.print("\r" + line + CLEAR_REST);
+            out.print(IN_PLACE.formatted(line));
         } else {
             out.println(line);
         }

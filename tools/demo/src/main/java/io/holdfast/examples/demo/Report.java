@@ -2,24 +2,17 @@ package io.holdfast.examples.demo;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.examples.fault.FaultCounts;
-import io.holdfast.examples.judge.Findings;
-import io.holdfast.examples.judge.SchemaIsolation;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /** The result of a run as {@code report.json} and as text. */
 final class Report {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final double MICROS_PER_MILLI = 1000;
-    private static final double MEDIAN = 50;
-    private static final double TAIL = 99;
 
     private final RunResult result;
     private final List<String> failures;
@@ -72,73 +65,10 @@ final class Report {
     }
 
     void print(PrintWriter out) {
-        Findings.Orders orders = result.findings().orders();
-        Findings.Safety safety = result.findings().safety();
-        long rejected = orders.rejectedByReason().values().stream().mapToLong(Long::longValue).sum();
-        line(out, "");
-        line(out, "orders   placed %d, confirmed %d, rejected %d %s, initially unknown %d, later resolved %d",
-                orders.placed(), orders.confirmed(), rejected, orders.rejectedByReason(), orders.unknown(),
-                orders.unknownResolved());
-        line(out, "safety   lost %d, duplicated %d, phantom %d, oversold %d, money drift %d cent, frozen left %d cent,"
-                + " reservations left %d, mixed decisions %d", safety.lost(), safety.duplicated(), safety.phantom(),
-                safety.oversold(), safety.moneyDriftCent(), safety.frozenLeftCent(), safety.reservationsLeft(),
-                safety.mixedDecisions());
-        result.findings().effects().forEach((service, effects) -> line(out, "effects  %-7s%s", service, effects));
-        printLatency(out, "tcc", result.tally().latencyMicros(true));
-        printLatency(out, "saga", result.tally().latencyMicros(false));
-        result.faults()
-                .forEach((kind, count) -> line(out, "fault    %-24s injected %5d, triggered %5d", kind.wireName(),
-                        count.injected(), count.hits()));
-        line(out,
-                "kills    coordinator %d, with %s transactions unfinished, recovered after %s ms; gateway %d, workers %d",
-                result.unfinishedAtKills().size(), result.unfinishedAtKills(), result.recoveriesMillis(),
-                result.gatewayKills(), result.workerKills());
-        MoveResult move = result.move();
-        if (move != null) {
-            line(out,
-                    "move     at %s after %d traffic changes (slowest: %d ms) and %d automatic rollbacks; orders:"
-                            + " old engine %d, new engine %d; mismatches %d",
-                    move.step(), move.switches(),
-                    move.slowestMillis(), move.back(), move.byOld(), move.byNew(), move.mismatches());
-        }
-        SchemaIsolation isolation = result.isolation();
-        if (isolation != null) {
-            line(out,
-                    "tenants  %d schemas per database, each with its own SQL user; rows %d, foreign rows %d, foreign grants %d",
-                    isolation.schemas(), isolation.rows(), isolation.foreignRows(), isolation.foreignGrants());
-        }
-        failures.forEach(failure -> line(out, "FAILED   %s", failure));
-        printConclusion(out, orders);
-        line(out, "verdict  %s (seed %d)", isOk() ? "ok" : "failed", result.settings().seed());
-        out.flush();
-    }
-
-    /** Summarises the run for readers who see only this text. */
-    private void printConclusion(PrintWriter out, Findings.Orders orders) {
-        line(out, "");
-        line(out, "%d orders were confirmed despite %d coordinator kills and %d triggered faults.",
-                orders.confirmed(), result.unfinishedAtKills().size(),
-                result.faults().values().stream().mapToLong(FaultCounts.Count::hits).sum());
-        line(out, isOk()
-                ? "The service databases show no lost, duplicated or stranded orders, stock or money."
-                : "Verification failed: see the lines that start with FAILED.");
+        new Summary(result, out).print();
     }
 
     private static ObjectNode latency(Histogram micros) {
-        return JSON.createObjectNode().put("count", micros.getTotalCount())
-                .put("p50", micros.getValueAtPercentile(MEDIAN) / MICROS_PER_MILLI)
-                .put("p99", micros.getValueAtPercentile(TAIL) / MICROS_PER_MILLI)
-                .put("max", micros.getMaxValue() / MICROS_PER_MILLI);
-    }
-
-    private static void printLatency(PrintWriter out, String mode, Histogram micros) {
-        line(out, "latency  %-4s p50 %.1f ms, p99 %.1f ms, max %.1f ms over %d orders, faults and kills included", mode,
-                micros.getValueAtPercentile(MEDIAN) / MICROS_PER_MILLI,
-                micros.getValueAtPercentile(TAIL) / MICROS_PER_MILLI, micros.getMaxValue() / MICROS_PER_MILLI,
-                micros.getTotalCount());
-    }
-
-    private static void line(PrintWriter out, String format, Object... values) {
-        out.println(String.format(Locale.ROOT, format, values));
+        return JSON.valueToTree(Latency.of(micros));
     }
 }

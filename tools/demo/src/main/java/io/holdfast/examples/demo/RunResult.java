@@ -30,7 +30,7 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
         List<Integer> unfinishedAtKills, int gatewayKills, int workerKills, List<Long> recoveriesMillis,
         int unfinishedAtEnd, @Nullable MoveResult move, @Nullable SchemaIsolation isolation) {
     /** With fewer orders it may be chance that a fault did not occur, or that no compensation was needed. */
-    private static final int ORDERS_FOR_EVERYTHING = 600;
+    static final int ORDERS_FOR_EVERYTHING = 600;
     /** Of so many orders at least one should succeed, whatever faults occur. */
     private static final int ORDERS_FOR_A_CONFIRMED_ONE = 20;
     /** A service that refuses more than so many orders for each confirmed one proves little. */
@@ -53,8 +53,10 @@ record RunResult(DemoSettings settings, Findings findings, Tally tally, Map<Faul
         if (orders.placed() != settings.orders()) {
             failures.add("placed=" + orders.placed() + ", expected: " + settings.orders());
         }
+        // A slow machine has to confirm as many orders as a fast one.
+        long offered = settings.automaticRate() ? settings.withRate(AutomaticRate.MAX_RATE).orders() : orders.placed();
         long leastConfirmed = settings.orders() >= ORDERS_FOR_A_CONFIRMED_ONE
-                ? Math.clamp(orders.placed() / MOST_PLACED_FOR_ONE_CONFIRMED, 1, ENOUGH_CONFIRMED)
+                ? Math.clamp(offered / MOST_PLACED_FOR_ONE_CONFIRMED, 1, ENOUGH_CONFIRMED)
                 : 0;
         if (orders.confirmed() < leastConfirmed) {
             // A service that refuses everything breaks no promise, but proves nothing.

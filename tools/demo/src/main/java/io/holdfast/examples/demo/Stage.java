@@ -16,6 +16,8 @@ import io.holdfast.examples.tenant.Tenant;
 import io.holdfast.examples.tenant.TenantTokens;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,9 +39,12 @@ import org.jspecify.annotations.Nullable;
  * @param evidence    the data that the judge checks
  * @param move        moves the orders from an old engine; null without a move
  * @param tokens      null without tenants
+ * @param backends    the databases of the services
+ * @param settingsFile the run-time settings of the coordinator; exists only with tenants or {@code --keep}
  */
 record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordinator, Workers workers,
-        Evidence evidence, @Nullable Mover move, @Nullable TenantTokens tokens) {
+        Evidence evidence, @Nullable Mover move, @Nullable TenantTokens tokens, Backends backends,
+        Path settingsFile) {
     private static final Duration START_WAIT = Duration.ofSeconds(60);
     /** The services are not measured: they are small and start quickly. */
     private static final List<String> SERVICE_JVM_FLAGS = List.of("--enable-native-access=ALL-UNNAMED",
@@ -61,6 +66,7 @@ record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordi
      */
     static Stage start(DemoSettings settings, WorkDirectory directory, String coordinatorMainClass)
             throws IOException, SQLException, MissingMeansException, InterruptedException {
+        Path settingsFile = new TenantTokens(directory.directory()).settingsFile();
         TenantTokens tokens = null;
         List<String> serverOptions = List.of();
         List<String> workerOptions = List.of();
@@ -68,11 +74,13 @@ record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordi
             tokens = new TenantTokens(directory.directory());
             tokens.declare(Tenant.first(settings.tenants()));
             serverOptions = List.of("--token-file", tokens.adminFile().toString(), "--settings",
-                    tokens.settingsFile().toString());
+                    settingsFile.toString());
             workerOptions = List.of("--token-file", tokens.workerFile().toString());
+        } else if (settings.keep()) {
+            serverOptions = List.of("--settings", Files.writeString(settingsFile, "version: 1\n").toString());
         }
         Coordinator coordinator = Coordinator.start(directory, coordinatorMainClass, settings.nodes(),
-                settings.workers() > 0, serverOptions);
+                workerConfig(settings), serverOptions);
         Workers workers = Workers.start(directory, coordinatorMainClass, settings.workers(), coordinator.urls(),
                 workerOptions);
         Backends backends = Backends.create(settings, directory);
@@ -89,7 +97,20 @@ record Stage(Map<MallService, URI> services, Gateway gateway, Coordinator coordi
         Gateway gateway = Gateway.start(directory, GATEWAY_JVM_FLAGS, gatewayArguments);
         return new Stage(services, gateway, coordinator, workers, new Evidence(backends.url(MallService.ORDER),
                 backends.url(MallService.PAY), backends.url(MallService.STOCK), backends.url(MallService.COUPON),
-                backends.redisPort(), directory.resolve("journal.jsonl")), move, tokens);
+                backends.redisPort(), directory.resolve("journal.jsonl")), move, tokens, backends, settingsFile);
+    }
+
+    private static String workerConfig(DemoSettings settings) {
+        if (settings.workers() > 0) {
+            return "workers:\n  required: true\n";
+        }
+        return settings.localWorkers() == 0
+                ? ""
+                : "workers:\n  local: {min: 1, max: " + settings.localWorkers() + "}\n";
+    }
+
+    URI consoleUrl() {
+        return coordinator.urls().getFirst().resolve("/console/");
     }
 
     /** The credentials with which the demo observes the coordinator. */

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 public final class FaultPlan {
     /** Prefix of request ids that meet no faults. */
     public static final String UNDISTURBED = "warm-up-";
+    /** The request id of the order that the user repairs. It meets no planned faults either. */
+    public static final String STUCK = "A-4711";
 
     /** Faults end after this many attempts, so that a retry gets through and the run can end. */
     private static final int FAULTY_ATTEMPTS = 2;
@@ -55,7 +57,7 @@ public final class FaultPlan {
      * @return the fault, or null for an undisturbed call
      */
     public @Nullable FaultKind ofBranchCall(String gid, String branchId, Operation operation, int attempt) {
-        if (gid.contains(UNDISTURBED)) {
+        if (isExempt(gid)) {
             return null;
         }
         Rate lasting = lastingFault(operation);
@@ -79,8 +81,12 @@ public final class FaultPlan {
 
     /** Whether the coordinator's answer to this request of the client is discarded. */
     public boolean losesCoordinatorReply(String gid, String request, int attempt) {
-        return attempt <= FAULTY_ATTEMPTS && !gid.contains(UNDISTURBED)
+        return attempt <= FAULTY_ATTEMPTS && !isExempt(gid)
                 && draw(gid, request, Integer.toString(attempt), "answer") < lostAnswers.permille;
+    }
+
+    private static boolean isExempt(String gid) {
+        return gid.contains(UNDISTURBED) || gid.endsWith(STUCK);
     }
 
     private @Nullable Rate lastingFault(Operation operation) {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Processes each request once. A client that repeats it meanwhile waits for the same outcome; later the coordinator knows the outcome.
  * Nothing here blocks: workers do the slow parts, and refusing a request costs only a lookup. Thread-safe.
  */
-final class OrderDesk {
+public final class OrderDesk {
     /** Limit for requests that wait for the order of an earlier attempt: each uses memory while the coordinator is down. */
     static final int MOST_WAITING = 500;
     /** Limit for simultaneous queries to the coordinator: after a failure thousands of clients ask, and orders have priority. */
@@ -46,7 +46,7 @@ final class OrderDesk {
     }
 
     /** The gid for a request: the same for every mode, so that one request cannot become two orders. */
-    static String gidOf(String requestId) {
+    public static String gidOf(String requestId) {
         String tenant = Tenant.of(requestId).prefix();
         return tenant + GID_PREFIX + requestId.substring(tenant.length());
     }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class PatientCoordinator {
     /** Deadline of a TCC; long enough for repeated Trys and one restart of the coordinator. */
     private static final long DEADLINE_MILLIS = 30_000;
+    /** The stuck order needs attention after ten attempts, which would take minutes with the default backoff. */
+    private static final Duration STUCK_BACKOFF = Duration.ofMillis(10);
     private static final int PATIENCE_SECONDS = 25;
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long LONGEST_PAUSE_MILLIS = 800;
@@ -45,7 +47,9 @@ final class PatientCoordinator {
     }
 
     Reply begin(String gid, List<Branch> branches) throws InterruptedException {
-        return ask(gid, "begin", () -> rest.begin(gid, DEADLINE_MILLIS, branches));
+        return ask(gid, "begin", () -> gid.endsWith(FaultPlan.STUCK)
+                ? rest.begin(gid, DEADLINE_MILLIS, branches, STUCK_BACKOFF)
+                : rest.begin(gid, DEADLINE_MILLIS, branches));
     }
 
     /** As {@link #begin}, without patience. */

@@ -13,19 +13,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Places orders at a fixed rate, regardless of earlier answers (open loop), so that a slow coordinator cannot slow down its own
- * measurement. {@link #run()} is for one thread, the other methods are thread-safe.
+ * measurement, unless {@link #pauseAt} sets a limit. {@link #run()} is for one thread, the other methods are thread-safe.
  */
 public final class LoadGenerator {
     private static final long LONGEST_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Market market;
     private final Client client;
+    private final Tally tally;
     private final int orders;
     private final long intervalNanos;
     private final AtomicInteger begun = new AtomicInteger();
+    private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger releasedUpTo = new AtomicInteger();
     private final AtomicInteger heldBack = new AtomicInteger();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private volatile int maxOpen = Integer.MAX_VALUE;
 
     /**
      * @param watch         is notified of every confirmed order
@@ -36,6 +39,7 @@ public final class LoadGenerator {
             int orders, int ratePerSecond) {
         this.market = market;
         this.client = new Client(market.catalogue(), gateway, journal, tally, watch);
+        this.tally = tally;
         this.orders = orders;
         this.intervalNanos = TimeUnit.SECONDS.toNanos(1) / ratePerSecond;
     }
@@ -47,14 +51,22 @@ public final class LoadGenerator {
             for (int i = 0; i < orders && failure.get() == null; i++) {
                 OrderRequest order = market.order(i);
                 long dueAtNanos = awaitTurn(i, startedAtNanos + i * intervalNanos);
+                long pausedNanos = awaitCapacity(i);
+                startedAtNanos += pausedNanos;
                 begun.set(i + 1);
-                clients.execute(() -> place(order, dueAtNanos));
+                open.incrementAndGet();
+                clients.execute(() -> place(order, dueAtNanos + pausedNanos));
             }
         }
         Throwable first = failure.get();
         if (first != null) {
             throw new IllegalStateException("a client of the load generator failed", first);
         }
+    }
+
+    /** Postpones all further orders while so many clients wait for an outcome. {@link #placeAtOnce} ignores the limit. */
+    public void pauseAt(int openOrders) {
+        maxOpen = openOrders;
     }
 
     /**
@@ -97,6 +109,19 @@ public final class LoadGenerator {
         }
     }
 
+    /** Returns the nanoseconds that the order had to wait. */
+    private long awaitCapacity(int index) throws InterruptedException {
+        long pausedNanos = 0;
+        while (open.get() >= maxOpen && index >= releasedUpTo.get()) {
+            long beforeNanos = System.nanoTime();
+            TimeUnit.NANOSECONDS.sleep(LONGEST_PARK_NANOS);
+            long sleptNanos = System.nanoTime() - beforeNanos;
+            tally.addPause(sleptNanos);
+            pausedNanos += sleptNanos;
+        }
+        return pausedNanos;
+    }
+
     private void place(OrderRequest order, long dueAtNanos) {
         try {
             client.buy(order, dueAtNanos);
@@ -105,6 +130,8 @@ public final class LoadGenerator {
             failure.compareAndSet(null, e);
         } catch (RuntimeException e) {
             failure.compareAndSet(null, e);
+        } finally {
+            open.decrementAndGet();
         }
     }
 }

@@ -2,8 +2,10 @@ package io.holdfast.examples.load;
 
 import io.holdfast.examples.journal.Told;
 import io.holdfast.examples.market.OrderMode;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -16,6 +18,7 @@ public final class Tally {
     private final AtomicInteger confirmed = new AtomicInteger();
     private final AtomicInteger rejected = new AtomicInteger();
     private final AtomicInteger unknown = new AtomicInteger();
+    private final AtomicLong pausedNanos = new AtomicLong();
     private final Histogram tccMicros = new ConcurrentHistogram(LONGEST_MICROS, DIGITS);
     private final Histogram sagaMicros = new ConcurrentHistogram(LONGEST_MICROS, DIGITS);
 
@@ -33,6 +36,15 @@ public final class Tally {
     void resolved(Told told) {
         counter(told).incrementAndGet();
         unknown.decrementAndGet();
+    }
+
+    void addPause(long nanos) {
+        pausedNanos.addAndGet(nanos);
+    }
+
+    /** For how long the load has waited for open orders. */
+    public Duration paused() {
+        return Duration.ofNanos(pausedNanos.get());
     }
 
     public int placedCount() {

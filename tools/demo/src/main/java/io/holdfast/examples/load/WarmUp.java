@@ -6,6 +6,7 @@ import io.holdfast.examples.market.Market;
 import io.holdfast.examples.market.OrderRequest;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
 /**
@@ -29,10 +30,18 @@ public final class WarmUp {
         this.gateway = gateway;
     }
 
-    /** Places the orders and waits until they are rejected; {@link FaultPlan#UNDISTURBED} protects their calls from faults. */
-    public void run() {
-        inParallel(Market.HOPELESS_ORDERS, i -> place(market.hopelessOrder(i)));
+    /**
+     * Places the orders and waits until they are rejected; {@link FaultPlan#UNDISTURBED} protects their calls from faults.
+     *
+     * @return the orders per second of the second half, which runs on warm code
+     */
+    public double run() {
+        int half = Market.HOPELESS_ORDERS / 2;
+        inParallel(half, i -> place(market.hopelessOrder(i)));
         inParallel(REFUSALS, i -> beRefused(market.impossibleOrder(i)));
+        long startedAtNanos = System.nanoTime();
+        inParallel(half, i -> place(market.hopelessOrder(half + i)));
+        return (double) TimeUnit.SECONDS.toNanos(half) / (System.nanoTime() - startedAtNanos);
     }
 
     private static void inParallel(int count, IntConsumer work) {

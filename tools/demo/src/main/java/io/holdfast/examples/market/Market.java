@@ -61,6 +61,26 @@ public final class Market {
                 mode(index));
     }
 
+    /** An order after the run, when hot items and coupons are used up. */
+    public OrderRequest additionalOrder(int index) {
+        OrderRequest next = order(orders + index);
+        return affordable(next.requestId(), next.mode());
+    }
+
+    /** The order that the user repairs. */
+    public OrderRequest stuckOrder() {
+        return affordable(tenant(0).prefix() + FaultPlan.STUCK, OrderMode.TCC);
+    }
+
+    private OrderRequest affordable(String requestId, OrderMode mode) {
+        return new OrderRequest(requestId, 1 + pick(RICH_USERS, requestId, "user"), coldSku(requestId), 1, null, mode);
+    }
+
+    /** The tenants that place orders; only {@link Tenant#NONE} in a run without tenants. */
+    List<Tenant> tenants() {
+        return tenants;
+    }
+
     /** An order that must be rejected for lack of money, with an id that meets no faults. */
     public OrderRequest hopelessOrder(int index) {
         return new OrderRequest(tenant(index).prefix() + FaultPlan.UNDISTURBED + index, penniless(index),
@@ -124,7 +144,11 @@ public final class Market {
     private long sku(String requestId) {
         return permille(requestId, "hot") < HOT_ORDERS_PERMILLE
                 ? 1 + pick(Catalogue.HOT_SKUS, requestId, "sku")
-                : 1 + Catalogue.HOT_SKUS + pick(Catalogue.COLD_SKUS, requestId, "sku");
+                : coldSku(requestId);
+    }
+
+    private long coldSku(String requestId) {
+        return 1 + Catalogue.HOT_SKUS + pick(Catalogue.COLD_SKUS, requestId, "sku");
     }
 
     private int qty(String requestId) {

@@ -58,8 +58,27 @@ public final class OpeningStock {
 
     /** Issues all coupons. */
     public static void issueCoupons(Market market, Tenant tenant, Connection coupon) throws SQLException {
+        issue(market, tenant, market.couponOwners(tenant), coupon);
+    }
+
+    /** Adds the hot items and coupons that a run with more orders needs. The warm-up uses neither, so it may have run. */
+    public static void enlarge(Market provisioned, Market larger, Connection stock, Connection coupon)
+            throws SQLException {
+        Catalogue catalogue = larger.catalogue();
+        for (Tenant tenant : larger.tenants()) {
+            for (long skuId : catalogue.skus().filter(catalogue::isHot).toArray()) {
+                StockTables.restock(stock, tenant, skuId, catalogue.initialQty(skuId));
+            }
+            Map<String, Long> owners = larger.couponOwners(tenant);
+            owners.keySet().removeAll(provisioned.couponOwners(tenant).keySet());
+            issue(larger, tenant, owners, coupon);
+        }
+    }
+
+    private static void issue(Market market, Tenant tenant, Map<String, Long> owners, Connection coupon)
+            throws SQLException {
         coupon.setAutoCommit(false);
-        for (Map.Entry<String, Long> owned : market.couponOwners(tenant).entrySet()) {
+        for (Map.Entry<String, Long> owned : owners.entrySet()) {
             CouponTables.issue(coupon, tenant, owned.getKey(), owned.getValue(),
                     market.catalogue().faceCent(owned.getKey()));
         }

@@ -44,8 +44,10 @@ public final class ParticipantServer implements AutoCloseable {
                 .service("/faults", (context, request) -> HttpResponse.of(MediaType.JSON_UTF_8, Replies.json(counts)))
                 .service("/under-way", (context, request) -> HttpResponse.of(MediaType.JSON_UTF_8,
                         Replies.underWay(faults == null ? 0 : faults.underWay())));
+        ManualFaults controlled = new ManualFaults(store);
+        controlled.addControls(builder);
         for (Route route : routes) {
-            builder.service(route.path(), new BranchEndpoint(route, store, faults, workers));
+            builder.service(route.path(), new BranchEndpoint(route, controlled, faults, workers));
         }
         Server server = builder.build();
         server.start().join();

@@ -59,6 +59,18 @@ public final class RestClient {
 
     /** Begins a TCC with all its branches. If it exists already, the answer is its present state. */
     public Reply begin(String gid, long deadlineMillis, List<Branch> branches) throws InterruptedException {
+        return post(gid, "transactions", tcc(gid, deadlineMillis, branches));
+    }
+
+    /** Begins a TCC whose calls are retried with this initial backoff. */
+    public Reply begin(String gid, long deadlineMillis, List<Branch> branches, Duration backoff)
+            throws InterruptedException {
+        ObjectNode body = tcc(gid, deadlineMillis, branches);
+        body.putObject("policy").put("retryBaseMillis", backoff.toMillis());
+        return post(gid, "transactions", body);
+    }
+
+    private static ObjectNode tcc(String gid, long deadlineMillis, List<Branch> branches) {
         ObjectNode body = JSON.createObjectNode().put("gid", gid).put("mode", "tcc").put("deadlineMillis",
                 deadlineMillis);
         ArrayNode list = body.putArray("branches");
@@ -67,7 +79,7 @@ public final class RestClient {
                     .put("cancel", branch.cancel().toString())
                     .putRawValue("payload", new RawValue(branch.payload()));
         }
-        return post(gid, "transactions", body);
+        return body;
     }
 
     /** Decides to confirm. */
@@ -91,6 +103,12 @@ public final class RestClient {
     /** Queries the state of a transaction. */
     public Reply get(String gid) throws InterruptedException {
         return toReply(request(gid, "transactions/" + encode(gid), answerWait).GET());
+    }
+
+    /** Whether the transaction is among the first that need attention. */
+    public boolean needsAttention(String gid) throws IOException, InterruptedException {
+        return JSON.readTree(send(request(gid, "transactions?needsAttention=true", answerWait).GET()).body())
+                .findValuesAsText("gid").contains(gid);
     }
 
     /** The number of unfinished transactions; empty if the coordinator does not answer. */

@@ -70,6 +70,17 @@ public final class StockTables {
         }
     }
 
+    /** Replaces the initial stock of an item that has not been ordered yet. */
+    public static void restock(Connection connection, Tenant tenant, long skuId, long qty) throws SQLException {
+        try (PreparedStatement update = connection.prepareStatement(
+                "UPDATE " + schema(tenant) + ".sku SET initial_qty = ?, available = ? WHERE sku_id = ?")) {
+            update.setLong(1, qty);
+            update.setLong(2, qty);
+            update.setLong(3, skuId);
+            update.executeUpdate();
+        }
+    }
+
     /** The goods that many orders request at once. */
     static Set<Long> hotSkus(Connection connection) throws SQLException {
         Set<Long> skus = new TreeSet<>();

@@ -18,7 +18,7 @@ class DemoCommandTest {
             "--kills,-1,0 to 20", "--faults,maybe,'on, off'", "--components,docker,'embedded, real'",
             "--plant,nothing,'none, double-confirm, no-fence-cancel, no-fence, cancel-tries-again, lost-update, wrong-refund,'",
             "--tenants,-1,0 to 1000", "--tenants,1001,0 to 1000", "--kinds,xa,'tcc, saga, mixed'",
-            "--seed,x,seed",
+            "--seed,x,seed", "--local-workers,17,0 to 16",
             "--report,/no/such/place/r.json,file"})
     void aWrongOptionIsAUsageErrorThatSaysWhatIsAllowed(String option, String value, String message) {
         assertThat(execute(option + "=" + value)).isEqualTo(2);
@@ -41,7 +41,8 @@ class DemoCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--tenants=2,--move", "--tenants=2,--components=real", "--kinds=mixed,--move"})
+    @CsvSource({"--tenants=2,--move", "--tenants=2,--components=real", "--kinds=mixed,--move", "--keep,--move",
+            "--local-workers=2,--workers=1"})
     void unsupportedCombinationIsAUsageError(String first, String second) {
         assertThat(execute(first, second)).isEqualTo(2);
         assertThat(errors.toString().lines().findFirst().orElseThrow()).contains(second.replace('=', ' '));

@@ -57,6 +57,6 @@ class KillPlanTest {
     private static DemoSettings settings(long seed, int kills, int workers) {
         return new DemoSettings(60, 60, seed, true, kills, 1, workers, Components.EMBEDDED, false,
                 Path.of("report.json"),
-                PlantedBug.NONE, false, null, Market.DEFAULT_KINDS, 0);
+                PlantedBug.NONE, false, null, Market.DEFAULT_KINDS, 0, false, false, 0);
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.examples.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.Operation;
 import io.holdfast.examples.fault.FaultCounts;
 import io.holdfast.examples.fault.FaultKind;
@@ -9,6 +10,8 @@ import io.holdfast.examples.fault.PlantedBug;
 import io.holdfast.examples.judge.Findings;
 import io.holdfast.examples.load.Tally;
 import io.holdfast.examples.market.Market;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -29,6 +32,7 @@ class RunResultTest {
             Arrays.stream(Operation.values()).collect(Collectors.toMap(Operation::name, operation -> 1L)));
 
     private List<Integer> unfinishedAtKills = List.of();
+    private boolean automaticRate;
 
     @Test
     void aRunInWhichEverythingHappenedAndNothingBrokeHasNotFailed() {
@@ -70,6 +74,34 @@ class RunResultTest {
                 .startsWith("only 3 transactions were unfinished at a kill");
     }
 
+    @Test
+    void automaticRateDoesNotLowerTheRequiredConfirmations() {
+        automaticRate = true;
+
+        assertThat(result(ORDERS, 179).failures()).containsExactly("confirmed=179 of 600, allowed: at least 180");
+    }
+
+    @Test
+    void summaryFitsATerminalAndShowsFailures() {
+        unfinishedAtKills = List.of(25, 31);
+        StringWriter text = new StringWriter();
+
+        new Report(result(ORDERS, 0)).print(new PrintWriter(text));
+
+        assertThat(text.toString()).doesNotContain("{", "[").contains("1   0.2%  insufficient stock", "25, 31",
+                "FAILED   confirmed=0", "verdict  failed");
+        assertThat(text.toString().lines()).allMatch(line -> line.length() <= 80);
+    }
+
+    @Test
+    void reportKeepsItsFields() {
+        JsonNode report = new Report(result(ORDERS, ORDERS)).json();
+
+        assertThat(report.fieldNames()).toIterable().containsExactly("seed", "seconds", "orders", "safety",
+                "latencyMs", "faults", "coordinator", "details", "verdict");
+        assertThat(report.at("/latencyMs/tcc")).hasToString("{\"count\":0,\"p50\":0.0,\"p99\":0.0,\"max\":0.0}");
+    }
+
     private RunResult result(long placed, long confirmed) {
         return result(ORDERS, placed, confirmed);
     }
@@ -85,7 +117,7 @@ class RunResultTest {
         return new RunResult(
                 new DemoSettings(SECONDS, askedFor / SECONDS, 1, true, 0, 1, 0, Components.EMBEDDED, false,
                         Path.of("report.json"),
-                        PlantedBug.NONE, false, null, Market.DEFAULT_KINDS, 0),
+                        PlantedBug.NONE, false, null, Market.DEFAULT_KINDS, 0, automaticRate, false, 0),
                 findings, new Tally(), faults, unfinishedAtKills, 0, 0, List.of(), 0, null, null);
     }
 }

@@ -11,6 +11,7 @@ import io.holdfast.examples.market.Market;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -30,6 +31,7 @@ class LoadGeneratorTest {
 
     private final ExecutorService runner = Executors.newVirtualThreadPerTaskExecutor();
     private final Tally tally = new Tally();
+    private volatile CompletableFuture<Boolean> responding = CompletableFuture.completedFuture(true);
     private Server gateway;
     private GatewayClient client;
     private JournalWriter journal;
@@ -38,8 +40,10 @@ class LoadGeneratorTest {
     @BeforeEach
     void start() throws Exception {
         gateway = Server.builder().http(new InetSocketAddress("127.0.0.1", 0))
-                .service("/orders", (context, request) -> HttpResponse.of(HttpStatus.CONFLICT, MediaType.JSON_UTF_8,
-                        "{\"outcome\":\"REJECTED\",\"reason\":\"closed\"}"))
+                .service("/orders",
+                        (context, request) -> HttpResponse
+                                .of(responding.thenApply(_ -> HttpResponse.of(HttpStatus.CONFLICT, MediaType.JSON_UTF_8,
+                                        "{\"outcome\":\"REJECTED\",\"reason\":\"closed\"}"))))
                 .build();
         gateway.start().join();
         journal = new JournalWriter(place.resolve("journal"));
@@ -81,6 +85,24 @@ class LoadGeneratorTest {
 
         loading.get(WAIT_SECONDS, TimeUnit.SECONDS);
         assertThat(tally.placedCount()).isEqualTo(ORDERS);
+    }
+
+    @Test
+    void loadPausesAtTheLimitOfOpenOrdersExceptForBursts() throws Exception {
+        responding = new CompletableFuture<>();
+        load.pauseAt(5);
+        Future<?> loading = begin();
+
+        while (tally.paused().isZero() && tally.placedCount() < ORDERS && !loading.isDone()) {
+            Thread.yield();
+        }
+        awaitPlaced(5);
+        load.placeAtOnce(3);
+        awaitPlaced(8);
+        responding.complete(true);
+
+        loading.get(WAIT_SECONDS, TimeUnit.SECONDS);
+        assertThat(tally.rejectedCount()).isEqualTo(ORDERS);
     }
 
     private Future<?> begin() {
