@@ -9,15 +9,19 @@ import io.holdfast.testkit.component.Components;
 import io.holdfast.testkit.component.MariaDbServer;
 import io.holdfast.testkit.component.RedisServer;
 import io.holdfast.tests.process.DocumentShell;
+import io.holdfast.tests.process.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,7 +54,8 @@ class DemoPageIT {
 
     @Test
     void everyBlockIsTestedHereAndThereIsNoSql() throws IOException {
-        assertThat(blocks.keySet()).containsExactlyInAnyOrder("short", "group", "move", "real", "mixed", "tenants");
+        assertThat(blocks.keySet()).containsExactlyInAnyOrder("short", "group", "move", "real", "mixed", "tenants",
+                "keep");
         assertThat(DocumentShell.blocks(PAGE, "demo", "sql")).isEmpty();
     }
 
@@ -110,11 +115,61 @@ class DemoPageIT {
         assertThat(report.path("coordinator").path("kills").asInt()).isEqualTo(1);
     }
 
+    /** With tenants, the commands need a token. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "--tenants 2"})
+    @Tag("nightly")
+    @Timeout(900)
+    void printedCommandsRepairTheStuckOrder(String options) throws Exception {
+        shell.useExplicitAddresses();
+        Process demo = shell.run("keep", "exec " + blocks.getOrDefault("keep", "false").strip() + " " + options);
+        try {
+            String output = awaitOutput(demo, "The shop keeps running");
+            String retry = find(output, "(\\./holdfast tx retry .*)");
+            String show = find(output, "(\\./holdfast tx show .*)");
+            assertThat(execute("console", "curl -fsS " + find(output, "console +(\\S+)"))).contains("<html");
+            assertThat(execute("invalid", ". ./report.json.env; curl -sS -X PUT $load/rate -d 1001"))
+                    .contains("0 to 1000");
+
+            execute("early-retry", retry);
+            assertThat(execute("show", show)).contains("CONFIRMING", "risk review");
+            assertThat(shell.said("keep")).doesNotContain("recheck");
+            // An automatic retry may finish the order first, and the command then has nothing to do.
+            execute("repair",
+                    find(output, "(curl .*)") + "\n" + retry + " || " + show + " | grep 'all branches took effect'");
+
+            JsonNode orders = new ObjectMapper().readTree(place.resolve("report.json").toFile()).path("orders");
+            assertThat(awaitOutput(demo, "none unfinished")).contains("recheck  ok: %s orders placed, %s confirmed"
+                    .formatted(orders.path("placed").asInt() + 1, orders.path("confirmed").asInt() + 1));
+        } finally {
+            demo.destroy();
+            demo.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS);
+            System.out.println(shell.said("keep"));
+        }
+        assertThat(place.resolve("report.json.env")).doesNotExist();
+    }
+
+    private String awaitOutput(Process demo, String text) throws Exception {
+        Eventually.holds(text, Duration.ofSeconds(2 * LIMIT_SECONDS),
+                () -> shell.said("keep").contains(text) || !demo.isAlive());
+        assertThat(shell.said("keep")).contains(text);
+        return shell.said("keep");
+    }
+
+    private static String find(String output, String pattern) {
+        return Pattern.compile(pattern).matcher(output).results().findFirst().orElseThrow().group(1);
+    }
+
     private JsonNode run(String block) throws Exception {
-        Process process = shell.run(block, "set -e\n" + blocks.getOrDefault(block, "exit 1"));
+        execute(block, blocks.getOrDefault(block, "exit 1"));
+        return new ObjectMapper().readTree(Files.readString(place.resolve("report.json")));
+    }
+
+    private String execute(String block, String commands) throws Exception {
+        Process process = shell.run(block, "set -e\n" + commands);
         assertThat(process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)).as("%s ends: %s", block, shell.said(block))
                 .isTrue();
         assertThat(process.exitValue()).as("%s said: %s", block, shell.said(block)).isZero();
-        return new ObjectMapper().readTree(Files.readString(place.resolve("report.json")));
+        return shell.said(block);
     }
 }

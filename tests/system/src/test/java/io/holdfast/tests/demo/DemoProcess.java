@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** {@code holdfast demo} in a JVM of its own, with the class path and the flags of the launcher, in a directory of its own. */
 final class DemoProcess {
@@ -36,8 +37,21 @@ final class DemoProcess {
     }
 
     static DemoProcess start(Path directory, Map<String, String> environment, String... options) throws IOException {
+        return start(List.of(), directory, environment, options);
+    }
+
+    /** Starts a run whose processes all share one of the cores that this process may use. */
+    static DemoProcess startOnOneCore(Path directory, String... options) throws IOException {
+        String core = Pattern.compile("Cpus_allowed_list:\\s*(\\d+)")
+                .matcher(Files.readString(Path.of("/proc/self/status")))
+                .results().findFirst().orElseThrow().group(1);
+        return start(List.of("taskset", "-c", core), directory, Map.of(), options);
+    }
+
+    private static DemoProcess start(List<String> wrapper, Path directory, Map<String, String> environment,
+            String... options) throws IOException {
         Path temporary = Files.createDirectory(directory.resolve("tmp"));
-        List<String> command = new ArrayList<>();
+        List<String> command = new ArrayList<>(wrapper);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(JVM_FLAGS);
         command.addAll(StartupCache.options(ServerProcess.classPath(), JVM_FLAGS));
