@@ -30,10 +30,18 @@ public final class DocumentShell implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(endWithJvm);
         script("holdfast", "case \"$1 $2\" in\nserver*) set -- \"$@\" --port " + port
                 + " ;;\n'store backup' | 'tx '[a-z]*) "
-                + "set -- \"$@\" --server http://127.0.0.1:" + port + " ;;\nesac\nexec "
-                + Path.of(System.getProperty("java.home"), "bin", "java")
+                + "set -- \"$@\" --server http://127.0.0.1:" + port + " ;;\nesac\n" + launch());
+    }
+
+    /** Makes {@code ./holdfast} pass its arguments unchanged, for commands that name their server. */
+    public void useExplicitAddresses() throws IOException {
+        script("holdfast", launch());
+    }
+
+    private static String launch() throws IOException {
+        return "exec " + Path.of(System.getProperty("java.home"), "bin", "java")
                 + " " + String.join(" ", ServerProcess.startupFlags()) + " -XX:TieredStopAtLevel=1 -cp '"
-                + ServerProcess.classPathWithTools() + "' " + Holdfast.class.getName() + " \"$@\"");
+                + ServerProcess.classPathWithTools() + "' " + Holdfast.class.getName() + " \"$@\"";
     }
 
     /**
