@@ -3,7 +3,6 @@ package io.holdfast.server.api.rest;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import io.holdfast.api.ErrorCode;
-import io.holdfast.core.Branch;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.NativeOperations;
@@ -11,13 +10,11 @@ import io.holdfast.protocol.Answers;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Returns the payload or Try result of a branch. The bytes are wrapped in JSON, so that no browser interprets them. */
 final class PayloadHandler {
 
-    private static final String BRANCH_ID = "branchId";
     private static final byte[] NONE = {};
 
     private final NativeOperations operations;
@@ -27,18 +24,18 @@ final class PayloadHandler {
     }
 
     CompletableFuture<AggregatedHttpResponse> payload(RestRequest request) {
-        String branchId = branchId(request);
+        String branchId = NamedBranch.id(request, NamedBranch.query(request));
         return operations.find(request.coordinator(), request.gid()).thenApplyAsync(view -> {
-            int index = indexOf(view.transaction(), branchId);
+            int index = NamedBranch.indexOf(view.transaction(), branchId);
             return response(view.transaction().branches().get(index).payloadBytes(), view.bodies().get(index));
         }, request.readers());
     }
 
     CompletableFuture<AggregatedHttpResponse> tryResult(RestRequest request) {
-        String branchId = branchId(request);
+        String branchId = NamedBranch.id(request, NamedBranch.query(request));
         return operations.find(request.coordinator(), request.gid()).thenCompose(view -> {
             Transaction transaction = view.transaction();
-            int index = indexOf(transaction, branchId);
+            int index = NamedBranch.indexOf(transaction, branchId);
             int size = transaction.branches().get(index).tryResultBytes();
             if (size < 0) {
                 throw new ApiProblem(ErrorCode.NOT_FOUND, "branch " + ApiProblem.shown(branchId) + " has no Try result",
@@ -51,23 +48,6 @@ final class PayloadHandler {
                                     ? response(size, NONE)
                                     : response(result.sizeBytes(), result.bytes()), request.readers());
         });
-    }
-
-    /** Like a gid, it can be moved to the query: see {@link NamedGid}. */
-    private static String branchId(RestRequest request) {
-        String inPath = request.path(BRANCH_ID);
-        String inQuery = request.query(inPath.equals(NamedGid.IN_THE_QUERY) ? Set.of(BRANCH_ID) : Set.of(), Set.of())
-                .text(BRANCH_ID);
-        return inQuery.isEmpty() ? inPath : inQuery;
-    }
-
-    private static int indexOf(Transaction transaction, String branchId) {
-        Branch branch = transaction.branch(branchId);
-        if (branch == null) {
-            throw new ApiProblem(ErrorCode.NOT_FOUND,
-                    "transaction " + transaction.gid() + " has no branch " + ApiProblem.shown(branchId), null, null);
-        }
-        return transaction.branches().indexOf(branch);
     }
 
     /** @param content empty if it has been discarded */

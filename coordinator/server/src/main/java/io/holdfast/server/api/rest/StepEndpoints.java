@@ -4,10 +4,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.server.ServerBuilder;
-import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.PendingCall;
-import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.protocol.Answers;
 import io.holdfast.rpc.v1.DescribeReply;
 import io.holdfast.rpc.v1.DescribeRequest;
@@ -19,9 +17,7 @@ import io.holdfast.server.http.Entrance;
 import io.holdfast.server.worker.WorkflowSteps;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the steps of Java workflows, which are stored in the databases of their services. */
@@ -48,28 +44,20 @@ public final class StepEndpoints {
     }
 
     private CompletableFuture<AggregatedHttpResponse> list(RestRequest request) {
-        QueryFields fields = request.query(Set.of("after", "limit"), Set.of());
-        DescribeRequest.Builder page = DescribeRequest.newBuilder().setBranchId(request.path("branchId"))
+        QueryFields fields = NamedBranch.query(request, "after", "limit");
+        DescribeRequest.Builder page = DescribeRequest.newBuilder().setBranchId(NamedBranch.id(request, fields))
                 .setAfter(fields.number("after", 0, 0, Integer.MAX_VALUE))
                 .setLimit(fields.number("limit", DEFAULT_LIMIT, 1, MAX_LIMIT))
                 .setIncludeResults(request.caller().isOperator());
         return api.operations().find(request.coordinator(), request.gid()).thenCompose(view -> {
             Transaction transaction = view.transaction();
-            int index = indexOf(transaction, page.getBranchId());
+            int index = NamedBranch.indexOf(transaction, page.getBranchId());
             DescribeRequest query = page.setGid(transaction.gid())
                     .setUrl(transaction.branches().get(index).forwardUrl()).build();
             String waitsUntil = transaction.isPaused() ? null : endOfWait(new Diagnosis(view).call(index));
             return steps.describe(transaction, query).thenApplyAsync(
                     result -> RestAnswers.ok(json(query, result).put("waitsUntil", waitsUntil)), request.readers());
         });
-    }
-
-    private static int indexOf(Transaction transaction, String branchId) {
-        return IntStream.range(0, transaction.branches().size())
-                .filter(index -> transaction.branches().get(index).branchId().equals(branchId)).findFirst()
-                .orElseThrow(
-                        () -> new ApiProblem(ErrorCode.NOT_FOUND, "transaction " + ApiProblem.shown(transaction.gid())
-                                + " has no branch " + ApiProblem.shown(branchId), null, null));
     }
 
     /** Null unless the participant has asked to be called again later. */
