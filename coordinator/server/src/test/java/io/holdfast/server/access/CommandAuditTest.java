@@ -137,4 +137,16 @@ class CommandAuditTest {
         assertThat(audit.lines.getLast()).containsEntry("actor", "bob");
         assertThat(trailActor()).isEqualTo("jwt/bob");
     }
+
+    @Test
+    void actorOfAConsoleSessionReplacesTheClaimedActor() {
+        String signIn = "{\"actor\":\"eve\",\"token\":\"" + TestServer.TOKEN + "\"}";
+        String cookie = server.post("/api/v1/session", signIn).response().headers().allValues("set-cookie").getFirst();
+        assertThat(audit.lines.getLast()).containsEntry("command", "sign-in").containsEntry("actor", "eve");
+        begin("g1");
+
+        server.post(PAUSE, BY_ANN, "cookie", cookie.split(";", 2)[0], "x-holdfast-console", "1");
+
+        assertThat(audit.lines.getLast()).containsEntry("command", "pause").containsEntry("actor", "eve");
+    }
 }
