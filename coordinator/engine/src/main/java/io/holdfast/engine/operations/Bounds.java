@@ -2,6 +2,7 @@ package io.holdfast.engine.operations;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Ids;
+import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.Payload;
@@ -144,7 +145,8 @@ public final class Bounds {
     }
 
     static List<Label> labels(List<Label> labels) {
-        count("labels", labels.size(), MAX_LABELS);
+        boolean isMarked = labels.stream().anyMatch(label -> label.name().equals(MessageLabels.AFTER_COMMIT));
+        count("labels", labels.size() - (isMarked ? 1 : 0), MAX_LABELS);
         for (Label label : labels) {
             if (!LABEL_NAME.matcher(label.name()).matches()) {
                 throw ApiProblem.field("labels", "the name " + ApiProblem.shown(label.name()),

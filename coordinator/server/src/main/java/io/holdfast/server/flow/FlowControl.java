@@ -140,7 +140,7 @@ public final class FlowControl {
     synchronized Verdict overdraw(List<Limit> limits) {
         long now = clock.nanos();
         List<Limit> exhausted = limits.stream()
-                .filter(limit -> limit.rule().count() == 0 || !limit.limiter().mayOverdraw(limit.rule(), now)).toList();
+                .filter(limit -> !mayOverdraw(limit, now)).toList();
         // These may still admit it normally, for example with a queue that is longer than the overdraft.
         if (admit(exhausted, false) instanceof Verdict.Refused refused) {
             return refused;
@@ -152,6 +152,19 @@ public final class FlowControl {
             }
         }
         return new Verdict.Admitted(limits, 0);
+    }
+
+    /** Admits work that must not be refused. It is charged up to the overdraft, so that the debt remains bounded. */
+    synchronized Verdict force(List<Limit> limits) {
+        long now = clock.nanos();
+        List<Limit> charged = limits.stream().filter(limit -> mayOverdraw(limit, now)).toList();
+        limits.forEach(limit -> limit.meters().passed().increment());
+        charged.forEach(limit -> limit.limiter().charge(limit.rule(), now));
+        return new Verdict.Admitted(charged, 0);
+    }
+
+    private static boolean mayOverdraw(Limit limit, long now) {
+        return limit.rule().count() > 0 && limit.limiter().mayOverdraw(limit.rule(), now);
     }
 
     /** Starts an admitted begin when it is due. */

@@ -3,7 +3,6 @@ package io.holdfast.server.flow;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.api.TransactionKind;
-import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
@@ -31,12 +30,14 @@ final class LimitedCoordinator extends ForwardingCoordinator {
     private final FlowControl control;
     private final PendingBegins pending;
     private final List<String> resources;
+    private final AfterCommitWork afterCommit;
 
     LimitedCoordinator(Coordinator next, FlowControl control, PendingBegins pending, List<String> resources) {
         super(next);
         this.control = control;
         this.pending = pending;
         this.resources = resources;
+        this.afterCommit = new AfterCommitWork(next);
     }
 
     @Override
@@ -67,17 +68,18 @@ final class LimitedCoordinator extends ForwardingCoordinator {
             }
             Set<String> added = without(switched, tenantsOf(open));
             return tenantsOfParents(open.terms().attributes()).thenCompose(
-                    exempt -> register(register, isAfterCommit(open.terms().attributes()),
+                    exempt -> register(register, open.terms().attributes(),
                             control.table().ofTenants(resources, without(added, exempt))));
         });
     }
 
-    private CompletableFuture<Reply> register(Command.Register register, boolean isAfterCommit, List<Limit> limits) {
-        return switch (isAfterCommit ? control.overdraw(limits) : control.admit(limits, false)) {
-            case Verdict.Admitted admitted -> completedFuture(register).thenCompose(next::submit)
-                    .whenComplete((done, failure) -> admitted.release()).copy();
-            case Verdict.Refused refused -> refuse(refused);
-        };
+    private CompletableFuture<Reply> register(Command.Register register, Attributes open, List<Limit> limits) {
+        return unlessRequired(control.admit(limits, false), limits, () -> afterCommit.includes(open))
+                .thenCompose(verdict -> switch (verdict) {
+                    case Verdict.Admitted admitted -> completedFuture(register).thenCompose(next::submit)
+                            .whenComplete((done, failure) -> admitted.release()).copy();
+                    case Verdict.Refused refused -> refuse(refused);
+                });
     }
 
     private CompletableFuture<Reply> limit(Command.Begin begin) {
@@ -111,14 +113,21 @@ final class LimitedCoordinator extends ForwardingCoordinator {
 
     /** Checks again after the lookup, because a {@code THREAD} rule briefly counts a begin twice while the engine applies it. */
     private CompletableFuture<Reply> admitOrRefuse(Command.Begin begin, List<Limit> limits) {
-        return switch (isAfterCommit(begin.attributes()) ? control.overdraw(limits) : admit(begin, limits)) {
-            case Verdict.Admitted admitted -> start(begin, admitted);
-            case Verdict.Refused refused -> refuse(refused);
-        };
+        Attributes attributes = begin.attributes();
+        Verdict first = AfterCommitWork.isMarked(attributes) ? control.overdraw(limits) : admit(begin, limits);
+        return unlessRequired(first, limits, () -> afterCommit.continuesAdmittedWork(attributes))
+                .thenCompose(verdict -> switch (verdict) {
+                    case Verdict.Admitted admitted -> start(begin, admitted);
+                    case Verdict.Refused refused -> refuse(refused);
+                });
     }
 
-    private static boolean isAfterCommit(Attributes attributes) {
-        return Boolean.parseBoolean(attributes.label(MessageLabels.AFTER_COMMIT));
+    /** Overrides a refusal that would lose work whose caller is told of success. */
+    private CompletableFuture<Verdict> unlessRequired(Verdict verdict, List<Limit> limits,
+            Supplier<CompletableFuture<Boolean>> isRequired) {
+        return verdict instanceof Verdict.Admitted
+                ? completedFuture(verdict)
+                : isRequired.get().thenApply(required -> required ? control.force(limits) : verdict);
     }
 
     private CompletableFuture<Reply> start(Command.Begin begin, Verdict.Admitted admitted) {
@@ -144,9 +153,10 @@ final class LimitedCoordinator extends ForwardingCoordinator {
     private CompletableFuture<Reply> unlessClosed(Command.Begin begin, List<Limit> limits) {
         for (Limit limit : limits) {
             if (limit.rule().count() == 0) {
-                return isStored(begin).thenCompose(isRetry -> isRetry
-                        ? next.submit(begin)
-                        : refuse(new Verdict.Refused(limit, Limiter.UNKNOWN_DELAY_NANOS, false)));
+                return either(isStored(begin), () -> afterCommit.continuesAdmittedWork(begin.attributes()))
+                        .thenCompose(isExempt -> isExempt
+                                ? next.submit(begin)
+                                : refuse(new Verdict.Refused(limit, Limiter.UNKNOWN_DELAY_NANOS, false)));
             }
         }
         return next.submit(begin);

@@ -305,6 +305,28 @@ class FlowControlTest {
     }
 
     @Test
+    void admittedTransactionOfAListenerReachesAClosedTenant() {
+        rules("{resource: '*', limitApp: t0, count: 0}");
+        assertThat(submit(begin("late", Attributes.NONE.withLabel(MessageLabels.AFTER_COMMIT, "true")))).isCompleted();
+        assertThat(submit(begin("child", Attributes.NONE.withLabel(Beginning.PARENT_LABEL, "late")))).isCompleted();
+
+        assertThat(submit(begin("t0:grandchild", Attributes.NONE.withLabel(Beginning.PARENT_LABEL, "child"))))
+                .isCompleted();
+        assertThat(submit(new Command.Register("child", switchingToT0("a")))).isCompleted();
+        assertThat(submit(new Command.Register("late", switchingToT0("a")))).isCompleted();
+    }
+
+    @Test
+    void listenerOfABranchIsAdmittedIfItsTransactionExists() {
+        rules("{resource: '*', limitApp: t0, count: 0}");
+        Attributes late = Attributes.NONE.withLabel(MessageLabels.AFTER_COMMIT, "true");
+        assertThat(submit(begin("t1:order"))).isCompleted();
+
+        assertThat(submit(begin("t0:a", late.withLabel(Beginning.PARENT_LABEL, "t1:order")))).isCompleted();
+        assertThat(submit(begin("t0:b", late.withLabel(Beginning.PARENT_LABEL, "t1:none")))).isCompletedExceptionally();
+    }
+
+    @Test
     void closedTenantRefusesNewSwitchesButLetsEarlierOnesFinish() {
         assertThat(submit(begin("running"))).isCompleted();
         assertThat(submit(new Command.Register("running", switchingToT0("a")))).isCompleted();

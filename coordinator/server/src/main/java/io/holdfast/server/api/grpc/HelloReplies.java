@@ -1,6 +1,7 @@
 package io.holdfast.server.api.grpc;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.config.AccessToken;
 import io.holdfast.config.Principal;
 import io.holdfast.config.Role;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Builds the reply to {@code Hello} for each caller. Thread-safe. */
 public final class HelloReplies {
 
-    private static final List<String> FEATURES = List.of("trace-context", "context-keys");
+    private static final List<String> FEATURES = List.of("trace-context", "context-keys",
+            MessageLabels.AFTER_COMMIT_FEATURE);
 
     private final @Nullable AccessToken token;
     private final BooleanSupplier hasTenants;

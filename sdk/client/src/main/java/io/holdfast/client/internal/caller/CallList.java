@@ -90,8 +90,8 @@ public abstract class CallList<P> implements Calls<P> {
 
     /** Requests the overdraft of flow rules for a listener, whose transaction can no longer be refused. */
     protected final void markIfAfterCommit() {
-        if (client.surroundings().isAfterCompletion()) {
-            LibraryLabels.addIfPossible(labels, MessageLabels.AFTER_COMMIT, "true");
+        if (client.surroundings().isAfterCompletion() && client.link().identity().honorsAfterCommit(answerLimit())) {
+            labels.put(MessageLabels.AFTER_COMMIT, "true");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.caller;
 
+import io.holdfast.api.internal.MessageLabels;
 import java.util.Map;
 
 /** The labels that the library adds to those of the application. */
@@ -13,8 +14,13 @@ final class LibraryLabels {
 
     /** Adds a label, unless the application has used the room for it. The last place is reserved for the attempt of a TCC. */
     static void addIfPossible(Map<String, String> labels, String name, String value) {
-        if (labels.size() < MAX_LABELS - 1) {
+        if (count(labels) < MAX_LABELS - 1) {
             labels.put(name, value);
         }
+    }
+
+    /** The number of labels that count towards the limit. */
+    static int count(Map<String, String> labels) {
+        return labels.size() - (labels.containsKey(MessageLabels.AFTER_COMMIT) ? 1 : 0);
     }
 }

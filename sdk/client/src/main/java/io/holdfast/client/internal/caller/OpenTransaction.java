@@ -264,7 +264,7 @@ public final class OpenTransaction {
         List<NewBranch> branches = planned;
         Map<String, String> labels = terms.labels();
         String attempt = "";
-        if (terms.isNamed() && labels.size() < LibraryLabels.MAX_LABELS && !labels.containsKey(ATTEMPT)) {
+        if (terms.isNamed() && LibraryLabels.count(labels) < LibraryLabels.MAX_LABELS && !labels.containsKey(ATTEMPT)) {
             attempt = UUID.randomUUID() + CALL_COUNT + branches.size();
             labels = new HashMap<>(labels);
             labels.put(ATTEMPT, attempt);

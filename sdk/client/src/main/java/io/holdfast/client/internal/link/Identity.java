@@ -30,6 +30,11 @@ public interface Identity {
         return false;
     }
 
+    /** Whether the coordinator treats the work of after-commit listeners specially. */
+    default boolean honorsAfterCommit(Duration limit) {
+        return false;
+    }
+
     /** Whether "not found" proves that a transaction does not exist. The coordinator also reports it for those of other tenants. */
     default boolean canSee(String gid) {
         return true;

@@ -304,7 +304,7 @@ public final class Tenants {
 
     /** Runs a delivery as its tenant; null for none. */
     public <T extends @Nullable Object> T deliver(@Nullable String tenant, Callable<T> delivery) throws Exception {
-        if (tenant != null && areEnforced()) {
+        if (tenant != null && (restores || areDeclared())) {
             // A service may only be a participant, and still hand work to Reactor.
             ThreadContexts.beforeTransaction();
         }

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.internal.ContextKeys;
+import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.client.internal.link.Identity;
 import io.holdfast.client.internal.link.Link;
@@ -78,6 +79,12 @@ final class Handshake implements Identity {
     @Override
     public boolean hasDeclaredTenants() {
         return features.contains("tenants");
+    }
+
+    @Override
+    public boolean honorsAfterCommit(Duration limit) {
+        return awaitGrant(limit.dividedBy(WAIT_DIVISOR)) != null
+                && features.contains(MessageLabels.AFTER_COMMIT_FEATURE);
     }
 
     @Override
