@@ -1,5 +1,7 @@
 package io.holdfast.test;
 
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.UnavailableException;
 import static io.opentelemetry.api.common.AttributeKey.stringKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -159,6 +161,18 @@ class TracingTest {
         assertThat(coordinator.state("inner")).isEqualTo(State.CONFIRMED);
         String ids = " " + TRACE_ID + " request-7";
         assertThat(LOGGED).containsExactly("action " + gid + ids, "try inner" + ids, "confirm inner" + ids);
+    }
+
+    @Test
+    void unavailableCoordinatorMarksTheTransactionAsFailed() {
+        enableTracing();
+
+        var outcome = holdfast.tcc().run(() -> {
+            throw new UnavailableException(ErrorCode.OVERLOADED, "retry later", null);
+        });
+
+        assertThat(outcome).isInstanceOf(Outcome.Cancelled.class);
+        assertThat(paths()).singleElement().asString().endsWith("(error)");
     }
 
     @Test

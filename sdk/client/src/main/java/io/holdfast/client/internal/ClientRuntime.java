@@ -1,5 +1,6 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.api.UnavailableException;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Ids;
 import io.holdfast.api.Mode;
@@ -434,6 +435,9 @@ public final class ClientRuntime extends Client {
             outcome = watchers.during(gid, mode, () -> surroundings.around(transaction));
             if (outcome instanceof Outcome.Pending) {
                 trace.failed("the outcome of the transaction is unknown");
+            } else if (outcome instanceof Outcome.Cancelled<T> cancelled
+                    && cancelled.cause() instanceof UnavailableException refusal) {
+                trace.threw(refusal);
             }
         } catch (Throwable e) {
             trace.threw(e);

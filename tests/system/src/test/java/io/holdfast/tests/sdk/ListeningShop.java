@@ -55,7 +55,12 @@ class ListeningShop {
         @TransactionalEventListener
         void on(Ordered order) {
             for (int i = 0; i < order.mails(); i++) {
-                SENT.add(messages.then(holdfast.branch(Mail.class)::send, "receipt").send());
+                var receipt = messages.then(holdfast.branch(Mail.class)::send, "receipt");
+                // The overdraft must not depend on a free label.
+                for (int label = 0; label < 16; label++) {
+                    receipt = receipt.label("label" + label, "value");
+                }
+                SENT.add(receipt.send());
             }
         }
     }
