@@ -1,5 +1,6 @@
 package io.holdfast.client.internal;
 
+import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.api.UnavailableException;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -76,8 +77,8 @@ public interface Surroundings {
     }
 
     /** Whether this thread runs a listener of a transaction that has ended. */
-    default boolean isAfterCompletion() {
-        return false;
+    default ListenerPhase listenerPhase() {
+        return ListenerPhase.NONE;
     }
 
     /** Called on the caller's thread if a flow rule has rejected its transaction or message. */

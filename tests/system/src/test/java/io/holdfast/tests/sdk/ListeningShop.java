@@ -1,5 +1,9 @@
 package io.holdfast.tests.sdk;
 
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.SpringApplication;
+import org.springframework.context.ConfigurableApplicationContext;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
@@ -75,5 +79,16 @@ class ListeningShop {
     @Bean
     DataSourceTransactionManager transactionManager(DataSource database) {
         return new DataSourceTransactionManager(database);
+    }
+
+    static ConfigurableApplicationContext start(Class<?> configuration, String... arguments) {
+        // The client would reject the holdfast.* properties of the test run.
+        StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+        environment.getPropertySources().remove(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
+        SpringApplication application = new SpringApplication(configuration);
+        application.setEnvironment(environment);
+        application.setWebApplicationType(WebApplicationType.NONE);
+        return application.run(arguments);
     }
 }

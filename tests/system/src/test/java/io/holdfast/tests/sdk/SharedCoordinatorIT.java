@@ -50,8 +50,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.SpringApplication;
-import org.springframework.core.env.StandardEnvironment;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -191,13 +189,7 @@ class SharedCoordinatorIT {
 
     @Test
     void messageOfAnAfterCommitListenerIsDeliveredOrItsRejectionReachesTheCaller() throws Exception {
-        // The client would reject the holdfast.* properties of the test run.
-        StandardEnvironment environment = new StandardEnvironment();
-        environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
-        environment.getPropertySources().remove(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
-        SpringApplication application = new SpringApplication(ListeningShop.class);
-        application.setEnvironment(environment);
-        try (var shop = application.run("--spring.main.web-application-type=none",
+        try (var shop = ListeningShop.start(ListeningShop.class,
                 "--holdfast.server=" + url, "--holdfast.token=" + token("till"))) {
             Holdfast holdfast = shop.getBean(Holdfast.class);
             TransactionTemplate database = new TransactionTemplate(shop.getBean(PlatformTransactionManager.class));

@@ -1,5 +1,10 @@
 package io.holdfast.client.internal.caller;
 
+import io.holdfast.client.internal.payload.Payloads;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.security.MessageDigest;
+import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.api.Ids;
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.MessageLabels;
@@ -20,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The calls that a plan collects before it runs. */
 public abstract class CallList<P> implements Calls<P> {
+
+    private static final int DIGEST_BYTES = 12;
 
     /** Calls of one stage are made side by side; each stage waits for the one before. */
     public final List<List<Capture.Call>> stages = new ArrayList<>();
@@ -90,7 +97,7 @@ public abstract class CallList<P> implements Calls<P> {
 
     /** Requests the overdraft of flow rules for a listener, whose transaction can no longer be refused. */
     protected final void markIfAfterCommit() {
-        if (client.surroundings().isAfterCompletion() && client.link().identity().honorsAfterCommit(answerLimit())) {
+        if (client.surroundings().listenerPhase() != ListenerPhase.NONE && client.link().identity().honorsAfterCommit(answerLimit())) {
             labels.put(MessageLabels.AFTER_COMMIT, "true");
         }
     }
@@ -105,13 +112,32 @@ public abstract class CallList<P> implements Calls<P> {
             RetriedCall.began(generated, client);
             return generated;
         }
-        DerivedGid derived = branch.nextGid();
+        if (client.surroundings().listenerPhase() == ListenerPhase.AFTER_ROLLBACK) {
+            return gidByContent(branch);
+        }
+        DerivedGid derived = inListenersTenant(branch, branch.nextGid());
         LegacyTransactions.distinguish(labels, fingerprint());
         String own = derived.ofTransaction();
         String legacy = own.equals(derived.legacy(0))
                 ? null
                 : new LegacyTransactions(client).find(branch, derived, this instanceof Saga, stages);
         return legacy == null ? own : legacy;
+    }
+
+    /** A retry that succeeds skips this transaction. Like a message, it must therefore not take a position. */
+    private String gidByContent(BranchScope branch) {
+        String content = BranchScope.keyOf(digest(), fingerprint()).substring(0, 2 * DIGEST_BYTES);
+        return inListenersTenant(branch, branch.nextMessageGid(content).derived()).qualified() + "-" + content;
+    }
+
+    /** The coordinator rejects a switch between declared tenants, and nobody would learn of that after the branch has committed. */
+    protected final DerivedGid inListenersTenant(BranchScope branch, DerivedGid derived) {
+        String selected = client.tenants().ofApplication();
+        if (selected == null || branch.tenant() == null || selected.equals(branch.tenant())
+                || client.surroundings().listenerPhase() == ListenerPhase.NONE) {
+            return derived;
+        }
+        return client.tenants().areRestorable() && client.tenants().areDeclared() ? derived.inTenant(selected) : derived;
     }
 
     /** As {@link #gidFor}, for a caller that waits for the outcome. A Try is not retried, so its transactions have one attempt. */
@@ -144,5 +170,19 @@ public abstract class CallList<P> implements Calls<P> {
         Capture.refuse("a transaction begins");
         WorkflowRules.requireStep("a transaction begins");
         hasRun = true;
+    }
+
+    /** Identifies the calls and their payloads. It is stored, so it must not change. */
+    protected final String digest() {
+        MessageDigest digest = BranchScope.sha256();
+        for (List<Capture.Call> stage : stages) {
+            for (Capture.Call call : stage) {
+                digest.update((call.contract().name() + "\n").getBytes(StandardCharsets.UTF_8));
+                digest.update(Payloads.canonical(call.payload().json()));
+                digest.update((byte) '\n');
+            }
+            digest.update((byte) '\n');
+        }
+        return HexFormat.of().formatHex(digest.digest(), 0, DIGEST_BYTES);
     }
 }

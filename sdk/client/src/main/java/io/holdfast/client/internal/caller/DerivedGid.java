@@ -35,6 +35,11 @@ public record DerivedGid(String prefix, String role, boolean isForward, Position
         return attempt == 1 ? first : first + ".retry-" + attempt;
     }
 
+    /** The same gid in another tenant. */
+    DerivedGid inTenant(String tenant) {
+        return new DerivedGid(tenant + ":" + prefix.substring(prefix.lastIndexOf(':') + 1), role, isForward, position);
+    }
+
     /** Of a Saga or TCC. Those of forward operations do not name their role. */
     public String ofTransaction() {
         return isForward ? prefix + position.number() : qualified();

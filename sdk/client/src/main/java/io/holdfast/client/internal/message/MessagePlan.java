@@ -13,18 +13,14 @@ import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.message.Commits.Phase;
 import io.holdfast.client.internal.participant.BranchScope;
-import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.fence.internal.MessageMarkers;
 import io.holdfast.fence.internal.MessageMarkers.Claim;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessagePlan extends CallList<Message> implements Message {
 
-    private static final int DIGEST_BYTES = 12;
     private static final int MAX_ATTEMPTS = 1_000;
 
     private final CommitCheck commits;
@@ -144,7 +139,7 @@ final class MessagePlan extends CallList<Message> implements Message {
         String digest = digest();
         BranchScope.MessageGid next = branch.nextMessageGid(digest);
         try {
-            return withDerivedGid(branch, next.derived(), digest, transaction, phase).releasing(next.release());
+            return withDerivedGid(branch, inListenersTenant(branch, next.derived()), digest, transaction, phase).releasing(next.release());
         } catch (SQLException | RuntimeException e) {
             next.release().run();
             throw e;
@@ -224,19 +219,5 @@ final class MessagePlan extends CallList<Message> implements Message {
         branches.add(commits.step(digest, transaction));
         branches.addAll(Steps.of(client, id, stages, List.of(CommitCheck.STEP)));
         return new NewTransaction(id, true, Duration.ZERO, labels, branches, ClientRuntime.ANSWER_LIMIT);
-    }
-
-    /** Identifies the calls and their payloads. It is stored, so it must not change. */
-    private String digest() {
-        MessageDigest digest = BranchScope.sha256();
-        for (List<Capture.Call> stage : stages) {
-            for (Capture.Call call : stage) {
-                digest.update((call.contract().name() + "\n").getBytes(StandardCharsets.UTF_8));
-                digest.update(Payloads.canonical(call.payload().json()));
-                digest.update((byte) '\n');
-            }
-            digest.update((byte) '\n');
-        }
-        return HexFormat.of().formatHex(digest.digest(), 0, DIGEST_BYTES);
     }
 }

@@ -54,6 +54,7 @@ public final class BranchScope extends Scope {
     private final Queue<Runnable> finalChecks = new ConcurrentLinkedQueue<>();
     private @Nullable StepInputs stepInputs;
     private volatile boolean hasGivenKey;
+    private volatile ListenerPhase listener = ListenerPhase.NONE;
     private volatile @Nullable DatabaseFault fault;
     private volatile Object run = new Object();
     /** The only thread that may write; null if any may. */
@@ -230,6 +231,22 @@ public final class BranchScope extends Scope {
 
     public boolean isOfWorkflow() {
         return offer != null && offer.isWorkflow();
+    }
+
+    /** Runs a listener of one of this operation's transactions, so that the tasks that it waits for count as part of it. */
+    public void runListener(ListenerPhase phase, Runnable code) {
+        ListenerPhase outer = listener;
+        // Without a transaction of the fence, a concurrent task may belong to the operation itself, and has to keep its position.
+        listener = writer == null ? ListenerPhase.AFTER_COMPLETION : phase;
+        try {
+            code.run();
+        } finally {
+            listener = outer;
+        }
+    }
+
+    public ListenerPhase listener() {
+        return listener;
     }
 
     public void requireAtomicity() {

@@ -161,8 +161,11 @@ public final class Routes {
 
     private @Nullable String routeOfTargetAt(Location location, RoutingDataSource routing) throws SQLException {
         DataSource current = routing.currentRoutingTarget();
-        for (DataSource target : Stream.concat(Stream.ofNullable(current), targets.byKey().values().stream())
-                .toList()) {
+        if (current != null && location.equals(targets.describe(current).location())) {
+            return route(current);
+        }
+        for (DataSource target : Stream.concat(targets.byKey().values().stream(),
+                Stream.ofNullable(targets.defaultTarget())).toList()) {
             if (location.equals(targets.describe(target).location())) {
                 return route(target);
             }

@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.caller;
 
+import io.holdfast.spring.internal.transaction.RunningListeners;
+import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.ClientRuntime;
@@ -206,8 +208,8 @@ public final class SpringSurroundings extends TenantSurroundings {
     }
 
     @Override
-    public boolean isAfterCompletion() {
-        return ListenerRejections.mayBeInListener() && ListenerRejections.isInListener();
+    public ListenerPhase listenerPhase() {
+        return RunningListeners.phase();
     }
 
     @Override

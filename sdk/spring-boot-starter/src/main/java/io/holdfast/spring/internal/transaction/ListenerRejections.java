@@ -5,7 +5,6 @@ import io.holdfast.client.AfterCommitRejectedException;
 import io.holdfast.client.internal.caller.EnclosedRejectionException;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import org.jspecify.annotations.Nullable;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Carries the rejection of a listener's message or transaction to the caller of the committed transaction. Spring would only log it. */
 public final class ListenerRejections {
@@ -16,14 +15,9 @@ public final class ListenerRejections {
     }
 
     /** Whether this thread runs a listener of a database transaction or global transaction that has ended. */
-    public static boolean isInListener() {
+    static boolean isInListener() {
         return TransactionalEvents.isAfterOutcome()
                 || TransactionProgress.ofCurrentThread() == TransactionProgress.COMPLETED;
-    }
-
-    /** Saves most callers the stack walk of {@link #isInListener}. Spring reports a transaction as active until its listeners have run. */
-    public static boolean mayBeInListener() {
-        return TransactionalEvents.isAfterOutcome() || TransactionSynchronizationManager.isActualTransactionActive();
     }
 
     public static void add(UnavailableException rejection) {

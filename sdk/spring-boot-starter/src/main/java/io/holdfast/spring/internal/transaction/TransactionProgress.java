@@ -24,6 +24,7 @@ public enum TransactionProgress {
 
     private static final String MANAGER = AbstractPlatformTransactionManager.class.getName();
 
+    private static final Set<String> ROLLBACKS = Set.of("processRollback", "doRollbackOnCommitException");
     private static final Set<String> SCOPES = Set.of(TransactionAspectSupport.class.getName(),
             TransactionTemplate.class.getName());
 
@@ -47,6 +48,11 @@ public enum TransactionProgress {
                 || TransactionSynchronizationManager.getSynchronizations().stream().anyMatch(one -> callback.stream()
                         .anyMatch(frame -> frame.getMethodName().equals("afterCommit")
                                 && frame.getDeclaringClass().isInstance(one)));
+    }
+
+    static boolean isRollingBack() {
+        return StackWalker.getInstance().walk(frames -> frames
+                .anyMatch(frame -> frame.getClassName().equals(MANAGER) && ROLLBACKS.contains(frame.getMethodName())));
     }
 
     private static TransactionProgress of(StackWalker.StackFrame frame) {

@@ -1,0 +1,59 @@
+package io.holdfast.spring.internal.transaction;
+
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.participant.ListenerPhase;
+import io.holdfast.client.internal.propagation.Scope;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Tells whether a thread works for the listener of a transaction that has ended. */
+public final class RunningListeners {
+
+    private static final ThreadLocal<ListenerPhase> DECLARED = ThreadLocal.withInitial(() -> ListenerPhase.NONE);
+
+    private RunningListeners() {
+    }
+
+    static void run(TransactionPhase declared, Runnable listener) {
+        // With fallbackExecution, a listener also runs without any transaction.
+        if (declared == TransactionPhase.BEFORE_COMMIT || !ListenerRejections.isInListener()) {
+            listener.run();
+            return;
+        }
+        ListenerPhase outer = DECLARED.get();
+        ListenerPhase phase = declared == TransactionPhase.AFTER_ROLLBACK || outer == ListenerPhase.AFTER_ROLLBACK
+                ? ListenerPhase.AFTER_ROLLBACK
+                : ofCallback();
+        DECLARED.set(phase);
+        try {
+            if (Scope.current() instanceof BranchScope branch) {
+                branch.runListener(phase, listener);
+            } else {
+                listener.run();
+            }
+        } finally {
+            DECLARED.set(outer);
+        }
+    }
+
+    public static ListenerPhase phase() {
+        if (DECLARED.get() != ListenerPhase.NONE) {
+            return DECLARED.get();
+        }
+        if (mayBeInCallback() && ListenerRejections.isInListener()) {
+            return ofCallback();
+        }
+        return Scope.current() instanceof BranchScope branch ? branch.listener() : ListenerPhase.NONE;
+    }
+
+    /** Saves most callers a stack walk. A callback that suspends its transaction still has synchronizations. */
+    private static boolean mayBeInCallback() {
+        return TransactionalEvents.isAfterOutcome() || Scope.current() instanceof BranchScope
+                || TransactionSynchronizationManager.isActualTransactionActive()
+                || TransactionSynchronizationManager.isSynchronizationActive();
+    }
+
+    private static ListenerPhase ofCallback() {
+        return TransactionProgress.isRollingBack() ? ListenerPhase.AFTER_ROLLBACK : ListenerPhase.AFTER_COMPLETION;
+    }
+}

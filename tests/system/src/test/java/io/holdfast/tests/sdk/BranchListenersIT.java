@@ -1,0 +1,227 @@
+package io.holdfast.tests.sdk;
+
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.context.ConfigurableApplicationContext;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Callable;
+import io.holdfast.client.TenantSource;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import io.holdfast.api.Action;
+import io.holdfast.api.Branch;
+import io.holdfast.api.Compensate;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Messages;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.components.FreePort;
+import io.holdfast.tests.process.Eventually;
+import io.holdfast.tests.process.ServerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.event.TransactionalEventListener;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A branch's listener has no caller that could see an exception, so its Sagas and messages have to be accepted. */
+@Tag("nightly")
+@Timeout(300)
+class BranchListenersIT {
+
+    private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
+    private static final Map<String, Runnable> JOBS = new ConcurrentHashMap<>();
+    private static final List<String> DONE = new CopyOnWriteArrayList<>();
+    private static final Deque<Runnable> CLEAN_UP = new ArrayDeque<>();
+    private static ConfigurableApplicationContext shop;
+
+    @Branch("job")
+    public interface Job {
+
+        @Action
+        void run(String name);
+
+        @Compensate
+        void undo(String name);
+    }
+
+    record Worker() implements Job {
+
+        @Override
+        public void run(String name) {
+            JOBS.getOrDefault(name, () -> DONE.add(name + " as " + TENANT.get())).run();
+        }
+
+        @Override
+        public void undo(String name) {
+            throw new AssertionError("compensated " + name);
+        }
+    }
+
+    record Committed(Runnable work) {}
+
+    record Suspended(Runnable work) {}
+
+    record RolledBack(Runnable work) {}
+
+    static class Listeners {
+
+        @TransactionalEventListener
+        public void on(Committed event) {
+            event.work().run();
+        }
+
+        @TransactionalEventListener
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        public void on(Suspended event) {
+            event.work().run();
+        }
+
+        @TransactionalEventListener(phase = TransactionPhase.AFTER_ROLLBACK)
+        public void on(RolledBack event) {
+            event.work().run();
+        }
+    }
+
+    static class ThreadTenants implements TenantSource {
+
+        @Override
+        public String tenant() {
+            return TENANT.get();
+        }
+
+        @Override
+        public <T> T callAs(String tenant, Callable<T> work) throws Exception {
+            String before = TENANT.get();
+            TENANT.set(tenant);
+            try {
+                return work.call();
+            } finally {
+                TENANT.set(before);
+            }
+        }
+    }
+
+    @EnableAutoConfiguration
+    @EnableTransactionManagement
+    @Import({Worker.class, Listeners.class, ThreadTenants.class})
+    static class Shop {
+
+        @Bean
+        DataSource router() {
+            AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
+                @Override
+                protected Object determineCurrentLookupKey() {
+                    return TENANT.get();
+                }
+            };
+            router.setDefaultTargetDataSource(database());
+            router.setTargetDataSources(Map.of("acme", database(), "closed", database()));
+            return router;
+        }
+
+        private static DataSource database() {
+            return new ListeningShop().database();
+        }
+
+        @Bean
+        DataSourceTransactionManager transactionManager(DataSource router) {
+            return new DataSourceTransactionManager(router);
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        Path settings = Files.writeString(directory.resolve("settings.yaml"), """
+                tenants: [acme, closed]
+                flow-rules:
+                - {resource: "*", limitApp: closed, count: 0}
+                version: 1
+                """);
+        ServerProcess server = ServerProcess.start(directory.resolve("data"), FreePort.choose(), "--settings",
+                settings.toString());
+        CLEAN_UP.push(server::close);
+        server.awaitListening();
+        shop = ListeningShop.start(Shop.class, "--holdfast.server=" + server.url(), "--holdfast.fence.create=always");
+        CLEAN_UP.push(shop::close);
+    }
+
+    @AfterAll
+    static void stop() {
+        CLEAN_UP.forEach(Runnable::run);
+    }
+
+    @Test
+    void rollbackListenerDoesNotDisplaceTheSagaOfTheRetry() throws Exception {
+        AtomicInteger attempts = new AtomicInteger();
+        inBranch("acme", () -> {
+            shop.publishEvent(new RolledBack(() -> saga("notice")));
+            shop.publishEvent(new Committed(() -> saga("shipment")));
+            if (attempts.incrementAndGet() < 3) {
+                throw new IllegalStateException("transient");
+            }
+        });
+
+        awaitOnce("notice as acme", "shipment as acme");
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = "acme")
+    void listenersReachAnotherTenantWhoseRuleIsClosed(String tenant) throws Exception {
+        inBranch(tenant, () -> {
+            shop.publishEvent(new Committed(as("closed", () -> shop.getBean(Messages.class)
+                    .then(shop.getBean(Holdfast.class).branch(Job.class)::run, tenant + " message").send())));
+            shop.publishEvent(new Committed(() -> CompletableFuture
+                    .runAsync(TransactionContext.propagating(as("closed", () -> saga(tenant + " task")))).join()));
+            shop.publishEvent(new Suspended(as("closed", () -> saga(tenant + " saga"))));
+        });
+
+        awaitOnce(tenant + " message as closed", tenant + " task as closed", tenant + " saga as closed");
+    }
+
+    private static void awaitOnce(String... jobs) throws Exception {
+        Eventually.holds("the listeners' jobs have run", Duration.ofMinutes(1), () -> DONE.containsAll(List.of(jobs)));
+        assertThat(DONE).containsOnlyOnce(jobs);
+    }
+
+    private static void inBranch(String tenant, Runnable action) {
+        String name = UUID.randomUUID().toString();
+        JOBS.put(name, action);
+        as(tenant, () -> saga(name)).run();
+    }
+
+    private static void saga(String job) {
+        Holdfast holdfast = shop.getBean(Holdfast.class);
+        holdfast.saga().then(holdfast.branch(Job.class)::run, job).start();
+    }
+
+    private static Runnable as(String tenant, Runnable work) {
+        return () -> assertThatCode(() -> new ThreadTenants().callAs(tenant, Executors.callable(work)))
+                .doesNotThrowAnyException();
+    }
+}
