@@ -261,6 +261,7 @@
             <configuration>
               <compilerArgs>
                 <arg>-Xlint:all,-processing,-serial,-classfile,-options,-this-escape,-restricted,-requires-automatic,-exports</arg>
+                <arg>-XDprocloader=SharedProcessorLoader</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -295,14 +296,6 @@
         <tests.without.class>**/*IT.java</tests.without.class>
         <tests.without.tag>nightly | extended | slow</tests.without.tag>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-            <configuration><systemPropertyVariables><holdfast.seeds>100</holdfast.seeds><holdfast.quietSeeds>100</holdfast.quietSeeds></systemPropertyVariables></configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- With the tests that take minutes; .ci/nightly runs them all. -->
