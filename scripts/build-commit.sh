@@ -33,7 +33,7 @@ for artifact in "$@"; do
     grep -qxF "$artifact" "$built" || missing+=,:$artifact
 done
 if [ -n "$missing" ]; then
-    (cd "$checkout" && mvn -B -q -ntp "${maven_args[@]}" -Dquick -pl "${missing#,}" -am package >&2) || exit 3
+    (cd "$checkout" && mvn -B -q -ntp "${maven_args[@]}" -T2 -Dquick -pl "${missing#,}" -am package >&2) || exit 3
     printf '%s\n' "$@" >>"$built"
 fi
 echo "$checkout"

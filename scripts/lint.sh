@@ -55,22 +55,32 @@ lint_python() {
     done
 }
 
-# A file in a Go module is checked with its package. Any other file is a program of its own, with its dependencies in NAME.go.mod.
+# A file outside a Go module is a program of its own, with its dependencies in NAME.go.mod.
 vet_go_file() (
     cd "$(dirname "$1")" || exit
-    if [ "$(go env GOMOD)" != /dev/null ]; then exec go vet .; fi
     name=${1##*/}
-    if [ ! -f "$name.mod" ]; then exec go vet "$name"; fi
+    if [ ! -f "$name.mod" ]; then exec "$cache/govet" "$name"; fi
     module=$cache/go/$1
-    mkdir -p "$module" && cp "$name" "$module/" && cp "$name.mod" "$module/go.mod" && go vet -C "$module" -mod=mod .
+    mkdir -p "$module" && cp "$name" "$module/" && cp "$name.mod" "$module/go.mod" && cd "$module" && GOFLAGS=-mod=mod "$cache/govet" .
 )
 
 lint_go() {
-    local file
-    export GOTOOLCHAIN=$go_toolchain
+    local file directory
+    local -A packages=()
+    export GOTOOLCHAIN=$go_toolchain CGO_ENABLED=0
     go version >/dev/null || abort 3 "Go 1.21 or newer is required; it downloads $go_toolchain"
+    GOGC=400 go build -C scripts/govet -buildvcs=false -gcflags='all=-l -dwarf=false' -o "$cache/govet" . ||
+        abort 3 "cannot build scripts/govet"
     for file; do
-        vet_go_file "$file" || status=1
+        directory=$(dirname "$file")
+        if [ "$(go env -C "$directory" GOMOD)" = /dev/null ]; then
+            vet_go_file "$file" || status=1
+        else
+            packages[$directory]=1
+        fi
+    done
+    for directory in "${!packages[@]}"; do
+        (cd "$directory" && "$cache/govet" .) || status=1
     done
 }
 
