@@ -9,7 +9,7 @@
   </parent>
   <artifactId>holdfast-server</artifactId>
   <description>Wires and wiring: HTTP adapters, participants, configuration</description>
-  <properties><tests.forks>3</tests.forks></properties>
+  <properties><tests.forks>2</tests.forks></properties>
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-engine</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-files</artifactId></dependency>

@@ -40,7 +40,8 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Processes spend half their time waiting for disks and clocks, so three classes run at once; what measures time runs alone. -->
+        <!-- Processes spend half their time waiting for disks and clocks, so three classes run at once; what measures time runs alone.
+             So do the ArchUnit rules, which share one import of all classes if they run in the same JVM. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
         <executions>
           <execution><id>default-test</id>

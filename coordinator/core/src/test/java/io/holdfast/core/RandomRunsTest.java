@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Thousands of short random lives against {@link Model}, with the invariants looked at after every entry. */
@@ -22,17 +23,27 @@ class RandomRunsTest {
     private static final int ENTRIES = 40;
 
     @Test
+    @Tag("extended")
     void theCoreDoesWhatTheModelSays() {
+        // Else the generator has gone blind.
+        assertThat(runSeeds(RUNS)).containsAll(Transitions.rows());
+    }
+
+    @Test
+    void firstSeedsMatchTheModel() {
+        assertThat(runSeeds(200)).isNotEmpty();
+    }
+
+    private static Set<Row> runSeeds(int runs) {
         Set<Row> used = new HashSet<>();
-        for (long seed = 1; seed <= RUNS; seed++) {
+        for (long seed = 1; seed <= runs; seed++) {
             try {
                 used.addAll(run(new Random(seed)));
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed=" + seed, e);
             }
         }
-        // Else the generator has gone blind.
-        assertThat(used).containsAll(Transitions.rows());
+        return used;
     }
 
     private static Set<Row> run(Random random) {

@@ -39,6 +39,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +103,7 @@ class HttpServerTest {
     }
 
     @Test
+    @Tag("extended")
     void aCertificateIsReplacedWithoutAStop() throws Exception {
         TestAuthority authority = TestAuthority.create(directory);
         TestAuthority.Identity first = authority.sign("first", "ip:127.0.0.1");

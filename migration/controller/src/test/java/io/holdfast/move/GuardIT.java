@@ -37,6 +37,7 @@ class GuardIT {
     /** The share of all is 0 %, and yet the new side has requests. */
     @ParameterizedTest
     @EnumSource(Kind.class)
+    @Tag("extended")
     void aMerchantOfYourOwnIsSentBackToo(Kind kind) throws Exception {
         try (TestJournal journal = new TestJournal(kind, "own<b>", "gates: {least: 20}\n");
                 Guard guard = new Guard(journal.context);

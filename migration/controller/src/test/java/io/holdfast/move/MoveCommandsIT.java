@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -231,6 +232,7 @@ class MoveCommandsIT {
     }
 
     @Test
+    @Tag("extended")
     void rulesThatMoveTrafficOntoAnUnavailableEngineNeedForce() throws Exception {
         try (TestJournal journal = new TestJournal(Kind.POSTGRESQL, "forced", GATES)) {
             journal.go("20%");

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -108,6 +109,7 @@ class SituationIT {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
+    @Tag("extended")
     void rowsAreDeletedAndWhatIsMissingIsNamed(Kind kind) {
         try (TestJournal journal = new TestJournal(kind, "delete", GATES)) {
             assertThat(new Tables(journal.context).missing()).isEmpty();

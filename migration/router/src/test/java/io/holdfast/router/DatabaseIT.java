@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,6 +53,7 @@ class DatabaseIT {
     }
 
     @Test
+    @Tag("extended")
     void aStatementThatHangsKeepsNoConnection() throws SQLException {
         String hang = journals == Journals.POSTGRESQL ? "select pg_sleep(60)" : "select sleep(60)";
         try (Database database = new Database(pool)) {
@@ -66,6 +68,7 @@ class DatabaseIT {
 
     /** A host that has gone does not answer a request to cancel either. */
     @Test
+    @Tag("extended")
     void aConnectionWithoutAnAnswerIsClosed() throws InterruptedException {
         CountDownLatch closed = new CountDownLatch(1);
         DataSource silent = (DataSource) Proxy.newProxyInstance(getClass().getClassLoader(),

@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -137,6 +138,7 @@ class RouterIT {
 
     /** Its gateway died after the commit, before it could note the answer. */
     @Test
+    @Tag("extended")
     void anEngineThatForgetsProvesNothing() throws SQLException {
         Router<String> router = router();
         Router.Fixed fixed = router.fix(Request.id("r1"));
@@ -216,6 +218,7 @@ class RouterIT {
     }
 
     @Test
+    @Tag("extended")
     void aRequestThatIsMovedByHandWaits() throws SQLException {
         Router<String> router = router();
         Router.Fixed fixed = router.fix(Request.id("r1"));
@@ -273,6 +276,7 @@ class RouterIT {
     }
 
     @Test
+    @Tag("extended")
     void aTransactionThatWasTakenOverIsLeftToItsEngine() throws SQLException {
         Router<String> router = router();
         Router.Fixed fixed = router.fix(Request.id("r1"));

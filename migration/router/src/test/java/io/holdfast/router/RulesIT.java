@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Processes that read and enter rules at the same time. */
@@ -94,6 +95,7 @@ class RulesIT {
     }
 
     @Test
+    @Tag("extended")
     void requestsDoNotWaitInARowForRulesThatCannotBeRead() throws Exception {
         CurrentRules rules = new CurrentRules(slowTable, Set.of("old", "new"));
         CountDownLatch isBack = new CountDownLatch(1);

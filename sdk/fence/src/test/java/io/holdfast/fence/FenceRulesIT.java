@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -276,6 +277,7 @@ class FenceRulesIT {
     }
 
     @Test
+    @Tag("extended")
     void aLockTimeoutIsRetryableAndWaitedForOnce() throws SQLException {
         participant.deliver(gid, TRY);
         BranchCall cancel = Participant.call(gid, CANCEL);

@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -68,6 +69,7 @@ class FenceVectorsIT {
 
     @ParameterizedTest
     @MethodSource("sequences")
+    @Tag("extended")
     void deliveredSeveralTimesAtOnceEachTakesEffectOnce(Sequence sequence) throws Exception {
         Map<String, Integer> effects = new TreeMap<>();
         for (Call call : sequence.calls()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.testkit.component.RedisServer;
 import io.holdfast.testkit.fence.FenceVectors.Stock;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,6 +99,7 @@ class RedisScriptIT {
     }
 
     @Test
+    @Tag("extended")
     void aReplicaAnswersNothing() throws Exception {
         shop.run(gid, "01", "try", "1");
         assertThat(shop.run(gid, "01", "try", "1")).isEqualTo("ALREADY_DONE");

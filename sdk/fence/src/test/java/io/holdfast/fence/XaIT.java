@@ -194,6 +194,7 @@ class XaIT extends XaContract {
     }
 
     @Test
+    @Tag("extended")
     void aSecondCallWaitsForTheLockOfAnotherTransaction() throws Exception {
         String own = newAccount();
         String shared = newAccount();
@@ -327,6 +328,7 @@ class XaIT extends XaContract {
     }
 
     @Test
+    @Tag("extended")
     void aDatabaseThatPreparesNothingIsFoundAtTheStart() throws IOException {
         if (variant == Variant.POSTGRESQL_READ_COMMITTED) {
             try (EmbeddedPostgres server = EmbeddedPostgres.start()) {

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -600,6 +601,7 @@ class RedisFenceIT {
     }
 
     @Test
+    @Tag("extended")
     void inAClusterAccountAndMarksShareASlot(@TempDir Path log) throws Exception {
         // Without an own port for its cluster it takes its port and 10,000, which may be in use.
         try (RedisServer node = RedisServer.start("--cluster-enabled", "yes", "--cluster-port",

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -302,6 +303,7 @@ class HoldfastAutoConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {JPA + "|" + MYBATIS, JPA, MYBATIS, ".*hibernate.*", ".*spring-(orm|data).*"})
+    @Tag("extended")
     void anApplicationWithJdbcNeedsNoMapper(String absent) throws Exception {
         runWithout(absent, JdbcApplication.class);
     }

@@ -21,6 +21,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -152,6 +153,7 @@ class BeanCheckTest {
     @ParameterizedTest
     @EnumSource(value = Mistake.class, mode = EnumSource.Mode.EXCLUDE, names = {"MARK_IS_KEPT_AFTER_THE_ANSWER",
             "CRASH_KEEPS_THE_AMOUNTS_ONLY", "CONFIRM_LOSES_A_PIECE"})
+    @Tag("extended")
     void everyMistakeOfAParticipantWithItsOwnMarksIsFound(Mistake mistake, Holdfast holdfast,
             TestCoordinator coordinator) {
         Marked marked = new Marked(mistake);

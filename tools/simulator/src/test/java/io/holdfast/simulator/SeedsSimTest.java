@@ -3,6 +3,7 @@ package io.holdfast.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The production engine under faults drawn from seeds. */
@@ -17,6 +18,13 @@ class SeedsSimTest {
     private static final int THREADS = 2;
 
     @Test
+    void firstSeedsBreakNoGuarantee() throws InterruptedException {
+        assertThat(search(SimOptions.swarm(TRANSACTIONS), 25).fewestFaults()).isGreaterThanOrEqualTo(FAULTS);
+        search(SimOptions.quiet(), 200);
+    }
+
+    @Test
+    @Tag("extended")
     void noSeedBreaksAGuarantee() throws InterruptedException {
         SeedSearch.Totals totals = search(SimOptions.swarm(TRANSACTIONS), SEEDS);
         assertThat(totals.fewestFaults()).isGreaterThanOrEqualTo(FAULTS);
@@ -35,6 +43,7 @@ class SeedsSimTest {
     }
 
     @Test
+    @Tag("extended")
     void noQuietSeedBreaksAGuarantee() throws InterruptedException {
         search(SimOptions.quiet(), QUIET_SEEDS);
     }

@@ -8,6 +8,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,6 +29,7 @@ class SimulationTest {
     /** What hash codes of objects are, and in which order unordered collections go, differs from process to process. */
     @ParameterizedTest
     @EnumSource(value = Topology.class, names = {"ALONE", "GROUP"})
+    @Tag("extended")
     void anotherProcessTellsTheSameStoryByteForByte(Topology nodes, @TempDir Path directory) throws Exception {
         Path first = story(nodes, directory.resolve("first"), "-XX:hashCode=0");
         Path second = story(nodes, directory.resolve("second"), "-XX:hashCode=5");

@@ -17,6 +17,7 @@ import io.holdfast.engine.dispatch.Bench.Answer;
 import io.holdfast.engine.dispatch.Bench.Started;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RetryTest {
@@ -150,6 +151,7 @@ class RetryTest {
     }
 
     @Test
+    @Tag("extended")
     void textsOfParticipantsAlwaysFitTheLog() {
         String broken = "\uD83D" + "x".repeat(5_000_000);
         bench.host("p:1", 0, new Result.Failure(broken));

@@ -119,6 +119,7 @@ class ForwardToLeaderTest {
     }
 
     @Test
+    @Tag("extended")
     void aHalfOpenConnectionIsFoundByPingAndTheRequestIsSentOnceMore() throws Exception {
         first.coordinator.answers(changed(tcc("g1", State.CONFIRMING)));
         assertThat(await(decide()).status()).isEqualTo(202);
@@ -254,6 +255,7 @@ class ForwardToLeaderTest {
     }
 
     @Test
+    @Tag("extended")
     void whenNobodyLeadsNothingIsDone() throws Exception {
         leader.moves(new Leadership.Place.Nowhere());
         assertThat(await(decide()).json().path("code").asText()).isEqualTo("no_leader");

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -249,6 +250,7 @@ class MemberEndpointsTest {
     }
 
     @Test
+    @Tag("extended")
     void aLeaderThatNobodyRelievesStays() {
         joins(node, "n1", Standing.MEMBER);
         assertError(remove("n1"), 503, "no_leader", "could not transfer leadership", "nothing was changed");

@@ -65,6 +65,7 @@ class ClusterTlsConfigTest {
     }
 
     @Test
+    @Tag("extended")
     void whatIsNoCertificateOrKeyIsSaid() {
         TestAuthority.Identity identity = Objects.requireNonNull(node);
         Path missing = directory.resolve("missing.pem");
@@ -77,6 +78,7 @@ class ClusterTlsConfigTest {
     }
 
     @Test
+    @Tag("extended")
     void theThreeBelongTogetherAndToAGroup() {
         assertThatThrownBy(() -> load(GROUP + "  tls: {ca: /x}\n"))
                 .hasMessageContaining(
@@ -87,6 +89,7 @@ class ClusterTlsConfigTest {
     }
 
     @Test
+    @Tag("extended")
     void nodesTrustTheirOwnAuthorityBesideTheUsualOnes() throws IOException {
         TestAuthority.Identity identity = Objects.requireNonNull(node);
         X509TrustManager trust = Objects.requireNonNull(Objects.requireNonNull(

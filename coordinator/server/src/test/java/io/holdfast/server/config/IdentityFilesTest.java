@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates and keys as people have them: taken, or refused with the setting, the file and what to do. */
-@Tag("slow")
+@Tag("extended")
 class IdentityFilesTest {
 
     /** In PKCS#8 a key for RSA of this size begins after so many bytes. */

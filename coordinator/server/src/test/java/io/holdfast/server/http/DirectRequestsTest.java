@@ -22,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +128,7 @@ class DirectRequestsTest {
 
     /** A caller that has gone must not keep a place among the requests in progress. */
     @Test
+    @Tag("extended")
     void aClosedConnectionHasNoRequestUnderWay() throws Exception {
         try (TestServer server = TestServer.ready()) {
             try (Socket socket = socket(server.server.port())) {
@@ -151,6 +153,7 @@ class DirectRequestsTest {
 
     /** The outcome is unknown: the engine may have taken the command. */
     @Test
+    @Tag("extended")
     void aStopAnswersWhatIsUnderWay() throws Exception {
         try (TestServer server = TestServer.ready(); Socket socket = socket(server.server.port())) {
             write(socket, post("/api/dtmsvr/submit", "{\"gid\":\"g1\",\"trans_type\":\"odd\"}"));
@@ -164,6 +167,7 @@ class DirectRequestsTest {
     }
 
     @Test
+    @Tag("extended")
     void aConnectionInUseIsNotIdle() throws Exception {
         Duration idle = Duration.ofMillis(1_500);
         Lifecycle lifecycle = new Lifecycle();

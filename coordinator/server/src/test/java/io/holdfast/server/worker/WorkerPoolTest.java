@@ -184,6 +184,7 @@ class WorkerPoolTest {
     }
 
     @Test
+    @Tag("extended")
     void aLostConnectionDoesNotEndACallThatMayBeUnderWay() throws Exception {
         Puppet puppet = new Puppet().hello(1);
         TestServer.eventually(() -> server.workers.room() == 1);
@@ -201,6 +202,7 @@ class WorkerPoolTest {
     }
 
     @Test
+    @Tag("extended")
     void aSilentWorkerGetsNoCallsAndIsThenLeftAlone() throws Exception {
         Puppet puppet = new Puppet().hello(5);
         TestServer.eventually(() -> server.workers.room() == 5);
@@ -284,6 +286,7 @@ class WorkerPoolTest {
 
     /** As after a start of the server under load. */
     @Test
+    @Tag("extended")
     void aThousandTrysThatWaitAreCalledWhenTheServiceIsThere() throws Exception {
         List<CompletableFuture<Result>> tried = IntStream.range(0, 1_000).mapToObj(i -> tryStock(60_000)).toList();
 

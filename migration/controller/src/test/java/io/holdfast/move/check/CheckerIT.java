@@ -209,6 +209,7 @@ class CheckerIT {
 
     /** A gateway writes its notes late. */
     @Test
+    @Tag("extended")
     void aLateAnswerIsComparedToo() {
         String gid = gid("new", 1);
         fresh.enter(gid, Status.COMMITTED, "");
@@ -226,6 +227,7 @@ class CheckerIT {
 
     /** dtm takes an end back if two of its passes overlap, and ends the transaction again later. */
     @Test
+    @Tag("extended")
     void aContradictionThatHasPassedNeedsNoPerson() {
         String passing = gid("old", 1);
         String lasting = gid("old", 2);
@@ -250,6 +252,7 @@ class CheckerIT {
     }
 
     @Test
+    @Tag("extended")
     void aRollBackWithoutAllItsCallsNeedsAPerson() {
         old.enter(gid("old", 1), Status.BROKEN, "");
         row(gid("old", 1), "old", "no", "", 1_000);
@@ -262,6 +265,7 @@ class CheckerIT {
 
     /** Seata deletes what has ended, and takes a used id again. */
     @Test
+    @Tag("extended")
     void whatAnEngineForgetsHasEndedAsItsClientWasTold() {
         old.isRefusingUsedIds = false;
         row(gid("old", 1), "old", "yes", "", 1_000);
@@ -350,6 +354,7 @@ class CheckerIT {
     }
 
     @Test
+    @Tag("extended")
     void commitThatSkipsAConfirmNeedsManualReview() throws IOException {
         try (EngineMock dtm = watchDtm()) {
             row("g", "old", "yes", "", 0);

@@ -137,6 +137,7 @@ class RouteServerIT {
     }
 
     @Test
+    @Tag("extended")
     void theIndexStandsInForAHangingOrDeadEngineAcrossRestarts() throws Exception {
         old.gids.add(gid);
         proxy.start();
@@ -371,6 +372,7 @@ class RouteServerIT {
     }
 
     @Test
+    @Tag("extended")
     void drainingCompletesARequestInProgress() throws Exception {
         proxy.start();
         CompletableFuture<Void> received = new CompletableFuture<>();
@@ -476,6 +478,7 @@ class RouteServerIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("extended")
     void aFailureAfterAWaitNeedsConfirmationByTheStoredTransaction(Client client) throws Exception {
         proxy.rules("{}");
         proxy.start();
@@ -494,6 +497,7 @@ class RouteServerIT {
     }
 
     @Test
+    @Tag("extended")
     void aTakeoverDuringTheFirstWaitIsNotAFailure() throws Exception {
         proxy.rules("{}");
         proxy.start();
@@ -509,6 +513,7 @@ class RouteServerIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"dtm", "holdfast"})
+    @Tag("extended")
     void theIndexProvesNothingIfTheEngineFailedDuringAShortOutageOfTheProxy(String fallback) throws Exception {
         createTables();
         old.close();

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A gateway of etcd that holds the watch open, and that may stop in the middle of an answer. */
@@ -92,6 +93,7 @@ class EtcdKeyTest {
     }
 
     @Test
+    @Tag("extended")
     void anAnswerThatStopsInTheMiddleDoesNotEndTheReading() throws InterruptedException {
         answerFrom(2);
         try (EtcdKey key = new EtcdKey(address, "/k", readings::add)) {

@@ -29,10 +29,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A thousand requests, each wrong in one way: documented errors and nothing else, and no state changes. */
+@Tag("extended")
 class MalformedApiRequestsIT {
 
     private static final int REQUESTS = 1_000;

@@ -19,10 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client in Python, generated from the OpenAPI document by the usual generator, runs a TCC to either end. */
+@Tag("extended")
 class PythonClientIT {
 
     private static final Path GENERATOR = Path.of(System.getProperty("holdfast.root", "../.."), "tests/system/target",

@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.internal.Watcher;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application that follows the documentation never needs an internal type. */
+@ArchTag("alone")
 @AnalyzeClasses(packages = Production.ROOT, importOptions = Production.class)
 class PublicApiTest {
 

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import io.holdfast.server.http.RequestPipeline;
 
 /** A decorator that is registered directly with Armeria would not apply to the fast path. */
+@ArchTag("alone")
 @AnalyzeClasses(packages = Production.ROOT, importOptions = Production.class)
 class RequestPipelineRulesTest {
 

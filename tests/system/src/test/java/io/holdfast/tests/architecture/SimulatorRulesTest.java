@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.holdfast.api.internal.Lease;
@@ -21,6 +22,7 @@ import io.holdfast.engine.lease.LeasedCalls;
 import io.holdfast.log.FileLog;
 
 /** What the simulator shows holds for the product only if it runs the product: it has no engine, log or state machine of its own. */
+@ArchTag("alone")
 @AnalyzeClasses(packages = Production.ROOT, importOptions = Production.class)
 class SimulatorRulesTest {
 

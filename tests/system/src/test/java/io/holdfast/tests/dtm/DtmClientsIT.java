@@ -76,6 +76,7 @@ class DtmClientsIT {
     }
 
     @Test
+    @Tag("extended")
     void python() throws Exception {
         Python python = Components.python("pip");
         ClientProgram program = new ClientProgram(place);

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two-phase messages over dtm's interface: sent, withdrawn, and asked about after their sender and the server died. */
+@Tag("extended")
 class DtmMessageIT {
 
     private static final Duration END = Duration.ofSeconds(30);

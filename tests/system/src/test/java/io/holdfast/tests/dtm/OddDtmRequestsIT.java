@@ -26,6 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Requests of dtm's interface that chance has changed. Each has an answer that the documentation knows, and a refused one changes nothing.
  * {@code -Dholdfast.seconds=600} goes on for ten minutes.
  */
+@Tag("extended")
 class OddDtmRequestsIT {
 
     private static final long SEED = Long.getLong("holdfast.seed", 20_261_224L);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The alarms ring when they should and not when they should not, and each says what it means and what to do. */
@@ -27,6 +28,7 @@ class AlarmRulesTest {
     }
 
     @Test
+    @Tag("extended")
     void eachAlarmIsSilentWhileAllIsWellAndRingsAfterwards() throws Exception {
         assertThat(promtool("test", "rules", MonitoringFiles.RULES_TEST.toString())).contains("SUCCESS");
     }

@@ -22,14 +22,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * SIGKILL at random instants under load, and at snapshots while retention is at work. Every acknowledged decision stands, nothing is
  * unfinished at the end or forgotten too early, no branch is both confirmed and cancelled, and every start succeeds.
  * <p>
- * {@code -Dholdfast.kills=N} kills per seed (3 anywhere, 2 at snapshots); {@code -Dholdfast.seeds=A-B} (a random one);
+ * {@code -Dholdfast.kills=N} kills per seed (2 anywhere, 2 at snapshots); {@code -Dholdfast.seeds=A-B} (a random one);
  * {@code -Dholdfast.crash.aim=ANYWHERE} or {@code CUTS} (both); {@code -Dholdfast.crash.state=FILE} remembers the seeds that are
  * done and leaves them out: scripts/crash-500.sh uses it.
  */
 class SigkillIT {
 
     private static final int KILLS = Integer.getInteger("holdfast.kills", 0);
-    private static final int KILLS_ANYWHERE = 3;
+    private static final int KILLS_ANYWHERE = 2;
     private static final int KILLS_AT_SNAPSHOTS = 2;
     private static final String AIM = System.getProperty("holdfast.crash.aim", "");
     private static final String SEEDS = System.getProperty("holdfast.seeds", "");

@@ -11,6 +11,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ class CheckParticipantIT {
 
     @ParameterizedTest
     @EnumSource(value = Mistake.class, names = {"CONFIRM_ANSWERS_204", "CANCEL_WITHOUT_TRY_FAILS", "LATE_TRY_HOLDS"})
+    @Tag("extended")
     void aMistakeIsFoundByItsRule(Mistake mistake) throws IOException {
         try (WarehouseServer server = new WarehouseServer(5, mistake)) {
             assertThat(check(server)).as("%s", out).isEqualTo(1);
@@ -51,6 +53,7 @@ class CheckParticipantIT {
 
     /** A Try whose answer is lost may still run when its Cancel comes: so this mistake can break a second rule. */
     @Test
+    @Tag("extended")
     void twoCallsAtOnceThatBothActAreFound() throws IOException {
         try (WarehouseServer server = new WarehouseServer(5, Mistake.TWO_AT_ONCE_BOTH_ACT)) {
             assertThat(check(server)).as("%s", out).isEqualTo(1);

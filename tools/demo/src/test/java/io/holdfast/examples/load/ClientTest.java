@@ -57,6 +57,7 @@ class ClientTest {
     }
 
     @Test
+    @Tag("extended")
     void whoIsToldThatThereIsNoRoomStaysAwayAndHasNothingToFindOut() throws Exception {
         answers = _ -> json(NO_ROOM, "");
 
@@ -69,6 +70,7 @@ class ClientTest {
     }
 
     @Test
+    @Tag("extended")
     void noRoomForALaterAttemptSaysNothingOfTheFirst() throws Exception {
         answers = attempt -> attempt == 1 ? json(HttpStatus.GATEWAY_TIMEOUT, "UNKNOWN") : json(NO_ROOM, "");
 

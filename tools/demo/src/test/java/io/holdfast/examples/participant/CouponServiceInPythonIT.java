@@ -36,12 +36,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The coupon service in Python keeps the rules of the fence, against a real PostgreSQL. */
+@Tag("extended")
 class CouponServiceInPythonIT {
     private static final int AT_ONCE = 4;
     private static final long USER = 7;

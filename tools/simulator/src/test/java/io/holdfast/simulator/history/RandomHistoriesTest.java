@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The checker against histories that are legal because something lived them, and illegal because something says so. */
@@ -131,6 +132,7 @@ class RandomHistoriesTest {
     }
 
     @Test
+    @Tag("extended")
     void whatContradictsItselfIsIllegal() {
         Map<Mutation, Integer> made = new EnumMap<>(Mutation.class);
         int confirmedByOracle = 0;
@@ -160,6 +162,7 @@ class RandomHistoriesTest {
     }
 
     @Test
+    @Tag("extended")
     void usualHistoriesAreJudgedFast() {
         List<History> histories = new ArrayList<>();
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {

@@ -52,6 +52,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the client makes of a node whose connection breaks after a request, or that does not answer. */
@@ -218,6 +219,7 @@ class RemoteLinkTest {
     }
 
     @Test
+    @Tag("extended")
     void aRequestToANodeThatHangsIsSentToAnotherOne() throws IOException {
         try (ServerSocket hanging = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 RemoteLink link = link("http://127.0.0.1:" + hanging.getLocalPort() + "," + url())) {
