@@ -28,6 +28,7 @@ public final class ArchiveAnswers {
             case Command.Answered answered -> new Reply.Done(finished, false);
             case Command.AttemptFailed failed -> new Reply.Done(finished, false);
             case Command.ErrorNoted noted -> new Reply.Done(finished, false);
+            case Command.WaitPlanned planned -> new Reply.Done(finished, false);
             case Command.AttentionNeeded needed -> new Reply.Done(finished, false);
             case Command.Heartbeat beat -> throw new IllegalArgumentException("a heartbeat has many transactions");
             case Command.Boot boot -> throw new IllegalArgumentException("a boot is about no transaction");

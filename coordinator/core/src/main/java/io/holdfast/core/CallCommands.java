@@ -3,6 +3,9 @@ package io.holdfast.core;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Branch.Progress;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Commands of the dispatcher: the results of calls to participants. */
 final class CallCommands {
@@ -90,6 +93,25 @@ final class CallCommands {
         }
         Draft draft = ledger.draft(live);
         draft.needAttention(Text.clip(needed.reason()));
+        ledger.commit(live, draft);
+        return new Reply.Done(live.now, true);
+    }
+
+    Reply waitPlanned(Command.WaitPlanned planned, int activeVersion) {
+        Live live = ledger.live(planned.gid());
+        if (live == null) {
+            return Reply.notFound(planned.gid());
+        }
+        Set<Integer> pending = IntStream.range(0, live.now.branches().size())
+                .filter(index -> Owed.isCalled(live.now, index, Operation.ACTION)).boxed().collect(Collectors.toSet());
+        // The transaction may have moved on since the proposal, and a wait must not hide another call that is stuck.
+        if (activeVersion < planned.neededVersion() || pending.isEmpty()
+                || !pending.equals(Set.copyOf(planned.branchIndexes()))) {
+            return new Reply.Done(live.now, false);
+        }
+        Draft draft = ledger.draft(live);
+        draft.progress();
+        draft.expectProgressIn(planned.waitMillis());
         ledger.commit(live, draft);
         return new Reply.Done(live.now, true);
     }

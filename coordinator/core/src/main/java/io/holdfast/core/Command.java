@@ -272,6 +272,25 @@ public sealed interface Command {
     /** The kind of error that blocks a branch has changed. It is logged so that it survives a restart. */
     record ErrorNoted(String gid, int branchIndex, Operation operation, String detail) implements Command {}
 
+    /**
+     * The actions of these branches asked to be called again later. If no other call is pending, the wait is no lack of progress.
+     *
+     * @param waitMillis the time until the first of them is due
+     */
+    record WaitPlanned(String gid, List<Integer> branchIndexes, long waitMillis) implements Command {
+
+        public static final int SINCE_VERSION = 6;
+
+        public WaitPlanned {
+            branchIndexes = List.copyOf(branchIndexes);
+        }
+
+        @Override
+        public int neededVersion() {
+            return SINCE_VERSION;
+        }
+    }
+
     /** So many attempts failed that an operator should look at the transaction. */
     record AttentionNeeded(String gid, String reason) implements Command {}
 

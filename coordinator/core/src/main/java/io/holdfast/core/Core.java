@@ -91,6 +91,7 @@ public final class Core {
             case Command.Answered answered -> call.answered(answered, activeVersion);
             case Command.AttemptFailed failed -> call.attemptFailed(failed);
             case Command.ErrorNoted noted -> call.errorNoted(noted);
+            case Command.WaitPlanned planned -> call.waitPlanned(planned, activeVersion);
             case Command.AttentionNeeded needed -> call.attentionNeeded(needed);
             case Command.Heartbeat beat -> caller.heartbeat(beat);
             case Command.Operate operate -> operator.operate(operate, activeVersion);

@@ -234,6 +234,8 @@ final class Model {
             }
             case Command.ErrorNoted noted -> {
             }
+            case Command.WaitPlanned planned -> {
+            }
             case Command.AttentionNeeded needed -> {
             }
             case Command.Heartbeat beat -> {

@@ -268,6 +268,7 @@ final class Scenario {
             case Command.Prepare prepare -> List.of();
             case Command.RecordStep record -> List.of();
             case Command.ErrorNoted noted -> List.of();
+            case Command.WaitPlanned planned -> List.of();
             case Command.AttentionNeeded needed -> List.of();
             case Command.Heartbeat beat -> List.of();
             case Command.Boot boot -> List.of();

@@ -61,6 +61,7 @@ final class ArchiveLookups {
             case Command.Answered answered -> answered.gid();
             case Command.AttemptFailed failed -> failed.gid();
             case Command.ErrorNoted noted -> noted.gid();
+            case Command.WaitPlanned planned -> planned.gid();
             case Command.AttentionNeeded needed -> needed.gid();
             case Command.Operate operate -> operate.gid();
             case Command.Heartbeat beat -> throw new IllegalArgumentException("a heartbeat has many transactions");

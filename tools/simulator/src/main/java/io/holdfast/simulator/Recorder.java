@@ -69,6 +69,8 @@ final class Recorder {
             };
             case Command.ErrorNoted noted -> reply -> {
             };
+            case Command.WaitPlanned planned -> reply -> {
+            };
             case Command.AttentionNeeded needed -> reply -> {
             };
             case Command.Heartbeat beat -> reply -> {

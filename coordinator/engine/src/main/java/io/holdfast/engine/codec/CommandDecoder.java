@@ -59,6 +59,10 @@ final class CommandDecoder {
                 yield new Command.ErrorNoted(n.getGid(), n.getBranchIndex(), operation(n.getOperation()),
                         n.getDetail());
             }
+            case WAIT_PLANNED -> {
+                var planned = from.getWaitPlanned();
+                yield new Command.WaitPlanned(planned.getGid(), planned.getBranchIndexesList(), planned.getWaitMillis());
+            }
             case ATTENTION_NEEDED ->
                 new Command.AttentionNeeded(from.getAttentionNeeded().getGid(), from.getAttentionNeeded().getReason());
             case HEARTBEAT -> new Command.Heartbeat(from.getHeartbeat().getGidsList());

@@ -33,6 +33,7 @@ public final class WellFormed {
             case Command.Answered answered -> first("gid", answered.gid(), "detail", answered.detail());
             case Command.AttemptFailed failed -> first("gid", failed.gid(), "detail", failed.detail());
             case Command.ErrorNoted noted -> first("gid", noted.gid(), "detail", noted.detail());
+            case Command.WaitPlanned planned -> first("gid", planned.gid());
             case Command.AttentionNeeded needed -> first("gid", needed.gid(), "reason", needed.reason());
             case Command.Heartbeat beat -> heartbeat(beat);
             case Command.Operate operate ->

@@ -217,6 +217,8 @@ public final class Dispatcher {
             }
             if (tasks.isEmpty()) {
                 byGid.remove(gid);
+            } else {
+                logPlannedWait(tasks);
             }
         }
     }
@@ -614,12 +616,14 @@ public final class Dispatcher {
                 }
             }
             case Result.Ongoing ongoing -> {
+                PlannedWaits.ongoing(task, ongoing.askAgainMillis());
                 task.lastError = PendingCall.ONGOING;
                 task.failures = 0;
                 long millis = ongoing.askAgainMillis() > 0
                         ? Math.min(MAX_ONGOING_MILLIS, ongoing.askAgainMillis())
                         : task.transaction.terms().policy().ongoingMillis();
                 waitFor(task, millis * 1_000_000L);
+                logPlannedWait(Objects.requireNonNull(byGid.get(task.gid())));
             }
             case Result.Unknown unknown -> failed(task, unknown.detail(), errorClass(unknown));
             case Result.HandedBack nothing -> {
@@ -636,6 +640,13 @@ public final class Dispatcher {
                         storesSummaries()
                                 ? new CallSummary(task.attempts, task.firstStartedWallMillis, task.tookMillis)
                                 : null));
+    }
+
+    private void logPlannedWait(List<Task> tasks) {
+        Command.WaitPlanned planned = PlannedWaits.command(tasks, clock.nanos());
+        if (planned != null && outbox.activeVersion() >= planned.neededVersion()) {
+            outbox.propose(planned);
+        }
     }
 
     private boolean storesSummaries() {

@@ -49,6 +49,9 @@ final class Task {
     /** The kind of error that was logged last, and when. */
     String notedError = "";
     long notedAtNanos;
+    /** See {@link PlannedWaits}. */
+    boolean lastWaitWasPlanned;
+    boolean failedBeforeLastWait;
     long dueNanos;
     /** Orders scheduled tasks that have the same due time. */
     long scheduleOrder;

@@ -37,6 +37,7 @@ final class CommandText {
             case ANSWERED -> command.getAnswered().getGid();
             case ATTEMPT_FAILED -> command.getAttemptFailed().getGid();
             case ERROR_NOTED -> command.getErrorNoted().getGid();
+            case WAIT_PLANNED -> command.getWaitPlanned().getGid();
             case ATTENTION_NEEDED -> command.getAttentionNeeded().getGid();
             case OPERATE -> command.getOperate().getGid();
             case HEARTBEAT, BOOT, ACTIVATE, PUT_VALUE, COMMAND_NOT_SET -> "";
@@ -62,6 +63,7 @@ final class CommandText {
                     + because(command.getAttemptFailed().getDetail());
             case ERROR_NOTED -> "error noted: " + word(command.getErrorNoted().getOperation()) + " of branch "
                     + command.getErrorNoted().getBranchIndex() + because(command.getErrorNoted().getDetail());
+            case WAIT_PLANNED -> "wait planned: " + command.getWaitPlanned().getWaitMillis() + " ms";
             case ATTENTION_NEEDED -> "attention needed" + because(command.getAttentionNeeded().getReason());
             case OPERATE -> operate(command.getOperate());
             case HEARTBEAT -> "heartbeat of " + String.join(", ", command.getHeartbeat().getGidsList());
