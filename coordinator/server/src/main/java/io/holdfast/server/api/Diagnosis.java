@@ -122,27 +122,52 @@ public final class Diagnosis {
                 .filter(branch -> (backward ? branch.backward() : branch.forward()) == Progress.DONE).count();
     }
 
-    /** One sentence: what the transaction waits for. */
-    public String whyStuck() {
+    public WaitReason waitReason() {
         if (transaction.state().isFinished()) {
-            return "The transaction is finished.";
+            return WaitReason.FINISHED;
         }
         if (transaction.isPaused()) {
-            return "An operator paused the transaction: " + oneLine(transaction.paused()) + ".";
+            return WaitReason.PAUSED;
         }
         if (transaction.isPrepared()) {
-            return kind.awaitedDecision() + callbackProgress() + ".";
+            return kind.preparedReason();
         }
         if (transaction.state() == State.TRYING) {
-            return transaction.heartbeatAtMillis() == 0
+            return WaitReason.UNDECIDED;
+        }
+        if (worst() == null) {
+            return WaitReason.RECORDING;
+        }
+        return kind.delay().isPresent() ? WaitReason.DELAYED : WaitReason.CALL;
+    }
+
+    /** The id of the branch that {@link #whyStuck} describes; empty for none. */
+    public String waitBranchId() {
+        return waitReason() == WaitReason.CALL
+                ? transaction.branches().get(Objects.requireNonNull(worst()).branchIndex()).branchId()
+                : "";
+    }
+
+    /** One sentence: what the transaction waits for. */
+    public String whyStuck() {
+        return switch (waitReason()) {
+            case FINISHED -> "The transaction is finished.";
+            case PAUSED -> "An operator paused the transaction: " + oneLine(transaction.paused()) + ".";
+            case PREPARED -> kind.awaitedDecision() + callbackProgress() + ".";
+            case CONFLICTING_RUNS -> needsRepair("Concurrent runs recorded both a commit and a rollback");
+            case FAILED_XA_COMMITTED -> needsRepair("The client committed an XA step that had failed");
+            case UNDECIDED -> transaction.heartbeatAtMillis() == 0
                     ? "The caller has not decided yet."
                     : "The caller has not decided yet; its last heartbeat arrived "
                             + Durations.describe(nowMillis - transaction.heartbeatAtMillis()) + " ago.";
-        }
-        PendingCall worst = worst();
-        return worst == null
-                ? "The server is recording a participant's response."
-                : kind.delay().orElseGet(() -> waitsFor(worst) + others() + ".");
+            case RECORDING -> "The server is recording a participant's response.";
+            case DELAYED -> kind.delay().orElseThrow();
+            case CALL -> waitsFor(Objects.requireNonNull(worst())) + others() + ".";
+        };
+    }
+
+    private String needsRepair(String cause) {
+        return cause + ", so an operator must correct the data and settle the workflow" + callbackProgress() + ".";
     }
 
     private String callbackProgress() {
@@ -182,30 +207,18 @@ public final class Diagnosis {
     }
 
     private static String progress(String what, PendingCall call) {
-        if (call.waitsForRoom()) {
-            return what
-                    + " is waiting for a free slot: all workers are busy, none is connected, or the server is paused";
-        }
-        if (waitsForBreaker(call)) {
-            return what + " has not been called yet, because the participant's circuit breaker is open: "
+        return what + switch (CallStatus.of(call)) {
+            case NO_SLOT -> " is waiting for a free slot: all workers are busy, none is connected, or the server is paused";
+            case BREAKER_OPEN -> " has not been called yet, because the participant's circuit breaker is open: "
                     + oneLine(call.lastError());
-        }
-        if (call.attempts() == 0) {
-            return what + " has not been called yet";
-        }
-        if (call.lastError().isEmpty()) {
-            return call.inFlight()
-                    ? what + " has been in progress for " + Durations.describe(call.lastAttemptAgoMillis())
-                    : what + " was called and has not responded yet";
-        }
-        return what + " has not succeeded after " + counted(call.attempts(), "attempt", "attempts")
-                + "; the last error was: "
-                + oneLine(call.lastError());
-    }
-
-    /** Without an attempt of its own, a call can only have the error that opened the breaker. */
-    private static boolean waitsForBreaker(PendingCall call) {
-        return call.attempts() == 0 && !call.lastError().isEmpty();
+            case NOT_CALLED -> " has not been called yet";
+            case RESPONSE -> call.inFlight()
+                    ? " has been in progress for " + Durations.describe(call.lastAttemptAgoMillis())
+                    : " was called and has not responded yet";
+            case ONGOING -> " reported that its work is ongoing, and asked to be called again";
+            case FAILING -> " has not succeeded after " + counted(call.attempts(), "attempt", "attempts")
+                    + "; the last error was: " + oneLine(call.lastError());
+        };
     }
 
     private String others() {
@@ -257,7 +270,7 @@ public final class Diagnosis {
         if (calls.stream().anyMatch(PendingCall::waitsForRoom)) {
             return "as soon as a worker has a free slot";
         }
-        if (!calls.isEmpty() && calls.stream().allMatch(Diagnosis::waitsForBreaker)) {
+        if (!calls.isEmpty() && calls.stream().allMatch(call -> CallStatus.of(call) == CallStatus.BREAKER_OPEN)) {
             return "as soon as the participant is reachable";
         }
         return underWay || next == 0

@@ -83,14 +83,18 @@ final class KindDiagnosis {
         if (isTwoPhaseMessage) {
             return "The sender has neither submitted nor aborted the message";
         }
+        return isWorkflow ? "The client has not finished the workflow" : "The caller has not reported its decision";
+    }
+
+    WaitReason preparedReason() {
         if (hasRecorded(WorkflowStep.Phase.COMMIT) && hasRecorded(WorkflowStep.Phase.ROLLBACK)) {
-            return "Concurrent runs recorded both a commit and a rollback, so an operator must correct the data and settle the workflow";
+            return WaitReason.CONFLICTING_RUNS;
         }
         if (transaction.branches().stream().map(Branch::step)
                 .anyMatch(step -> step != null && WorkflowSteps.commitsFailedXaStep(step, transaction))) {
-            return "The client committed an XA step that had failed, so an operator must correct the data and settle the workflow";
+            return WaitReason.FAILED_XA_COMMITTED;
         }
-        return isWorkflow ? "The client has not finished the workflow" : "The caller has not reported its decision";
+        return WaitReason.PREPARED;
     }
 
     private boolean hasRecorded(WorkflowStep.Phase phase) {

@@ -62,6 +62,15 @@ class DiagnosisTest {
     }
 
     @Test
+    void ongoingWorkIsNotAnError() {
+        PendingCall ongoing = new PendingCall(1, "confirm", 3, PendingCall.ONGOING, 5_000, 65_000, false);
+        Diagnosis diagnosis = of(State.CONFIRMING, "", 0, List.of(ongoing), done("01"), owed("02"));
+        assertThat(diagnosis.whyStuck()).contains("asked to be called again").doesNotContain("error");
+        assertThat(diagnosis.waitReason()).isEqualTo(WaitReason.CALL);
+        assertThat(diagnosis.waitBranchId()).isEqualTo("02");
+    }
+
+    @Test
     void callBehindAnOpenBreakerNamesTheCause() {
         PendingCall blocked = new PendingCall(0, "confirm", 0, "no connection", -1, 0, false);
         Diagnosis diagnosis = of(State.CONFIRMING, "", 0, List.of(blocked), owed("01"));

@@ -18,6 +18,7 @@ import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.operations.Decisions;
 import io.holdfast.protocol.Answers;
+import io.holdfast.server.api.CallStatus;
 import io.holdfast.server.api.Diagnosis;
 import io.holdfast.server.api.Secrets;
 import io.holdfast.server.api.rest.JsonBody.Names;
@@ -98,6 +99,8 @@ final class TransactionJson {
         putCount(json, "deadlineInMillis", diagnosis.deadlineInMillis());
         putCount(json, "heartbeatAgoMillis", diagnosis.heartbeatAgoMillis());
         json.put("whyStuck", diagnosis.whyStuck()).put("ifNothingIsDone", diagnosis.ifNothingIsDone());
+        json.put("waitReason", diagnosis.waitReason().wireName());
+        putText(json, "waitBranchId", diagnosis.waitBranchId());
         ArrayNode held = json.putArray("held");
         diagnosis.held().forEach(held::add);
         putTerms(json, transaction);
@@ -185,6 +188,7 @@ final class TransactionJson {
         putText(json, "lastError", call == null || call.lastError().isEmpty() ? loggedError : call.lastError());
         json.put("attempts", call == null ? 0 : call.attempts()).put("inFlight", call != null && call.inFlight());
         if (call != null) {
+            json.put("callStatus", CallStatus.of(call).wireName());
             long now = System.currentTimeMillis();
             if (call.lastAttemptAgoMillis() >= 0) {
                 putTime(json, "lastAttemptAt", now - call.lastAttemptAgoMillis());
