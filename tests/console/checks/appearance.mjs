@@ -46,7 +46,7 @@ for (const width of [DESKTOP, PHONE]) {
     const defects = [];
     for (const [view, [hash, content]] of VIEWS) {
       await visit(page, hash, content);
-      const labels = await page.locator('nav a, h1:not(.key), h2, th, .state, .actions button').allTextContents();
+      const labels = await page.locator('nav a, h1:not(.key), h2, th, .state, .why div:not(:last-child) p, .checks h3, .finding strong, .actions button').allTextContents();
       defects.push(...labels.filter(label => /[a-z]{3}/.test(label) && !CHINESE.test(label)).map(label => `${view}: untranslated: ${label}`));
       defects.push(...await inspect(page, `${view} chinese ${width}`));
     }

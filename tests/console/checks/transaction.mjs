@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { tokens } from '../fixture/api.mjs';
 import { button, check, shows } from '../fixture/browser.mjs';
-import { transactionPage } from '../fixture/console.mjs';
+import { transactionPage, visit } from '../fixture/console.mjs';
 import { eventually } from '../fixture/eventually.mjs';
-import { branch, stuckOrder } from '../fixture/orders.mjs';
+import { branch, stuckOrder, undecidedOrder } from '../fixture/orders.mjs';
 import { target } from '../fixture/participants.mjs';
 import { gids, JAVA_WORKFLOW } from '../fixture/shop.mjs';
 
@@ -12,6 +12,22 @@ check('a stuck order explains why it waits, what happens next and what is reserv
   const page = await open(transactionPage(gids.tcc));
   await shows(page.locator('.why'), target('coupons'), /Without intervention\s+.*retri/i, /Open reservations\s+coupons\s*$/);
   await shows(page.locator('.state'), 'Needs attention');
+});
+
+check('the explanation is translated into Chinese', async open => {
+  const page = await open('', { locale: 'zh-CN' });
+  for (const [gid, ...expected] of [
+    [gids.tcc, target('coupons'), '“确认”调用', '决议不会再改变'],
+    [gids.saga, target('hotels'), '“正向操作”调用', '持续重试'],
+    [gids.xa, '“XA 提交”调用'],
+    [gids.workflow, '客户端尚未完成该工作流', '持续回查'],
+    [JAVA_WORKFLOW, '要求稍后再次调用', '分钟后发起'],
+    [(await undecidedOrder()).gid, '发起方尚未作出决议', '将决定取消'],
+  ]) {
+    await visit(page, transactionPage(gid), '.why');
+    await shows(page.locator('.why'), ...expected);
+    assert.equal(await page.locator('.why [lang=en]').count(), 0);
+  }
 });
 
 check('a branch shows its attempts, last response, next call and payload', async open => {
@@ -54,7 +70,10 @@ check('the Saga graph puts concurrent branches in one column', async open => {
 
 check('a Java workflow shows its steps and the end of its wait, and results only to operators', async open => {
   const operator = await open(transactionPage(JAVA_WORKFLOW));
-  await shows(operator.locator('.workflow'), 'print label', 'label for parcel-17', 'await parcel', /until/);
+  await shows(operator.locator('.workflow'), 'print label', 'label for parcel-17', 'The waiting step', /as planned until/);
+  await shows(operator.locator('.why'), 'asked to be called again');
+  // The checks before this one usually take longer than the two minutes after which an unplanned wait is flagged.
+  assert.doesNotMatch(await operator.locator('.state').innerText(), /Needs attention/);
   const viewer = await open(transactionPage(JAVA_WORKFLOW), { token: tokens.viewer });
   await shows(viewer.locator('.workflow'), 'print label');
   assert.doesNotMatch(await viewer.content(), /parcel-17/);

@@ -1,7 +1,7 @@
 // Display names of the API's enumerations. A value that a newer server added is shown as received.
 /** @import { Message } from './i18n.js' */
 import { t } from './i18n.js';
-import { visible } from './text.js';
+import { text, visible } from './text.js';
 
 /** @param {Record<string, Message>} messages @returns {(value: string) => string} */
 export const names = messages => value => Object.hasOwn(messages, value) ? t(messages[value]) : visible(value);
@@ -43,3 +43,9 @@ export const resultName = names({
   no_body: 'Payload unavailable',
   worker_lost: 'Worker lost',
 });
+
+/** The API reports this response as the last error, although nothing failed. */
+export const ONGOING = 'ongoing';
+
+/** @param {string | undefined} lastError */
+export const lastResponse = lastError => lastError === ONGOING ? resultName(ONGOING) : text(lastError);

@@ -10,6 +10,7 @@ import { html, nothing } from '../lit.js';
 import { redraw } from '../redraw.js';
 import { actor, hasRole } from '../session.js';
 import { serverText, text } from '../text.js';
+import { whyWaiting } from '../transaction/explanation.js';
 import { commandName, kindName } from '../vocabulary.js';
 import { commandFailure, commandLine, reasonField } from './form.js';
 
@@ -58,7 +59,7 @@ function retryProgress(unfinished) {
   if (!example) return t('All of them have finished.');
   return html`
     <strong>${plural(count, '{0} is still unfinished.', '{0} are still unfinished.')}</strong>
-    <span class="detail">${text(displayName(example))}: ${serverText(example.whyStuck)}</span>`;
+    <span class="detail">${text(displayName(example))}: ${whyWaiting(example)}</span>`;
 }
 
 /** @param {Filter} filter */

@@ -19,7 +19,7 @@ const TITLES = {
   'idempotency': 'Idempotency',
   'stuck-transactions': 'Stuck transactions',
   'orphaned-reservations': 'Orphaned reservations',
-  'nodes': 'Node',
+  'nodes': 'Nodes, disks and clocks',
   'migration': 'Migration',
   'settings': 'Settings',
   'redis-eviction': 'Redis eviction',
@@ -32,10 +32,29 @@ const TITLES = {
   'admin-token': 'Services with an admin token',
 };
 
-/** @param {HealthCheck['findings'][number]} finding */
-const findingView = ({ subject, message, advice, command, usesServer }) => html`
+/** Translatable headlines for the findings of a check, whose details are in English. @type {Record<string, Message>} */
+const HEADLINES = {
+  'contract-mismatch': 'Services disagree on the contract of this branch.',
+  'call-cycle': 'Services call each other and can exhaust their slots.',
+  'outdated-client': 'The client library is older than the server.',
+  'deprecated-branch': 'A deprecated branch is still deployed.',
+  'unprotected-branch': 'A branch lacks a compensation or a fence.',
+  'stuck-transactions': 'Transactions need attention or are paused.',
+  'nodes': 'Availability, a disk or a clock is at risk.',
+  'settings': 'Settings have no effect or differ between nodes.',
+  'redis-eviction': 'Redis may evict fence records, so a call could take effect twice.',
+  'degradation': 'Calls have slowed down, or requests keep being rejected.',
+  'untraced-transactions': 'Transactions began without a trace.',
+  'tokens-and-quotas': 'A token is unused, or a tenant has no quota.',
+  'missing-instance': 'No connected instance can take the pending calls.',
+  'fence-mismatch': 'Instances of this branch use different fences.',
+  'admin-token': 'A service has more privileges than it needs.',
+};
+
+/** @param {string} name of the check @param {HealthCheck['findings'][number]} finding */
+const findingView = (name, { subject, message, advice, command, usesServer }) => html`
   <div class="finding">
-    <p><strong>${text(subject)}</strong></p>
+    <p><strong>${language() !== 'en' && name in HEADLINES ? rich('{0}: {1}', text(subject), t(HEADLINES[name])) : text(subject)}</strong></p>
     <p>${serverText(message)}</p>
     ${hint(serverText(advice))}
     ${command && block(usesServer ? `${command} --server ${shellQuote(CLI_SERVER)}` : command)}
@@ -46,7 +65,7 @@ const checkView = ({ id, name, title, status, findings, omittedFindings, notes }
   <li class=${status === 'found' ? 'attention' : ''}>
     <h3>${language() !== 'en' && name in TITLES ? t(TITLES[name]) : serverText(title)} <span class="quiet">${id}</span></h3>
     <div>
-      ${findings.map(findingView)}
+      ${findings.map(finding => findingView(name, finding))}
       ${omittedFindings ? hint(t('and {0} more', omittedFindings)) : nothing}
       ${notes.map(line => detail(serverText(line)))}
     </div>

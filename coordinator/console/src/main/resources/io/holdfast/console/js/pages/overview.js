@@ -13,7 +13,7 @@ import { pageHref, transactionHref } from '../routes.js';
 import { requiresToken, seesWholeServer } from '../session.js';
 import { stableRows } from '../stable-rows.js';
 import { block, shellQuote, text } from '../text.js';
-import { statusName } from '../vocabulary.js';
+import { lastResponse, statusName } from '../vocabulary.js';
 
 /** Transactions that wait briefly without an error are normal traffic, and would make the list flicker. */
 const NORMAL_WAIT_MILLIS = 5000;
@@ -52,7 +52,7 @@ function causeRow(cause, participants) {
     <li class=${cause.needAttention ? 'attention' : ''}>
       <a class="number" data-row href=${pageHref('transactions', query)}
         aria-label=${plural(cause.count, '{0} transaction', '{0} transactions')}>${count(cause.count)}</a>
-      <p class="what">${title}${detail(text(cause.error))}</p>
+      <p class="what">${title}${detail(lastResponse(cause.error))}</p>
       ${calls ? columnChart(t('Calls per minute'), calls.callsPerMinute, calls.failedPerMinute) : html`<span></span>`}
       <p class="when">${rich('since {0}', timestamp(oldest.createdAt))}${detail(t('{0} ago', age(oldest.createdAt)))}</p>
       <p class="oldest">

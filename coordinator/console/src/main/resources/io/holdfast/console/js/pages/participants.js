@@ -17,11 +17,13 @@ const isFailing = ({ breaker, failingSince, pendingCalls, failedLastMinute }) =>
   breaker === 'open' || Boolean(failingSince) || (pendingCalls > 0 && failedLastMinute > 0);
 
 /** @param {Participant} participant */
-function state({ breaker, nextProbeAt, failingSince, lastResult, lastError }) {
+function state(participant) {
+  const { breaker, nextProbeAt, failingSince, lastResult, lastError } = participant;
   const result = lastResult ? resultName(lastResult) : t('No response yet');
   return [
     breaker === 'open' ? t('Circuit breaker open') : result,
     detail(failingSince && [t('since {0}', time(failingSince)), ' · ', text(lastError, 80)]),
+    detail(breaker !== 'open' && !failingSince && isFailing(participant) && t('Other calls failed in the last minute.')),
     detail(nextProbeAt && t('Next probe: {0}', countdown(nextProbeAt))),
   ];
 }

@@ -12,7 +12,7 @@ import { hasRole } from '../session.js';
 import { stableRows } from '../stable-rows.js';
 import { text } from '../text.js';
 import { waitsFor } from '../transaction/diagnosis.js';
-import { kindName, KINDS, statusName } from '../vocabulary.js';
+import { kindName, KINDS, lastResponse, statusName } from '../vocabulary.js';
 
 const PAGE_SIZE = 100;
 
@@ -37,7 +37,9 @@ const state = row => html`
 /** @param {Summary} row */
 const cause = row => row.finished
   ? text(row.reason)
-  : html`${waitsFor(row)} <span class="quiet">${text(row.paused ? row.pausedReason : row.lastError)}</span>`;
+  : html`${waitsFor(row)} <span class="quiet">
+      ${row.paused ? ['· ', text(row.pausedReason)] : row.lastError && ['· ', lastResponse(row.lastError)]}
+    </span>`;
 
 /** @param {Summary[]} rows */
 const transactionTable = rows => table('transactions', rows, [

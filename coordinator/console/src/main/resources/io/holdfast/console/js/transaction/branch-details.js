@@ -6,7 +6,7 @@ import { bytes, duration, time } from '../format.js';
 import { plural, rich, t } from '../i18n.js';
 import { html, nothing } from '../lit.js';
 import { block, text } from '../text.js';
-import { operationName, resultName } from '../vocabulary.js';
+import { ONGOING, operationName, resultName } from '../vocabulary.js';
 import { payloadView } from './payload.js';
 import { workflowView } from './workflow.js';
 
@@ -50,7 +50,7 @@ export function branchDetails(scope, { gid, mode }, { branchId, payloadBytes, fo
           <h2>${t('Payload')} <span class="quiet">${bytes(payloadBytes)}</span></h2>
           ${payload?.()}
           ${tryResult && html`<h3>${t('Try result')}</h3>${tryResult()}`}
-          ${branch.lastError && html`<h3>${t('Last error')}</h3>${block(branch.lastError)}`}
+          ${branch.lastError && branch.lastError !== ONGOING ? html`<h3>${t('Last error')}</h3>${block(branch.lastError)}` : nothing}
           ${terms([
             [operationName(branch.forward.operation), text(branch.forward.url)],
             [operationName(branch.backward.operation), text(branch.backward.url)],

@@ -3,6 +3,7 @@
 import { t } from '../i18n.js';
 import { names, operationName, resultName } from '../vocabulary.js';
 
+const phaseName = names({ action: 'Action', commit: 'Commit', rollback: 'Rollback' });
 const progressName = names({ idle: 'not started', owed: 'pending', done: 'done', failed: 'rejected', abandoned: 'abandoned' });
 
 /** @param {Branch} branch */
@@ -15,9 +16,15 @@ export const isPending = branch => currentCall(branch).progress === 'owed';
 export const completedBranches = ({ branches, decision }) =>
   branches.filter(branch => (decision === 'cancel' ? branch.backward : branch.forward).progress === 'done').length;
 
+/** XA transactions and two-phase messages have their own terms. @param {Transaction} transaction @param {string} operation */
+export function callName({ kind }, operation) {
+  if (kind === 'xa') return operation === 'confirm' ? t('XA commit') : t('XA rollback');
+  return kind === 'message' && operation === 'confirm' ? t('Delivery') : operationName(operation);
+}
+
 /** A short, translated alternative to the server's description. @param {Branch} branch */
 export function branchStatus(branch) {
-  if (branch.step) return `${branch.step.phase}: ${resultName(branch.step.succeeded ? 'success' : 'failure')}`;
+  if (branch.step) return t('{0}: {1}', phaseName(branch.step.phase), resultName(branch.step.succeeded ? 'success' : 'failure'));
   const { operation, progress } = currentCall(branch);
   return t('{0}: {1}', operationName(operation), progressName(progress));
 }

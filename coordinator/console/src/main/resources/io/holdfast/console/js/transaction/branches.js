@@ -6,6 +6,7 @@ import { language, t } from '../i18n.js';
 import { html, nothing, repeat } from '../lit.js';
 import { redraw } from '../redraw.js';
 import { text } from '../text.js';
+import { lastResponse } from '../vocabulary.js';
 import { branchStatus, isPending } from './branch-state.js';
 import { axis, lane, timeScale } from './timeline.js';
 
@@ -13,7 +14,7 @@ import { axis, lane, timeScale } from './timeline.js';
 const INITIAL_ROWS = 14;
 
 /** @param {Transaction} transaction @param {{inFlight: boolean, nextAttemptAt?: string}} call */
-export function nextCall({ paused }, { inFlight, nextAttemptAt }) {
+function nextCall({ paused }, { inFlight, nextAttemptAt }) {
   if (inFlight) return t('In progress');
   return nextAttemptAt && !paused ? countdown(nextAttemptAt) : '';
 }
@@ -46,7 +47,7 @@ export function branchTable(select) {
         <td class="time">${lane(scale, transaction, branch, attempts.filter(attempt => attempt.branchId === branch.branchId))}</td>
         <td>
           ${language() === 'en' ? branch.stateText : branchStatus(branch)}
-          ${detail(isPending(branch) && text(branch.lastError))}
+          ${detail(isPending(branch) && lastResponse(branch.lastError))}
         </td>
         <td class="number">${nextCall(transaction, branch)}</td>
       </tr>`;

@@ -1,15 +1,13 @@
-// Explains a transaction. The sentences come from the server, in English; other languages add a summary of the structured fields.
+// The state of a transaction, why it waits and what it has reserved.
 /** @import { Transaction } from '../types.js' */
-import { terms } from '../components.js';
-import { duration } from '../format.js';
 import { language, t } from '../i18n.js';
 import { stateIcon } from '../icons.js';
 import { html, nothing } from '../lit.js';
 import { pageHref } from '../routes.js';
-import { sentence, serverText, text } from '../text.js';
+import { sentence, text } from '../text.js';
 import { statusName } from '../vocabulary.js';
-import { completedBranches, isPending } from './branch-state.js';
-import { nextCall } from './branches.js';
+import { completedBranches } from './branch-state.js';
+import { whyWaiting, withoutIntervention } from './explanation.js';
 
 /** @param {Transaction} transaction */
 export function stateLine(transaction) {
@@ -32,32 +30,19 @@ export function waitsFor({ paused, state, target }) {
   return state === 'TRYING' ? t("The caller's decision") : text(target);
 }
 
-/** @param {string} explanation @param {[string, unknown][]} summary */
-const explained = (explanation, summary) => language() === 'en'
-  ? html`<p>${serverText(explanation)}</p>`
-  : html`${terms(summary)}<p class="quiet">${serverText(explanation)}</p>`;
-
 /** @param {Transaction} transaction */
 function waiting(transaction) {
-  const { target, deadlineInMillis, callback, branches } = transaction;
-  const calls = callback ? [callback] : branches.filter(isPending);
-  const [earliest] = calls.sort((a, b) => (a.nextAttemptAt ?? '').localeCompare(b.nextAttemptAt ?? ''));
+  const { target } = transaction;
   return html`
     <div>
       <h2>${t('Why it is waiting')}</h2>
-      ${explained(transaction.whyStuck, [
-        [t('Waiting for'), waitsFor(transaction)],
-        [t('Attempts'), Math.max(0, ...calls.map(call => call.attempts))],
-      ])}
+      <p>${whyWaiting(transaction)}</p>
       ${transaction.serverPaused ? html`<p><em>${t('The server is paused and calls no participants.')}</em></p>` : nothing}
       ${target && html`<p><a href=${pageHref('transactions', { target })}>${t('All transactions waiting for this participant')}</a></p>`}
     </div>
     <div>
       <h2>${t('Without intervention')}</h2>
-      ${explained(transaction.ifNothingIsDone, [
-        [t('Next call'), transaction.paused ? t('After an operator resumes it') : earliest && nextCall(transaction, earliest)],
-        [t('Deadline'), deadlineInMillis !== undefined && t('in {0}', duration(deadlineInMillis))],
-      ])}
+      <p>${withoutIntervention(transaction)}</p>
     </div>`;
 }
 

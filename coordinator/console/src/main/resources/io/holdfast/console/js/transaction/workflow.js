@@ -1,7 +1,7 @@
 // The steps of a Java workflow, which a connected instance reads from its service's database. The steps of dtm's workflows are branches.
 /** @import { Scope } from '../scope.js' */
 import * as api from '../api.js';
-import { detail, note, table, timestamp } from '../components.js';
+import { detail, hint, note, table, timestamp } from '../components.js';
 import { rich, t } from '../i18n.js';
 import { html, nothing } from '../lit.js';
 import { serverText, text } from '../text.js';
@@ -50,6 +50,7 @@ export function workflowView(scope, gid, branchId) {
           { title: t('Result'), style: 'mono', cell: step => text(step.resultTruncated ? `${step.result}…` : step.result) },
           { title: t('Updated'), style: 'number', cell: step => timestamp(step.changedAt) },
         ])}
+        ${page.waitsUntil && hint(t('The waiting step may be listed only after it ends.'))}
         <p class="actions">
           ${positions.length > 1 ? html`<button @click=${previousPage}>${t('Previous page')}</button>` : nothing}
           ${next ? html`<button @click=${() => nextPage(next)}>${t('Next page')}</button>` : nothing}
