@@ -21,7 +21,8 @@ class PlannedWaitTest {
 
     private void begin(int version, long deadlineMillis) {
         s.apply(new Command.Activate(version));
-        s.begin(GID, Mode.SAGA, deadlineMillis, CallPolicy.NATIVE, new SagaOrder(true, List.of()), branch("a"), branch("b"));
+        s.begin(GID, Mode.SAGA, deadlineMillis, CallPolicy.NATIVE, new SagaOrder(true, List.of()), branch("a"),
+                branch("b"));
     }
 
     private boolean isFlaggedAfter(long millis) {

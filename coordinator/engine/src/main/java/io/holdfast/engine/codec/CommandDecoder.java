@@ -61,7 +61,8 @@ final class CommandDecoder {
             }
             case WAIT_PLANNED -> {
                 var planned = from.getWaitPlanned();
-                yield new Command.WaitPlanned(planned.getGid(), planned.getBranchIndexesList(), planned.getWaitMillis());
+                yield new Command.WaitPlanned(planned.getGid(), planned.getBranchIndexesList(),
+                        planned.getWaitMillis());
             }
             case ATTENTION_NEEDED ->
                 new Command.AttentionNeeded(from.getAttentionNeeded().getGid(), from.getAttentionNeeded().getReason());

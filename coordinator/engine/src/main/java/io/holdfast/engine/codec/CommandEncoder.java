@@ -68,7 +68,8 @@ public final class CommandEncoder {
                     .setGid(noted.gid()).setBranchIndex(noted.branchIndex()).setOperation(operation(noted.operation()))
                     .setDetail(noted.detail()));
             case Command.WaitPlanned planned -> to.setWaitPlanned(io.holdfast.wire.log.v1.WaitPlanned.newBuilder()
-                    .setGid(planned.gid()).addAllBranchIndexes(planned.branchIndexes()).setWaitMillis(planned.waitMillis()));
+                    .setGid(planned.gid()).addAllBranchIndexes(planned.branchIndexes())
+                    .setWaitMillis(planned.waitMillis()));
             case Command.AttentionNeeded needed ->
                 to.setAttentionNeeded(io.holdfast.wire.log.v1.AttentionNeeded.newBuilder()
                         .setGid(needed.gid()).setReason(needed.reason()));

@@ -19,7 +19,8 @@ final class PlannedWaits {
         // An intent fence requests a delay after each attempt that hangs, so alternating failures and waits are a fault.
         boolean keepsFailing = task.failures > 0 && task.failedBeforeLastWait;
         task.failedBeforeLastWait = task.failures > 0;
-        task.lastWaitWasPlanned = task.operation == Operation.ACTION && requestedMillis > MAX_POLL_MILLIS && !keepsFailing;
+        task.lastWaitWasPlanned = task.operation == Operation.ACTION && requestedMillis > MAX_POLL_MILLIS
+                && !keepsFailing;
     }
 
     /** Returns null unless all of a transaction's tasks are in a planned wait. */

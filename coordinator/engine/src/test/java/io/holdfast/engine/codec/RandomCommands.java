@@ -53,8 +53,8 @@ final class RandomCommands {
             case 4 -> new Command.AttemptFailed(gid(), random.nextInt(4), text());
             case 5 -> new Command.ErrorNoted(gid(), random.nextInt(4), pick(Operation.values()), text());
             case 6 -> random.nextBoolean()
-? new Command.AttentionNeeded(gid(), text())
-: new Command.WaitPlanned(gid(), some(() -> random.nextInt(4)), random.nextLong(86_400_000));
+                    ? new Command.AttentionNeeded(gid(), text())
+                    : new Command.WaitPlanned(gid(), some(() -> random.nextInt(4)), random.nextLong(86_400_000));
             case 7 -> new Command.Operate(gid(), pick(Command.OperatorAction.values()), text(), text());
             case 8 -> new Command.Boot(++bootNumber, random.nextLong(),
                     new Limits(1 + random.nextInt(1_000_000), 1 + (random.nextLong() >>> 1 >>> random.nextInt(62)),

@@ -208,7 +208,8 @@ public final class Diagnosis {
 
     private static String progress(String what, PendingCall call) {
         return what + switch (CallStatus.of(call)) {
-            case NO_SLOT -> " is waiting for a free slot: all workers are busy, none is connected, or the server is paused";
+            case NO_SLOT ->
+                " is waiting for a free slot: all workers are busy, none is connected, or the server is paused";
             case BREAKER_OPEN -> " has not been called yet, because the participant's circuit breaker is open: "
                     + oneLine(call.lastError());
             case NOT_CALLED -> " has not been called yet";
