@@ -1,11 +1,11 @@
 package io.holdfast.server.flow;
 
+import io.holdfast.server.participant.ParentGid;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.core.Attributes;
 import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.operations.Beginning;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -29,7 +29,7 @@ final class AfterCommitWork {
 
     /** Whether a begin comes from the listener of a branch, or is needed to decide the transaction of a listener. */
     CompletableFuture<Boolean> continuesAdmittedWork(Attributes begin) {
-        String parent = parentOf(begin);
+        String parent = ParentGid.of(begin);
         return isMarked(begin) && !parent.isEmpty()
                 ? coordinator.find(parent).thenApply(view -> view != null)
                 : isUndecidedPart(parent, MAX_DEPTH);
@@ -41,7 +41,7 @@ final class AfterCommitWork {
     }
 
     private CompletableFuture<Boolean> includes(Attributes open, int depth) {
-        return isMarked(open) ? completedFuture(true) : isUndecidedPart(parentOf(open), depth);
+        return isMarked(open) ? completedFuture(true) : isUndecidedPart(ParentGid.of(open), depth);
     }
 
     /** The coordinator retries the calls of decided transactions, so a rejection only delays these. */
@@ -53,7 +53,5 @@ final class AfterCommitWork {
                         : completedFuture(false));
     }
 
-    private static String parentOf(Attributes attributes) {
-        return attributes.label(Beginning.PARENT_LABEL);
-    }
+    
 }

@@ -1,5 +1,6 @@
 package io.holdfast.server.tenant;
 
+import io.holdfast.server.participant.ParentGid;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.core.Attributes;
@@ -69,8 +70,7 @@ final class NestedTenantCheck extends ForwardingCoordinator {
     /** The prefix of the parent or, if it has none, of the outermost transaction. */
     private static String enclosingTenant(Attributes attributes) {
         String baggage = TraceContext.of(attributes).baggage();
-        String named = attributes.label(Beginning.PARENT_LABEL);
-        String ofParent = TenantNames.of(named.isEmpty() ? Baggage.parentId(baggage) : named);
+        String ofParent = TenantNames.of(ParentGid.of(attributes));
         return ofParent.isEmpty() ? TenantNames.of(Baggage.correlationId(baggage, "")) : ofParent;
     }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.tests.sdk;
 
+import org.springframework.transaction.support.TransactionTemplate;
+import java.util.Collections;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +84,29 @@ class BranchListenersIT {
         }
     }
 
+    @Branch("external")
+    public interface External {
+
+        @Action
+        void run(String name);
+
+        @Compensate
+        void undo(String name);
+    }
+
+    record Gateway() implements External {
+
+        @Override
+        public void run(String name) {
+            new Worker().run(name);
+        }
+
+        @Override
+        public void undo(String name) {
+            new Worker().undo(name);
+        }
+    }
+
     record Committed(Runnable work) {}
 
     record Suspended(Runnable work) {}
@@ -128,7 +153,7 @@ class BranchListenersIT {
 
     @EnableAutoConfiguration
     @EnableTransactionManagement
-    @Import({Worker.class, Listeners.class, ThreadTenants.class})
+    @Import({Worker.class, Gateway.class, Listeners.class, ThreadTenants.class})
     static class Shop {
 
         @Bean
@@ -166,7 +191,7 @@ class BranchListenersIT {
                 settings.toString());
         CLEAN_UP.push(server::close);
         server.awaitListening();
-        shop = ListeningShop.start(Shop.class, "--holdfast.server=" + server.url(), "--holdfast.fence.create=always");
+        shop = ListeningShop.start(Shop.class, "--holdfast.server=" + server.url(), "--holdfast.fence.create=always", "--holdfast.branches.external.fence=intent");
         CLEAN_UP.push(shop::close);
     }
 
@@ -202,6 +227,43 @@ class BranchListenersIT {
         });
 
         awaitOnce(tenant + " message as closed", tenant + " task as closed", tenant + " saga as closed");
+    }
+
+    @Test
+    void skippedListenerOfAChildDoesNotShiftLaterSagas() throws Exception {
+        AtomicInteger attempts = new AtomicInteger();
+        withoutTransaction(() -> {
+            shop.getBean(Holdfast.class).tcc().run(() -> shop.publishEvent(new Committed(() -> saga("fee")))).get();
+            if (attempts.incrementAndGet() == 1) {
+                throw new IllegalStateException("transient");
+            }
+            saga("fee");
+        });
+
+        Eventually.holds("both fees are charged", Duration.ofMinutes(1),
+                () -> Collections.frequency(DONE, "fee as null") == 2);
+    }
+
+    @Test
+    void conflictInAListenerFailsTheOperation() throws Exception {
+        AtomicInteger attempts = new AtomicInteger();
+        withoutTransaction(() -> {
+            int attempt = attempts.incrementAndGet();
+            new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class))
+                    .executeWithoutResult(status -> shop.publishEvent(new Committed(() -> saga("item " + attempt % 2))));
+            if (attempt == 1) {
+                throw new IllegalStateException("transient");
+            }
+        });
+
+        Eventually.holds("the second attempt has failed", Duration.ofMinutes(1), () -> attempts.get() >= 3);
+    }
+
+    private static void withoutTransaction(Runnable action) {
+        String name = UUID.randomUUID().toString();
+        JOBS.put(name, action);
+        Holdfast holdfast = shop.getBean(Holdfast.class);
+        holdfast.saga().then(holdfast.branch(External.class)::run, name).start();
     }
 
     private static void awaitOnce(String... jobs) throws Exception {

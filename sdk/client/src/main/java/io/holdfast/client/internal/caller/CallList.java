@@ -152,6 +152,17 @@ public abstract class CallList<P> implements Calls<P> {
         return branch.attempts().gid(client.link(), first);
     }
 
+    /** A framework only logs the exception of a listener, so a conflict with an earlier attempt has to fail the operation itself. */
+    final IllegalStateException conflict(IllegalStateException refusal) {
+        if (Scope.current() instanceof BranchScope branch
+                && client.surroundings().listenerPhase() != ListenerPhase.NONE) {
+            branch.checkAtEnd(() -> {
+                throw refusal;
+            });
+        }
+        return refusal;
+    }
+
     /** How long to wait for each answer of the coordinator. */
     Duration answerLimit() {
         return ClientRuntime.ANSWER_LIMIT;

@@ -170,7 +170,9 @@ public final class OpenTransaction {
     void afterOutcome(Outcome<?> outcome) {
         LogContext logging = openLogContext();
         try {
-            Tasks.wrap(() -> callbacks.afterOutcome(outcome), listeners -> () -> onOwnThread(listeners)).run();
+            Tasks.wrap(() -> callbacks.afterOutcome(outcome), listeners -> () -> Scope.current() instanceof BranchScope branch
+ ? Scope.call(branch.listenersOf(gid), () -> onOwnThread(listeners))
+ : onOwnThread(listeners)).run();
         } finally {
             logging.close();
         }
@@ -205,6 +207,10 @@ public final class OpenTransaction {
 
     public String gid() {
         return gid;
+    }
+
+    boolean hasBegun() {
+        return hasBegun;
     }
 
     boolean isNamed() {

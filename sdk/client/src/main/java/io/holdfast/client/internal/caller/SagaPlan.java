@@ -124,8 +124,8 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
             if (isWaitedFor && UnansweredSagas.isRuledOut(e)) {
                 return id;
             }
-            throw gid == null && e.code() == ErrorCode.BRANCH_CONFLICT
-                    ? new IllegalStateException(e.getMessage() + ". " + DerivedGid.ADVICE, e)
+            throw gid == null && (e.code() == ErrorCode.BRANCH_CONFLICT || e.code() == ErrorCode.MODE_CONFLICT)
+                    ? conflict(new IllegalStateException(e.getMessage() + ". " + DerivedGid.ADVICE, e))
                     : OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
             if (e.mayHaveBeenDone()) {

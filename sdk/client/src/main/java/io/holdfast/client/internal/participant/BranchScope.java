@@ -51,7 +51,9 @@ public final class BranchScope extends Scope {
     private final Positions positions = new Positions();
     private final BranchSagas sagas = new BranchSagas();
     private final NestedAttempts attempts = new NestedAttempts(this::gidAfterLast);
-    private final Queue<Runnable> finalChecks = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> finalChecks;
+    /** What the derived gids are based on: the branch id, and for listeners also the gid of their transaction. */
+    private final String origin;
     private @Nullable StepInputs stepInputs;
     private volatile boolean hasGivenKey;
     private volatile ListenerPhase listener = ListenerPhase.NONE;
@@ -95,6 +97,13 @@ public final class BranchScope extends Scope {
     }
 
     private BranchScope(BranchRequest request, Part part, @Nullable Offer offer) {
+        this(request, part, offer, request.branchId(), new ConcurrentLinkedQueue<>());
+    }
+
+    private BranchScope(BranchRequest request, Part part, @Nullable Offer offer, String origin,
+            Queue<Runnable> finalChecks) {
+        this.origin = origin;
+        this.finalChecks = finalChecks;
         this.request = request;
         this.part = part;
         this.offer = offer;
@@ -156,6 +165,15 @@ public final class BranchScope extends Scope {
     /** As {@link #undo}, for a waiting step that has written nothing. */
     public BranchScope emptyUndo(int number) {
         return ofStep(number, Part.EMPTY_UNDO);
+    }
+
+    /** A retry that finds a child transaction skips its body and its listeners, so these have positions of their own. */
+    public BranchScope listenersOf(String child) {
+        BranchScope scope = new BranchScope(new BranchRequest(gid(), branch(), operation(), request.address(),
+                request.payload(), remaining(), request.trace()), part, offer, branch() + "\n" + child, finalChecks);
+        scope.writer = writer;
+        scope.listener = ListenerPhase.AFTER_COMPLETION;
+        return scope;
     }
 
     private BranchScope ofStep(int number, Part stepPart) {
@@ -363,7 +381,7 @@ public final class BranchScope extends Scope {
 
     private String gidPrefix() {
         String tenant = tenant();
-        return (tenant == null ? "" : tenant + ":") + "b-" + keyOf(gid(), branch()) + "-";
+        return (tenant == null ? "" : tenant + ":") + "b-" + keyOf(gid(), origin) + "-";
     }
 
     /** Whether a branch with this scope has begun a transaction. */
