@@ -1,15 +1,13 @@
 package io.holdfast.server.api;
 
+import io.holdfast.server.participant.ParentGid;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.operations.ApiProblem;
-import io.holdfast.engine.operations.Beginning;
 import io.holdfast.engine.operations.Bounds;
-import io.holdfast.server.participant.Baggage;
-import io.holdfast.server.participant.TraceContext;
 import java.util.List;
 import java.util.Locale;
 
@@ -65,11 +63,7 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
     }
 
     private static String parentOf(Transaction transaction) {
-        Attributes attributes = transaction.terms().attributes();
-        String named = attributes.label(Beginning.PARENT_LABEL);
-        String parent = named.isEmpty() && !attributes.headers().isEmpty()
-                ? Baggage.parentId(TraceContext.of(attributes).baggage())
-                : named;
+        String parent = ParentGid.of(transaction.terms().attributes());
         return parent.equals(transaction.gid()) ? "" : parent;
     }
 
