@@ -24,7 +24,11 @@ final class InstanceChecks {
     /** Longer than a service needs to reconnect. */
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(10);
 
-    private final List<InstanceView> instances;
+    private static final ShellCommand SET_DEPENDENCY = ShellCommand.of("mvn",
+ "org.codehaus.mojo:versions-maven-plugin:2.18.0:use-dep-version", "-DprocessProperties", "-DforceVersion", "-f")
+ .variable("SERVICE_POM");
+
+ private final List<InstanceView> instances;
     private final Map<String, List<Provider>> providers = new TreeMap<>();
 
     private record Provider(InstanceView instance, ImplementedBranch branch) {
@@ -59,10 +63,12 @@ final class InstanceChecks {
             }
         }
         findDifferences(declarations, "The services declare different contracts: ",
-                "Build them with the same version of the branch interface, or finish the deployment.", result);
+                "Build them with the same version of the branch interface, or finish the deployment. CONTRACT is its Maven GROUP:ARTIFACT.",
+ SET_DEPENDENCY.variable("-Dincludes=", "CONTRACT").variable("-DdepVersion=", "CONTRACT_VERSION"), result);
     }
 
     void fences(CheckResult.Builder result) {
+ noteAbsent(result);
         Map<String, Map<String, Set<String>>> fences = new TreeMap<>();
         for (Provider provider : userBranches()) {
             // One instance has several fences if it routes between databases.
@@ -74,8 +80,9 @@ final class InstanceChecks {
             }
         }
         findDifferences(fences, "The instances use different fences: ",
-                "Connect them to the same database, or rename one branch. Let the pending calls of both finish first.",
-                result);
+                "Connect them to the same database, or rename one branch. Let the pending calls of both finish first;"
+ + " this command shows them.",
+ ShellCommand.holdfast("participants"), result);
     }
 
     private static void add(Map<String, Map<String, Set<String>>> variants, String subject, String variant,
@@ -85,11 +92,11 @@ final class InstanceChecks {
     }
 
     private static void findDifferences(Map<String, Map<String, Set<String>>> variants, String message, String advice,
-            CheckResult.Builder result) {
+ ShellCommand command, CheckResult.Builder result) {
         variants.forEach((subject, services) -> {
             if (services.size() > 1) {
                 result.find(subject, message + Names.list(services.entrySet().stream()
-                        .map(one -> Names.list(one.getValue()) + " (" + one.getKey() + ")").toList()) + ".", advice);
+                        .map(one -> Names.list(one.getValue()) + " (" + one.getKey() + ")").toList()) + ".", advice, command);
             }
         });
     }
@@ -110,6 +117,7 @@ final class InstanceChecks {
     }
 
     void versions(String serverVersion, CheckResult.Builder result) {
+ noteAbsent(result);
         for (InstanceView instance : instances) {
             String version = instance.clientVersion();
             try {
@@ -118,7 +126,8 @@ final class InstanceChecks {
                                 .compareTo(ModuleDescriptor.Version.parse(serverVersion)) < 0) {
                     result.find(instance.service(), "The client" + (version == null ? "" : " (" + version + ")")
                             + " is older than the server.",
-                            "Set the service's io.holdfast dependencies to " + serverVersion + ", and deploy it.");
+                            "Set the service's io.holdfast dependencies to " + serverVersion + ", and deploy it.",
+ SET_DEPENDENCY.then("-Dincludes=io.holdfast", "-DdepVersion=" + serverVersion));
                 }
             } catch (IllegalArgumentException e) {
                 result.skip("The client version of " + instance.service() + " cannot be compared.");
@@ -167,7 +176,7 @@ final class InstanceChecks {
                 result.find(provider.subject(),
                         "Redis may evict fence records (" + policy + "), so a call could take effect twice.",
                         "Disable eviction now, and also in the configuration of every Redis node.",
-                        ShellCommand.of("redis-cli", "-u").variable("REDIS_URL").then("CONFIG", "SET",
+                        ShellCommand.of("redis-cli", "-e", "-u").variable("REDIS_URL").then("CONFIG", "SET",
                                 "maxmemory-policy", "noeviction"));
             }
         }
@@ -226,7 +235,15 @@ final class InstanceChecks {
         return Objects.requireNonNullElse(instance.calledBranches(), List.of());
     }
 
-    private void noteUnreported(CheckResult.Builder result) {
+    /** After a failover, for example, the services have yet to reconnect. */
+ private void noteAbsent(CheckResult.Builder result) {
+ if (instances.isEmpty()) {
+ result.skip("No Java service that provides a branch is connected.");
+ }
+ }
+
+ private void noteUnreported(CheckResult.Builder result) {
+ noteAbsent(result);
         List<String> silent = instances.stream().filter(instance -> !instance.reported()).map(InstanceView::service)
                 .toList();
         if (!silent.isEmpty()) {

@@ -3,9 +3,7 @@ package io.holdfast.server.health;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.internal.Durations;
 import java.net.URI;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Checks the response of {@code GET /api/v1/nodes}. The limits for disks are those of the Prometheus alerts. */
 public final class NodeChecks {
@@ -77,7 +75,9 @@ public final class NodeChecks {
             result.find(id(node), "The clock is " + Durations.describe(Math.abs(offset))
                     + (offset > 0 ? " ahead of " : " behind ") + reference + ".",
                     "Enable time synchronization on both nodes.", onHost(node, "timedatectl", "set-ntp", "true"));
-        }
+ } else if (Math.abs(offset) > MAX_CLOCK_OFFSET_MILLIS) {
+ result.skip("Node " + id(node) + " responded too slowly to compare its clock.");
+ }
     }
 
     private static void space(JsonNode node, String part, int reserves, CheckResult.Builder result) {
@@ -88,7 +88,8 @@ public final class NodeChecks {
         } else if (free.asLong() / reserves < reserved) {
             result.find(id(node), "The " + part + " has " + (free.asLong() >> 20)
                     + " MiB free. New transactions are rejected below " + (reserved >> 20) + " MiB.",
-                    "Free or add disk space; see docs/on-call.md. Never delete files in the data directory.");
+                    "Free or add disk space; never delete files in the data directory. This command shows the volumes.",
+ onHost(node, "df", "-h"));
         }
     }
 
@@ -96,11 +97,15 @@ public final class NodeChecks {
         List<Long> millis = statistics.path("samples").valueStream()
                 .map(sample -> sample.path("syncP99Millis").asLong())
                 .toList().reversed().stream().limit(SLOW_SAMPLES).toList();
-        if (millis.stream().filter(one -> one > MAX_SYNC_MILLIS).count() <= SLOW_SAMPLES / 2) {
+        long slow = millis.stream().filter(one -> one > MAX_SYNC_MILLIS).count();
+ if (slow <= SLOW_SAMPLES / 2) {
+ if (slow > millis.size() / 2) {
+ result.skip("Durable writes are slow, but have been observed too briefly to tell a stall from a slow disk.");
+ }
             return;
         }
         ShellCommand transfer = cluster.path("nodes").valueStream()
-                .filter(node -> node.path("ready").asBoolean() && !node.path("leader").asBoolean()).findFirst()
+                .filter(NodeChecks::canTakeOver).findFirst()
                 .map(node -> ShellCommand.holdfast("members", "lead", id(node))).orElse(null);
         result.find(cluster.path("answeredBy").asText("server"),
                 "Durable writes took over " + MAX_SYNC_MILLIS + " ms (p99) for most of the last five minutes.",
@@ -108,15 +113,21 @@ public final class NodeChecks {
                 transfer);
     }
 
-    static String id(JsonNode node) {
+    private static boolean canTakeOver(JsonNode node) {
+ return node.path("ready").asBoolean() && !node.path("leader").asBoolean()
+ && node.path("lagEntries").asLong() <= MAX_LAG_ENTRIES
+ && node.path("syncP99Millis").asLong() <= MAX_SYNC_MILLIS;
+ }
+
+ static String id(JsonNode node) {
         return node.path("id").asText();
     }
 
     private static ShellCommand onHost(JsonNode node, String... words) {
         String host = URI.create(node.path("api").asText()).getHost();
-        Stream<String> prefix = host == null
-                ? Stream.of("sudo")
-                : Stream.of("ssh", host.replaceAll("[\\[\\]]", ""), "sudo");
-        return ShellCommand.of(Stream.concat(prefix, Arrays.stream(words)).toArray(String[]::new));
+        ShellCommand ssh = host == null
+ ? ShellCommand.of("ssh").variable("NODE_HOST")
+ : ShellCommand.of("ssh", host.replaceAll("[\\[\\]]", ""));
+ return ssh.then("sudo").then(words);
     }
 }

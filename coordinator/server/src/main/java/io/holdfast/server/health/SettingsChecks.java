@@ -25,14 +25,14 @@ final class SettingsChecks {
         String reference = cluster.path("answeredBy").asText();
         String expected = nodes.stream().filter(node -> NodeChecks.id(node).equals(reference))
                 .map(node -> node.path("settingsSha256").asText()).findAny().orElse("");
-        ShellCommand validate = ShellCommand.holdfast("doctor", "--settings").variable("SETTINGS_FILE");
+        String destination = " Set NODE_SETTINGS to HOST:PATH of the node's file. With etcd or a ConfigMap, deploy as usual.";
         for (JsonNode node : nodes) {
             if (node.path("settingsRefused").asBoolean() || node.path("settingsUnreadable").asBoolean()) {
                 result.find(NodeChecks.id(node), "The node cannot load its settings and still uses earlier ones.",
-                        "Correct or restore the document. This command shows the cause.", validate);
+                        "Correct the document, and deploy it again." + destination, SettingsEdits.deploy());
             } else if (nodes.size() > 1 && !node.path("settingsSha256").asText().equals(expected)) {
                 result.find(NodeChecks.id(node), "The settings differ from those of " + reference + ".",
-                        "Deploy the same document to every node. This command lists the nodes that lack it.", validate);
+                        "Deploy the current document to whichever of the two lacks it." + destination, SettingsEdits.deploy());
             }
         }
     }
@@ -59,7 +59,8 @@ final class SettingsChecks {
                 .filter(tenant -> rules.stream().noneMatch(rule -> limits(rule, tenant, settings))).toList();
         if (!unlimited.isEmpty()) {
             result.find("tenants", "No flow rule limits " + Names.list(unlimited) + ".",
-                    "Add a quota, so that one tenant cannot use all capacity. This one allows each tenant half of it.",
+                    "Add a quota, so that one tenant cannot use all capacity. This one allows half of it to each tenant,"
+ + " and to the transactions without a tenant.",
                     SettingsEdits.addTenantQuota(Math.max(1, maxUnfinished / 2)));
         }
     }
@@ -88,7 +89,7 @@ final class SettingsChecks {
             if (seconds >= threshold.toSeconds()) {
                 result.find(token.name(),
                         "No node has seen this token for " + Durations.describe(seconds * 1_000) + ".",
-                        "Disable it, unless it is kept for emergencies.", SettingsEdits.disableToken(token));
+                        "Disable it, unless it is kept for on-call staff, a standby or an infrequent job.", SettingsEdits.disableToken(token));
             } else if (seconds >= 0) {
                 undecided.add(token.name());
             }
@@ -103,14 +104,17 @@ final class SettingsChecks {
     static void adminTokens(Settings settings, Map<String, Set<String>> users, CheckResult.Builder result) {
         users.forEach((name, uses) -> {
             NamedToken token = settings.tokens().get(name);
-            String message = "This admin token is used by " + Names.list(uses) + ".";
-            if (name.equals(Principal.ROOT.name())) {
-                result.find(name, message,
-                        "Give each service a named token with the role service; see docs/operations/access.md.");
-            } else if (token != null && token.role() == Role.ADMIN) {
-                result.find(name, message,
-                        "Reduce its role. If administrators share it, give them another token first.",
-                        SettingsEdits.restrictToService(token));
+            boolean isAdmin = token == null ? name.equals(Principal.ROOT.name()) : token.role() == Role.ADMIN;
+ String message = "This admin token is used by " + Names.list(uses) + ".";
+ if (isAdmin && token != null && !token.branches().isEmpty()) {
+ result.find(name, message, "Its reserved branches cannot be shared with a new token, so reduce its role. First list the"
+ + " topics it subscribes to, and give other tokens to any workers and administrators that use it.",
+ SettingsEdits.restrictToService(token));
+ } else if (isAdmin) {
+ result.find(name, message,
+ "Create a service token, deploy the settings, then give the service the token in TOKEN_FILE."
+ + " Add its topics and flow rules, if any; see docs/operations/access.md.",
+ SettingsEdits.addServiceToken(name));
             }
         });
     }

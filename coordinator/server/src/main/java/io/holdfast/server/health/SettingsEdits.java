@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 final class SettingsEdits {
 
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z0-9_.-]+");
+    /** Appends {@code version} again, because it must be the last field. */
+    private static final String VERSION_LAST = " | .version as $v | del(.version) | .version = $v";
 
     private SettingsEdits() {
     }
@@ -23,10 +25,31 @@ final class SettingsEdits {
         return edit(".tokens[\"" + token.name() + "\"].role = \"service\"");
     }
 
-    /** Appends {@code version} again, because it must be the last field. */
+    /**
+     * Adds a token that inherits the restrictions of {@code original}. Reducing the role of the original instead would lock out the workers,
+     * subscribers and administrators that share it. Replaces neither a token nor a file.
+     */
+    static ShellCommand addServiceToken(String original) {
+        ShellCommand generate = new ShellCommand("secret=hf_$(openssl rand -hex 32)"
+                + " && (umask 077 && set -C && echo \"$secret\" >\"${TOKEN_FILE:?}\")"
+                + " && export HASH=$(printf %s \"$secret\" | sha256sum | cut -c1-64)", false);
+        ShellCommand steps = ShellCommand.of("export").variable("NAME=", "TOKEN_NAME")
+                .and(ShellCommand.of("yq", "(.tokens[strenv(NAME)] == null or error(\"the token already exists\")) | select(not)")
+                        .variable("SETTINGS_FILE"))
+                .and(generate).and(edit(".tokens[strenv(NAME)] = (.tokens[\"" + original
+                        + "\"] // {}) * {\"role\": \"service\", \"sha256\": strenv(HASH)}" + VERSION_LAST));
+        return new ShellCommand("(" + steps.text() + ")", false);
+    }
+
+    /** Copies the source document to a node, unless it is invalid. */
+    static ShellCommand deploy() {
+        return ShellCommand.of("holdfast", "doctor", "--offline", "--settings").variable("SETTINGS_FILE")
+                .and(ShellCommand.of("scp", "--").variable("SETTINGS_FILE").variable("NODE_SETTINGS"));
+    }
+
     static ShellCommand addTenantQuota(long count) {
         return edit(".flow-rules += [{\"resource\": \"*\", \"limitApp\": \"other\", \"grade\": \"THREAD\", \"count\": "
-                + count + "}] | .version as $v | del(.version) | .version = $v");
+                + count + "}]" + VERSION_LAST);
     }
 
     static @Nullable ShellCommand removeRule(FlowRule rule) {
@@ -35,6 +58,12 @@ final class SettingsEdits {
 
     static @Nullable ShellCommand setCount(FlowRule rule, long count) {
         return select(rule).map(selected -> edit(selected + ".count = " + count)).orElse(null);
+    }
+
+    /** Sets the count to a value that the user chooses. */
+    static @Nullable ShellCommand chooseCount(FlowRule rule) {
+        return select(rule).map(selected -> ShellCommand.of("env").variable("LIMIT=", "LIMIT")
+                .then("yq", "-i", selected + ".count = env(LIMIT)").variable("SETTINGS_FILE")).orElse(null);
     }
 
     /** Selects by name, because other edits change the positions. */

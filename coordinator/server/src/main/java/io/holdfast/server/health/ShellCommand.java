@@ -23,7 +23,17 @@ public record ShellCommand(String text, boolean usesServer) {
 
     /** Appends a value that only the user knows. The shell refuses the command while the variable is unset. */
     public ShellCommand variable(String name) {
-        return new ShellCommand(text + " \"${" + name + ":?}\"", usesServer);
+        return variable("", name);
+    }
+
+    /** As {@link #variable(String)}, after a literal prefix in the same word. */
+    ShellCommand variable(String prefix, String name) {
+        return new ShellCommand(text + " " + prefix + "\"${" + name + ":?}\"", usesServer);
+    }
+
+    /** Runs the next command only if this one succeeds. */
+    ShellCommand and(ShellCommand next) {
+        return new ShellCommand(text + " && " + next.text, next.usesServer);
     }
 
     public ShellCommand then(String... words) {

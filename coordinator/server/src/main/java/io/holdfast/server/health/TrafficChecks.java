@@ -43,16 +43,15 @@ final class TrafficChecks {
         if (overview.paused() > 0) {
             result.find("paused", "Paused transactions: " + overview.paused() + ".",
                     "See why with holdfast tx list --paused. Resume them when the reason no longer applies.",
-                    ShellCommand.holdfast("tx", "resume", "--paused", "--yes"));
+                    ShellCommand.holdfast("tx", "resume", "--paused"));
         }
     }
 
     private static void needAttention(String target, long count, CheckResult.Builder result) {
         if (target.isEmpty()) {
             result.find("callers", "Transactions that need attention and wait for their caller: " + count + ".",
-                    "If the callers are gone, cancel the transactions. Add --dry-run to see them first.",
-                    ShellCommand.holdfast("tx", "cancel", "--needs-attention", "--state=TRYING",
-                            "--yes", "--reason=abandoned by the caller"));
+                    "Unless the callers keep them open on purpose, cancel them. The command lists them and asks first.",
+ ShellCommand.holdfast("tx", "cancel", "--needs-attention", "--state=TRYING", "--reason=abandoned by the caller"));
         } else {
             result.find(target, "Transactions that need attention and wait for this participant: " + count + ".",
                     "See the error with holdfast tx overview. Repair the participant, then retry.", retry(target));
@@ -101,10 +100,11 @@ final class TrafficChecks {
                 result.find(rule.name(),
                         "The flow rule has been rejecting transactions for " + Durations.describe(period.toMillis())
                                 + ".",
-                        "If the participants can take more load, " + (rule.count() == 0 ? "remove" : "double")
-                                + " the limit.",
                         rule.count() == 0
-                                ? SettingsEdits.removeRule(rule)
+ ? "The rule blocks everything. If that is no longer intended, choose a limit."
+ : "If the participants can take more load, double the limit.",
+                        rule.count() == 0
+                                ? SettingsEdits.chooseCount(rule)
                                 : SettingsEdits.setCount(rule,
                                         Math.min(MAX_RULE_COUNT, (long) Math.ceil(2 * rule.count()))));
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.server.health.CheckResult;
+import io.holdfast.server.health.Finding;
 import io.holdfast.server.health.Risk;
 import io.holdfast.tests.faults.FaultyLibc;
 import io.holdfast.tests.process.Cli;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,14 +75,23 @@ class ClusterRisksIT {
             cluster.get(1).startAgain();
             cluster.get(2).startAgain();
             doctor.awaitClean(Risk.NODES);
-            doctor.awaitFound(Risk.SETTINGS, "differ");
-            Files.writeString(other, settings);
+            doctor.paste(doctor.awaitPrinted(Risk.SETTINGS, "differ"), Map.of("NODE_SETTINGS", other.toString()));
             doctor.awaitClean(Risk.SETTINGS);
         }
     }
 
     @Test
-    void wrongClockAndSlowDisk() throws Exception {
+ void thePrintedCommandAddsAThirdMember() throws Exception {
+ try (ServerGroup cluster = new ServerGroup(directory, 2, 1, ""); Doctor doctor = new Doctor(directory, cluster.get(0))) {
+ Finding finding = doctor.awaitPrinted(Risk.NODES, "fewer than three");
+ String[] member = cluster.member(cluster.startSpare(List.of(0, 1))).split(" ", -1);
+ doctor.paste(finding, Map.of("NODE_ID", member[0], "NODE_ADDRESS", member[1], "NODE_URL", member[2]));
+ doctor.awaitClean(Risk.NODES);
+ }
+ }
+
+ @Test
+ void wrongClockAndSlowDisk() throws Exception {
         FaultyLibc libc = new FaultyLibc(FaultyLibc.compile(directory), directory.resolve("faults"));
         try (ServerGroup cluster = cluster(
                 List.of(new Place("127.0.0.1", List.of(), libc.environment()), Place.HERE, Place.HERE));

@@ -9,7 +9,6 @@ import io.holdfast.server.health.CheckResult;
 import io.holdfast.server.health.Finding;
 import io.holdfast.server.health.HealthReport;
 import io.holdfast.server.health.Risk;
-import io.holdfast.server.health.ShellCommand;
 import io.holdfast.server.identity.SettingsCredentials;
 import io.holdfast.tests.process.ApiWire;
 import io.holdfast.tests.process.Cli;
@@ -22,7 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,10 +32,6 @@ import java.util.stream.Stream;
 final class Doctor implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
-    /** Debian's yq is a different program. */
-    private static final String YQ = """
-            yq --version 2>&1 | grep -q mikefarah || yq() { go run github.com/mikefarah/yq/v4@v4.45.1 "$@"; }
-            """;
 
     private final Path directory;
     private final ServerProcess server;
@@ -156,27 +151,25 @@ final class Doctor implements AutoCloseable {
 
     /** Waits for a finding, runs its command, and waits until it is gone. */
     void fix(Risk risk, String text) throws Exception {
-        paste(awaitPrinted(risk, text), Map.of("SETTINGS_FILE", directory.resolve("settings.yaml").toString()));
+        paste(awaitPrinted(risk, text), Map.of());
         awaitGone(risk, text);
     }
 
     void paste(Finding finding, Map<String, String> variables) throws Exception {
-        String command = Objects.requireNonNull(finding.command()).text();
-        String launcher = ShellCommand.of(ServerProcess.command(List.of()).toArray(String[]::new)).text();
-        Path output = directory.resolve("shell.out");
-        ProcessBuilder shell = new ProcessBuilder("bash", "-c",
-                YQ + "holdfast() { " + launcher + " \"$@\"; }\n" + command)
-                .directory(directory.toFile()).redirectErrorStream(true).redirectOutput(output.toFile());
-        shell.environment().putAll(variables);
-        Process process = shell.start();
-        try {
-            process.getOutputStream().close();
-            assertThat(process.waitFor(LIMIT)).as(command).isTrue();
-            assertThat(process.exitValue()).as("%s%n%s", command, Files.readString(output)).isZero();
-        } finally {
-            process.destroyForcibly();
-        }
-    }
+        Cli.Outcome outcome = attempt(finding, variables, "yes");
+ assertThat(outcome.exitCode()).as("%s%n%s", finding, outcome.out()).isZero();
+ }
+
+ /** {@code SETTINGS_FILE} defaults to the server's own file. */
+ Cli.Outcome attempt(Finding finding, Map<String, String> variables, String answer) throws Exception {
+ Map<String, String> all = new HashMap<>(variables);
+ all.putIfAbsent("SETTINGS_FILE", directory.resolve("settings.yaml").toString());
+ return new Terminal(directory).run(Objects.requireNonNull(finding.command(), finding::toString).text(), all, answer);
+ }
+
+ boolean accepts(String secret) throws Exception {
+ return api.send(api.request("transactions/absent").header("Authorization", "Bearer " + secret)).status() == 404;
+ }
 
     @Override
     public void close() {

@@ -21,6 +21,8 @@ import io.holdfast.testkit.component.RedisServer;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.Place;
 import io.lettuce.core.RedisClient;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Risks in Java services. Most are fixed by deploying corrected code. */
@@ -109,9 +113,27 @@ class ServiceRisksIT {
     }
 
     private static Holdfast connect(String service, String token) {
-        return Holdfast.connect(Map.of("holdfast.server", doctor.url(), "holdfast.name", service, "holdfast.token",
-                Doctor.token(token)));
-    }
+        return connectWithSecret(service, Doctor.token(token));
+ }
+
+ private static Holdfast connectWithSecret(String service, String secret) {
+ return Holdfast.connect(Map.of("holdfast.server", doctor.url(), "holdfast.name", service, "holdfast.token", secret));
+ }
+
+ /** Writes a service's build file, with one version in a property. */
+ private static Path pom(Path directory) throws IOException {
+ return Files.writeString(directory.resolve("pom.xml"), """
+                <project>
+                  <modelVersion>4.0.0</modelVersion>
+                  <groupId>example</groupId><artifactId>stock</artifactId><version>1</version>
+                  <properties><holdfast.version>0.0.1</holdfast.version></properties>
+                  <dependencies>
+                    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId><version>${holdfast.version}</version></dependency>
+                    <dependency><groupId>example</groupId><artifactId>contract</artifactId><version>7.0</version></dependency>
+                  </dependencies>
+                </project>
+                """);
+ }
 
     private static <B> Holdfast deploy(String service, Class<B> contract, Fence fence) {
         Holdfast client = connect(service, "shop");
@@ -130,11 +152,14 @@ class ServiceRisksIT {
     }
 
     @Test
-    void instanceWithAnotherContractAndFence() throws Exception {
+    void instanceWithAnotherContractAndFence(@TempDir Path directory) throws Exception {
         try (var _ = deploy("stock", Stock.class, database("stock"))) {
             try (var _ = deploy("stock", NumberedStock.class, Fence.none())) {
-                doctor.awaitFound(Risk.CONTRACT_MISMATCH, "stock");
-                doctor.awaitFound(Risk.FENCE_MISMATCH, "stock");
+                Path pom = pom(directory);
+ doctor.paste(doctor.awaitFound(Risk.CONTRACT_MISMATCH, "stock"),
+ Map.of("SERVICE_POM", pom.toString(), "CONTRACT", "example:contract", "CONTRACT_VERSION", "8.0"));
+ assertThat(pom).content().contains(">8.0<", ">0.0.1<");
+ doctor.paste(doctor.awaitPrinted(Risk.FENCE_MISMATCH, "stock"), Map.of());
                 doctor.awaitFound(Risk.UNPROTECTED_BRANCH, "without a fence");
             }
             try (var _ = deploy("stock", Stock.class, database("stock"))) {
@@ -169,7 +194,7 @@ class ServiceRisksIT {
 
     /** Connects as earlier clients do, without a version or a report. */
     @Test
-    void outdatedClient() throws Exception {
+    void outdatedClient(@TempDir Path directory) throws Exception {
         var stream = GrpcClients.builder(doctor.url()).addHeader("Authorization", "Bearer " + Doctor.token("shop"))
                 .responseTimeoutMillis(0).build(WorkersGrpc.WorkersBlockingV2Stub.class).work();
         stream.write(
@@ -177,7 +202,9 @@ class ServiceRisksIT {
                         .addBranches(OfferedBranch.newBuilder().setName("old").setFence("a"))).build());
         try (var _ = new Load(200,
                 () -> stream.write(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(1)).build()))) {
-            doctor.awaitFound(Risk.OUTDATED_CLIENT, "old");
+            Path pom = pom(directory);
+ doctor.paste(doctor.awaitFound(Risk.OUTDATED_CLIENT, "old"), Map.of("SERVICE_POM", pom.toString()));
+ assertThat(pom).content().contains(">7.0<", ">" + doctor.get("viewer", "nodes").findPath("version").asText() + "<");
             assertThat(doctor.check(Risk.CONTRACT_MISMATCH).status()).isEqualTo(CheckResult.Status.SKIPPED);
         } finally {
             stream.cancel("upgrade", null);
@@ -195,7 +222,9 @@ class ServiceRisksIT {
             shop.saga().then(shop.branch(Legacy.class)::run, "order").start();
             doctor.awaitFound(Risk.DEPRECATED_BRANCH, "still called by shop");
         }
-        doctor.awaitClean(Risk.DEPRECATED_BRANCH);
+        try (var _ = deploy("shop", Stock.class, database("stock"))) {
+doctor.awaitClean(Risk.DEPRECATED_BRANCH);
+}
     }
 
     @Test
@@ -209,13 +238,28 @@ class ServiceRisksIT {
         }
     }
 
-    @Test
-    void serviceWithAnAdminToken() throws Exception {
-        try (Holdfast stock = connect("stock", "admin")) {
-            stock.register(Stock.class, IDLE, database("stock"));
-            doctor.fix(Risk.ADMIN_TOKEN, "used by stock");
-        }
-    }
+    @ParameterizedTest
+ @ValueSource(strings = {"admin", "root"})
+ void serviceWithAnAdminToken(String admin, @TempDir Path directory) throws Exception {
+ Path file = directory.resolve("stock.token");
+ try (Holdfast stock = connect("stock", admin)) {
+ stock.register(Stock.class, IDLE, database("stock"));
+ Finding finding = doctor.awaitPrinted(Risk.ADMIN_TOKEN, "used by stock");
+ assertThat(doctor.attempt(finding, Map.of("TOKEN_NAME", "shop", "TOKEN_FILE", file.toString()), "").out())
+ .contains("already exists");
+ doctor.paste(finding, Map.of("TOKEN_NAME", "was-" + admin, "TOKEN_FILE", file.toString()));
+ assertThat(doctor.attempt(finding, Map.of("TOKEN_NAME", "another", "TOKEN_FILE", file.toString()), "").exitCode())
+ .as("the file exists").isNotZero();
+ }
+ String secret = Files.readString(file).strip();
+ Eventually.holds("the new token is valid", Duration.ofMinutes(1), () -> doctor.accepts(secret));
+ try (Holdfast stock = connectWithSecret("stock", secret)) {
+ stock.register(Stock.class, IDLE, database("stock"));
+ awaitReports(1);
+ doctor.awaitClean(Risk.ADMIN_TOKEN);
+ }
+ assertThat(doctor.get(admin, "nodes").has("nodes")).as("the admin token keeps its role").isTrue();
+ }
 
     @Test
     void redisThatEvicts() throws Exception {

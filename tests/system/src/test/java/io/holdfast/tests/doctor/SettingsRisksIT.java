@@ -7,6 +7,7 @@ import io.holdfast.server.health.Risk;
 import io.holdfast.tests.process.Place;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +23,7 @@ class SettingsRisksIT {
     @Test
     void printedEditsFixTokensAndQuotas() throws Exception {
         try (Doctor doctor = Doctor.start(directory, Place.HERE,
-                Doctor.entry("old.job", "service") + Doctor.entry("billing", "admin")
+                Doctor.entry("old.job", "service") + Doctor.entry("billing", "admin, branches: [invoice]")
                         + Doctor.entry("acme-viewer", "viewer, tenant: acme") + "tenants: [acme]\n")) {
             assertThat(doctor.get("acme-viewer", "health-report").path("code").asText()).isEqualTo("forbidden");
             assertThat(doctor.get("viewer", "health-report?unusedSeconds=0").toString()).contains("from 1 to");
@@ -67,9 +68,25 @@ class SettingsRisksIT {
             assertThat(edited).contains("count: 1000}", "grade: 0, count: 2}");
 
             Files.delete(file);
-            doctor.awaitFound(Risk.SETTINGS, "cannot load");
-            Files.writeString(file, edited);
-            doctor.awaitClean(Risk.SETTINGS);
-        }
-    }
+            Finding unreadable = doctor.awaitPrinted(Risk.SETTINGS, "cannot load");
+ Path source = Files.writeString(directory.resolve("source.yaml"), "misspelled: 1\n" + edited);
+ Map<String, String> files = Map.of("SETTINGS_FILE", source.toString(), "NODE_SETTINGS", file.toString());
+ assertThat(doctor.attempt(unreadable, files, "").out()).contains("misspelled");
+ assertThat(file).doesNotExist();
+ Files.writeString(source, edited);
+ doctor.paste(unreadable, files);
+ doctor.awaitClean(Risk.SETTINGS);
+ }
+ }
+
+ @Test
+ void aBlockIsLiftedOnlyWithAChosenLimit() throws Exception {
+ try (Doctor doctor = Doctor.start(directory, Place.HERE, "flow-rules: [{resource: shop, count: 0}]\n");
+ var _ = new Load(500, () -> doctor.post("shop", "transactions", TCC))) {
+ Finding blocked = doctor.awaitPrinted(Risk.DEGRADATION, "shop/default/QPS");
+ assertThat(doctor.attempt(blocked, Map.of(), "").exitCode()).isNotZero();
+ doctor.paste(blocked, Map.of("LIMIT", "100"));
+ doctor.awaitClean(Risk.DEGRADATION);
+ }
+ }
 }

@@ -42,7 +42,9 @@ class TrafficRisksIT {
             assertThat(doctor.post("operator", "transactions/order/operator/pause", "{\"reason\":\"test\"}"))
                     .isLessThan(300);
             doctor.fix(Risk.STUCK_TRANSACTIONS, "paused");
-            doctor.fix(Risk.STUCK_TRANSACTIONS, "callers");
+            assertThat(doctor.attempt(doctor.awaitPrinted(Risk.STUCK_TRANSACTIONS, "callers"), Map.of(), "no").out())
+ .contains("-cart", "not confirmed");
+ doctor.fix(Risk.STUCK_TRANSACTIONS, "callers");
 
             Finding stuck = doctor.awaitPrinted(Risk.STUCK_TRANSACTIONS, warehouse.target());
             warehouse.status = 200;
@@ -152,6 +154,15 @@ class TrafficRisksIT {
             CheckResult after = doctor.printed(Risk.MIGRATION, option);
             assertThat(after.status()).isEqualTo(CheckResult.Status.INCOMPLETE);
             assertThat(after.notes()).singleElement().asString().contains("No migration controller");
+
+ Process controller = new Cli(directory).start(directory.resolve("guard.out"), directory.resolve("guard.err"),
+ "migrate", "guard", option.replace("--move=", "--file="), "--port=0");
+ try {
+ Eventually.holds("the migration is clean", Duration.ofMinutes(2),
+ () -> doctor.printed(Risk.MIGRATION, option).status() == CheckResult.Status.CLEAN);
+ } finally {
+ controller.destroyForcibly().waitFor();
+ }
         }
     }
 }
