@@ -39,7 +39,7 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
-      - if: matrix.name == 'fence-databases'
+      - if: matrix.name == 'fence-databases' || endsWith(matrix.name, 'RisksIT')
         uses: mamba-org/setup-micromamba@v2
       - run: sudo scripts/components.sh --browser
       # The repository variable DTM_URL names a dtm executable. Without it, the jobs that need one fail as skipped.
