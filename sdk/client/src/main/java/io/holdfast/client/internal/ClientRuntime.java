@@ -52,7 +52,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -66,7 +65,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@link Holdfast} over a link. For Holdfast's own modules; applications use {@link Holdfast#connect}. */
@@ -86,8 +84,7 @@ public final class ClientRuntime extends Client {
     private final Watchers watchers = new Watchers();
     private final Tracing tracing = new Tracing();
     private final AtomicReference<@Nullable CommitCheck> commitCheck = new AtomicReference<>();
-    /** A chain of causes may be cyclic. */
-    private static final int MAX_CAUSES = 20;
+    
 
     private final Tenants tenants = new Tenants(() -> link().identity());
     private final List<CallerState> callerStates = new CopyOnWriteArrayList<>();
@@ -200,9 +197,7 @@ public final class ClientRuntime extends Client {
 
     /** Tells the framework about a rejection by a flow rule, because it would only log the exception of a listener. */
     public void reportIfRejected(@Nullable Throwable failure) {
-        Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
-                .filter(RefusedException.class::isInstance).map(refused -> ((RefusedException) refused).asUnavailable())
-                .filter(rejection -> rejection.rule() != null).findFirst().ifPresent(surroundings::rejected);
+        RefusedException.rejectionIn(failure).ifPresent(surroundings::rejected);
     }
 
     /** A {@link TenantSource} also selects the database, so the token's tenant never overrides it, even if it reports none. */

@@ -1,5 +1,7 @@
 package io.holdfast.tests.sdk;
 
+import io.holdfast.client.AfterCommitRejectedException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.springframework.transaction.support.TransactionTemplate;
 import java.util.Collections;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,7 +17,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Callable;
 import io.holdfast.client.TenantSource;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
@@ -259,6 +260,35 @@ class BranchListenersIT {
         Eventually.holds("the second attempt has failed", Duration.ofMinutes(1), () -> attempts.get() >= 3);
     }
 
+    @Test
+    void equalWorkForAnotherTenantIsNotTakenForARepetition() throws Exception {
+        Holdfast holdfast = shop.getBean(Holdfast.class);
+        AtomicInteger attempts = new AtomicInteger();
+        inBranch(null, () -> {
+            int attempt = attempts.incrementAndGet();
+            shop.publishEvent(new RolledBack(as(attempt == 1 ? "acme" : "closed", () -> {
+                saga("batch saga");
+                shop.getBean(Messages.class).then(holdfast.branch(Job.class)::run, "batch message").send();
+                holdfast.tcc().run(() -> DONE.add("batch tcc as " + TENANT.get())).get();
+            })));
+            if (attempt < 3) {
+                throw new IllegalStateException("transient");
+            }
+        });
+
+        awaitOnce("batch saga as acme", "batch message as acme", "batch tcc as acme", "batch saga as closed",
+                "batch message as closed", "batch tcc as closed");
+    }
+
+    @Test
+    void rejectionOfAnAwaitedTaskReachesTheCaller() {
+        Committed event = new Committed(() -> CompletableFuture.runAsync(as("closed", () -> saga("late"))).join());
+
+        assertThatThrownBy(() -> new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class))
+                .executeWithoutResult(status -> shop.publishEvent(event)))
+                .isInstanceOf(AfterCommitRejectedException.class);
+    }
+
     private static void withoutTransaction(Runnable action) {
         String name = UUID.randomUUID().toString();
         JOBS.put(name, action);
@@ -283,7 +313,12 @@ class BranchListenersIT {
     }
 
     private static Runnable as(String tenant, Runnable work) {
-        return () -> assertThatCode(() -> new ThreadTenants().callAs(tenant, Executors.callable(work)))
-                .doesNotThrowAnyException();
+        return () -> {
+            try {
+                new ThreadTenants().callAs(tenant, Executors.callable(work));
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        };
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.caller;
 
+import java.util.stream.Stream;
 import io.holdfast.client.internal.payload.Payloads;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -126,7 +127,7 @@ public abstract class CallList<P> implements Calls<P> {
 
     /** A retry that succeeds skips this transaction. Like a message, it must therefore not take a position. */
     private String gidByContent(BranchScope branch) {
-        String content = BranchScope.keyOf(digest(), fingerprint()).substring(0, 2 * DIGEST_BYTES);
+        String content = BranchScope.keyOf(digest(), withTenants(branch, fingerprint())).substring(0, 2 * DIGEST_BYTES);
         return inListenersTenant(branch, branch.nextMessageGid(content).derived()).qualified() + "-" + content;
     }
 
@@ -153,7 +154,7 @@ public abstract class CallList<P> implements Calls<P> {
     }
 
     /** A framework only logs the exception of a listener, so a conflict with an earlier attempt has to fail the operation itself. */
-    final IllegalStateException conflict(IllegalStateException refusal) {
+    protected final IllegalStateException conflict(IllegalStateException refusal) {
         if (Scope.current() instanceof BranchScope branch
                 && client.surroundings().listenerPhase() != ListenerPhase.NONE) {
             branch.checkAtEnd(() -> {
@@ -161,6 +162,16 @@ public abstract class CallList<P> implements Calls<P> {
             });
         }
         return refusal;
+    }
+
+    /** Equal calls for different tenants are different work. Returns the identity itself if the operation has not switched. */
+    protected final String withTenants(BranchScope branch, String identity) {
+        List<String> selected = Stream.concat(Stream.ofNullable(client.tenants().ofApplication()),
+                stages.stream().flatMap(List::stream).flatMap(call -> Stream.ofNullable(call.selection().tenant())))
+                .toList();
+        return !client.tenants().areRestorable() || selected.stream().allMatch(tenant -> tenant.equals(branch.tenant()))
+                ? identity
+                : BranchScope.keyOf(identity, selected.toString()).substring(0, 2 * DIGEST_BYTES);
     }
 
     /** How long to wait for each answer of the coordinator. */

@@ -61,7 +61,8 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
 
     @Override
     String fingerprint() {
-        fingerprint = input == null ? super.fingerprint() : Fingerprint.of(input);
+        String content = input == null ? super.fingerprint() : Fingerprint.of(input);
+        fingerprint = Scope.current() instanceof BranchScope branch ? withTenants(branch, content) : content;
         return fingerprint;
     }
 

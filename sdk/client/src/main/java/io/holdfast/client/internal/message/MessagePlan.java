@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.message;
 
+import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.Message;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.BodyScope;
@@ -107,6 +108,9 @@ final class MessagePlan extends CallList<Message> implements Message {
             } catch (SQLException later) {
                 e.addSuppressed(later);
             }
+            if (e instanceof IllegalStateException refusal && e.getCause() instanceof RefusedException) {
+                throw conflict(refusal);
+            }
             throw e;
         }
         try {
@@ -136,7 +140,7 @@ final class MessagePlan extends CallList<Message> implements Message {
         if (gid != null) {
             return withFirstUsableGid(gidFor(null), transaction);
         }
-        String digest = digest();
+        String digest = withTenants(branch, digest());
         BranchScope.MessageGid next = branch.nextMessageGid(digest);
         try {
             return withDerivedGid(branch, inListenersTenant(branch, next.derived()), digest, transaction, phase).releasing(next.release());

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.client.internal.propagation.Scope;
@@ -31,6 +32,10 @@ public final class RunningListeners {
             } else {
                 listener.run();
             }
+        } catch (RuntimeException e) {
+            // The rejection may have occurred in a task that the listener has waited for.
+            RefusedException.rejectionIn(e).ifPresent(ListenerRejections::add);
+            throw e;
         } finally {
             DECLARED.set(outer);
         }
