@@ -217,7 +217,9 @@ final class SimParticipants {
             return new Participants.Result.Unknown(Participants.Trouble.UNEXPECTED_ANSWER, "status 500");
         }
         if (faults.strikes(Fault.ONGOING)) {
-            return new Participants.Result.Ongoing("later");
+            // An action that requests more than a minute begins a planned wait.
+            return new Participants.Result.Ongoing("later",
+                    operation == Operation.ACTION && random.nextInt(20) == 0 ? 61_000 : 0);
         }
         if (mayNotFail(operation) && faults.strikes(Fault.REFUSED_PHASE_2)) {
             return new Participants.Result.Failure("no, without a reason");
