@@ -1,15 +1,15 @@
 package io.holdfast.test;
 
-import io.holdfast.api.ErrorCode;
-import io.holdfast.api.UnavailableException;
 import static io.opentelemetry.api.common.AttributeKey.stringKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.State;
+import io.holdfast.api.UnavailableException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;

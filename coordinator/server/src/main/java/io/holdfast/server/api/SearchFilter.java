@@ -1,6 +1,5 @@
 package io.holdfast.server.api;
 
-import io.holdfast.server.participant.ParentGid;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.Branch;
@@ -8,6 +7,7 @@ import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
+import io.holdfast.server.participant.ParentGid;
 import java.util.List;
 import java.util.Locale;
 

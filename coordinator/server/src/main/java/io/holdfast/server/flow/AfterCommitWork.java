@@ -1,11 +1,11 @@
 package io.holdfast.server.flow;
 
-import io.holdfast.server.participant.ParentGid;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.core.Attributes;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.server.participant.ParentGid;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -53,5 +53,4 @@ final class AfterCommitWork {
                         : completedFuture(false));
     }
 
-    
 }

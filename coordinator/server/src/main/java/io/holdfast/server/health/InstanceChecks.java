@@ -25,10 +25,11 @@ final class InstanceChecks {
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(10);
 
     private static final ShellCommand SET_DEPENDENCY = ShellCommand.of("mvn",
- "org.codehaus.mojo:versions-maven-plugin:2.18.0:use-dep-version", "-DprocessProperties", "-DforceVersion", "-f")
- .variable("SERVICE_POM");
+            "org.codehaus.mojo:versions-maven-plugin:2.18.0:use-dep-version", "-DprocessProperties", "-DforceVersion",
+            "-f")
+            .variable("SERVICE_POM");
 
- private final List<InstanceView> instances;
+    private final List<InstanceView> instances;
     private final Map<String, List<Provider>> providers = new TreeMap<>();
 
     private record Provider(InstanceView instance, ImplementedBranch branch) {
@@ -64,11 +65,12 @@ final class InstanceChecks {
         }
         findDifferences(declarations, "The services declare different contracts: ",
                 "Build them with the same version of the branch interface, or finish the deployment. CONTRACT is its Maven GROUP:ARTIFACT.",
- SET_DEPENDENCY.variable("-Dincludes=", "CONTRACT").variable("-DdepVersion=", "CONTRACT_VERSION"), result);
+                SET_DEPENDENCY.variable("-Dincludes=", "CONTRACT").variable("-DdepVersion=", "CONTRACT_VERSION"),
+                result);
     }
 
     void fences(CheckResult.Builder result) {
- noteAbsent(result);
+        noteAbsent(result);
         Map<String, Map<String, Set<String>>> fences = new TreeMap<>();
         for (Provider provider : userBranches()) {
             // One instance has several fences if it routes between databases.
@@ -81,8 +83,8 @@ final class InstanceChecks {
         }
         findDifferences(fences, "The instances use different fences: ",
                 "Connect them to the same database, or rename one branch. Let the pending calls of both finish first;"
- + " this command shows them.",
- ShellCommand.holdfast("participants"), result);
+                        + " this command shows them.",
+                ShellCommand.holdfast("participants"), result);
     }
 
     private static void add(Map<String, Map<String, Set<String>>> variants, String subject, String variant,
@@ -92,11 +94,12 @@ final class InstanceChecks {
     }
 
     private static void findDifferences(Map<String, Map<String, Set<String>>> variants, String message, String advice,
- ShellCommand command, CheckResult.Builder result) {
+            ShellCommand command, CheckResult.Builder result) {
         variants.forEach((subject, services) -> {
             if (services.size() > 1) {
                 result.find(subject, message + Names.list(services.entrySet().stream()
-                        .map(one -> Names.list(one.getValue()) + " (" + one.getKey() + ")").toList()) + ".", advice, command);
+                        .map(one -> Names.list(one.getValue()) + " (" + one.getKey() + ")").toList()) + ".", advice,
+                        command);
             }
         });
     }
@@ -117,7 +120,7 @@ final class InstanceChecks {
     }
 
     void versions(String serverVersion, CheckResult.Builder result) {
- noteAbsent(result);
+        noteAbsent(result);
         for (InstanceView instance : instances) {
             String version = instance.clientVersion();
             try {
@@ -127,7 +130,7 @@ final class InstanceChecks {
                     result.find(instance.service(), "The client" + (version == null ? "" : " (" + version + ")")
                             + " is older than the server.",
                             "Set the service's io.holdfast dependencies to " + serverVersion + ", and deploy it.",
- SET_DEPENDENCY.then("-Dincludes=io.holdfast", "-DdepVersion=" + serverVersion));
+                            SET_DEPENDENCY.then("-Dincludes=io.holdfast", "-DdepVersion=" + serverVersion));
                 }
             } catch (IllegalArgumentException e) {
                 result.skip("The client version of " + instance.service() + " cannot be compared.");
@@ -236,14 +239,14 @@ final class InstanceChecks {
     }
 
     /** After a failover, for example, the services have yet to reconnect. */
- private void noteAbsent(CheckResult.Builder result) {
- if (instances.isEmpty()) {
- result.skip("No Java service that provides a branch is connected.");
- }
- }
+    private void noteAbsent(CheckResult.Builder result) {
+        if (instances.isEmpty()) {
+            result.skip("No Java service that provides a branch is connected.");
+        }
+    }
 
- private void noteUnreported(CheckResult.Builder result) {
- noteAbsent(result);
+    private void noteUnreported(CheckResult.Builder result) {
+        noteAbsent(result);
         List<String> silent = instances.stream().filter(instance -> !instance.reported()).map(InstanceView::service)
                 .toList();
         if (!silent.isEmpty()) {

@@ -75,9 +75,9 @@ public final class NodeChecks {
             result.find(id(node), "The clock is " + Durations.describe(Math.abs(offset))
                     + (offset > 0 ? " ahead of " : " behind ") + reference + ".",
                     "Enable time synchronization on both nodes.", onHost(node, "timedatectl", "set-ntp", "true"));
- } else if (Math.abs(offset) > MAX_CLOCK_OFFSET_MILLIS) {
- result.skip("Node " + id(node) + " responded too slowly to compare its clock.");
- }
+        } else if (Math.abs(offset) > MAX_CLOCK_OFFSET_MILLIS) {
+            result.skip("Node " + id(node) + " responded too slowly to compare its clock.");
+        }
     }
 
     private static void space(JsonNode node, String part, int reserves, CheckResult.Builder result) {
@@ -89,7 +89,7 @@ public final class NodeChecks {
             result.find(id(node), "The " + part + " has " + (free.asLong() >> 20)
                     + " MiB free. New transactions are rejected below " + (reserved >> 20) + " MiB.",
                     "Free or add disk space; never delete files in the data directory. This command shows the volumes.",
- onHost(node, "df", "-h"));
+                    onHost(node, "df", "-h"));
         }
     }
 
@@ -98,10 +98,11 @@ public final class NodeChecks {
                 .map(sample -> sample.path("syncP99Millis").asLong())
                 .toList().reversed().stream().limit(SLOW_SAMPLES).toList();
         long slow = millis.stream().filter(one -> one > MAX_SYNC_MILLIS).count();
- if (slow <= SLOW_SAMPLES / 2) {
- if (slow > millis.size() / 2) {
- result.skip("Durable writes are slow, but have been observed too briefly to tell a stall from a slow disk.");
- }
+        if (slow <= SLOW_SAMPLES / 2) {
+            if (slow > millis.size() / 2) {
+                result.skip(
+                        "Durable writes are slow, but have been observed too briefly to tell a stall from a slow disk.");
+            }
             return;
         }
         ShellCommand transfer = cluster.path("nodes").valueStream()
@@ -114,20 +115,20 @@ public final class NodeChecks {
     }
 
     private static boolean canTakeOver(JsonNode node) {
- return node.path("ready").asBoolean() && !node.path("leader").asBoolean()
- && node.path("lagEntries").asLong() <= MAX_LAG_ENTRIES
- && node.path("syncP99Millis").asLong() <= MAX_SYNC_MILLIS;
- }
+        return node.path("ready").asBoolean() && !node.path("leader").asBoolean()
+                && node.path("lagEntries").asLong() <= MAX_LAG_ENTRIES
+                && node.path("syncP99Millis").asLong() <= MAX_SYNC_MILLIS;
+    }
 
- static String id(JsonNode node) {
+    static String id(JsonNode node) {
         return node.path("id").asText();
     }
 
     private static ShellCommand onHost(JsonNode node, String... words) {
         String host = URI.create(node.path("api").asText()).getHost();
         ShellCommand ssh = host == null
- ? ShellCommand.of("ssh").variable("NODE_HOST")
- : ShellCommand.of("ssh", host.replaceAll("[\\[\\]]", ""));
- return ssh.then("sudo").then(words);
+                ? ShellCommand.of("ssh").variable("NODE_HOST")
+                : ShellCommand.of("ssh", host.replaceAll("[\\[\\]]", ""));
+        return ssh.then("sudo").then(words);
     }
 }

@@ -52,7 +52,8 @@ record Observations(Instant now, Settings settings, boolean hasToken, long maxUn
                 instances.unfenced(result);
                 recent.join().findIrreversible(result);
             };
-            case IDEMPOTENCY -> result -> result.skip("Test each HTTP participant on a test instance: holdfast check-participant --url URL --watch URL.");
+            case IDEMPOTENCY -> result -> result.skip(
+                    "Test each HTTP participant on a test instance: holdfast check-participant --url URL --watch URL.");
             case STUCK_TRANSACTIONS -> result -> TrafficChecks.stuck(overview.join(), result);
             case ORPHANED_RESERVATIONS, ORPHANED_XA -> result -> result.skip("Run holdfast doctor --fence JDBC_URL.");
             case NODES -> result -> {

@@ -32,7 +32,8 @@ final class SettingsChecks {
                         "Correct the document, and deploy it again." + destination, SettingsEdits.deploy());
             } else if (nodes.size() > 1 && !node.path("settingsSha256").asText().equals(expected)) {
                 result.find(NodeChecks.id(node), "The settings differ from those of " + reference + ".",
-                        "Deploy the current document to whichever of the two lacks it." + destination, SettingsEdits.deploy());
+                        "Deploy the current document to whichever of the two lacks it." + destination,
+                        SettingsEdits.deploy());
             }
         }
     }
@@ -60,7 +61,7 @@ final class SettingsChecks {
         if (!unlimited.isEmpty()) {
             result.find("tenants", "No flow rule limits " + Names.list(unlimited) + ".",
                     "Add a quota, so that one tenant cannot use all capacity. This one allows half of it to each tenant,"
- + " and to the transactions without a tenant.",
+                            + " and to the transactions without a tenant.",
                     SettingsEdits.addTenantQuota(Math.max(1, maxUnfinished / 2)));
         }
     }
@@ -89,7 +90,8 @@ final class SettingsChecks {
             if (seconds >= threshold.toSeconds()) {
                 result.find(token.name(),
                         "No node has seen this token for " + Durations.describe(seconds * 1_000) + ".",
-                        "Disable it, unless it is kept for on-call staff, a standby or an infrequent job.", SettingsEdits.disableToken(token));
+                        "Disable it, unless it is kept for on-call staff, a standby or an infrequent job.",
+                        SettingsEdits.disableToken(token));
             } else if (seconds >= 0) {
                 undecided.add(token.name());
             }
@@ -105,16 +107,17 @@ final class SettingsChecks {
         users.forEach((name, uses) -> {
             NamedToken token = settings.tokens().get(name);
             boolean isAdmin = token == null ? name.equals(Principal.ROOT.name()) : token.role() == Role.ADMIN;
- String message = "This admin token is used by " + Names.list(uses) + ".";
- if (isAdmin && token != null && !token.branches().isEmpty()) {
- result.find(name, message, "Its reserved branches cannot be shared with a new token, so reduce its role. First list the"
- + " topics it subscribes to, and give other tokens to any workers and administrators that use it.",
- SettingsEdits.restrictToService(token));
- } else if (isAdmin) {
- result.find(name, message,
- "Create a service token, deploy the settings, then give the service the token in TOKEN_FILE."
- + " Add its topics and flow rules, if any; see docs/operations/access.md.",
- SettingsEdits.addServiceToken(name));
+            String message = "This admin token is used by " + Names.list(uses) + ".";
+            if (isAdmin && token != null && !token.branches().isEmpty()) {
+                result.find(name, message,
+                        "Its reserved branches cannot be shared with a new token, so reduce its role. First list the"
+                                + " topics it subscribes to, and give other tokens to any workers and administrators that use it.",
+                        SettingsEdits.restrictToService(token));
+            } else if (isAdmin) {
+                result.find(name, message,
+                        "Create a service token, deploy the settings, then give the service the token in TOKEN_FILE."
+                                + " Add its topics and flow rules, if any; see docs/operations/access.md.",
+                        SettingsEdits.addServiceToken(name));
             }
         });
     }

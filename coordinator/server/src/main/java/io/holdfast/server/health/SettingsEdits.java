@@ -34,7 +34,9 @@ final class SettingsEdits {
                 + " && (umask 077 && set -C && echo \"$secret\" >\"${TOKEN_FILE:?}\")"
                 + " && export HASH=$(printf %s \"$secret\" | sha256sum | cut -c1-64)", false);
         ShellCommand steps = ShellCommand.of("export").variable("NAME=", "TOKEN_NAME")
-                .and(ShellCommand.of("yq", "(.tokens[strenv(NAME)] == null or error(\"the token already exists\")) | select(not)")
+                .and(ShellCommand
+                        .of("yq",
+                                "(.tokens[strenv(NAME)] == null or error(\"the token already exists\")) | select(not)")
                         .variable("SETTINGS_FILE"))
                 .and(generate).and(edit(".tokens[strenv(NAME)] = (.tokens[\"" + original
                         + "\"] // {}) * {\"role\": \"service\", \"sha256\": strenv(HASH)}" + VERSION_LAST));

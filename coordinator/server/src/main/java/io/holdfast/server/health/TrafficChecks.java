@@ -51,7 +51,8 @@ final class TrafficChecks {
         if (target.isEmpty()) {
             result.find("callers", "Transactions that need attention and wait for their caller: " + count + ".",
                     "Unless the callers keep them open on purpose, cancel them. The command lists them and asks first.",
- ShellCommand.holdfast("tx", "cancel", "--needs-attention", "--state=TRYING", "--reason=abandoned by the caller"));
+                    ShellCommand.holdfast("tx", "cancel", "--needs-attention", "--state=TRYING",
+                            "--reason=abandoned by the caller"));
         } else {
             result.find(target, "Transactions that need attention and wait for this participant: " + count + ".",
                     "See the error with holdfast tx overview. Repair the participant, then retry.", retry(target));
@@ -101,8 +102,8 @@ final class TrafficChecks {
                         "The flow rule has been rejecting transactions for " + Durations.describe(period.toMillis())
                                 + ".",
                         rule.count() == 0
- ? "The rule blocks everything. If that is no longer intended, choose a limit."
- : "If the participants can take more load, double the limit.",
+                                ? "The rule blocks everything. If that is no longer intended, choose a limit."
+                                : "If the participants can take more load, double the limit.",
                         rule.count() == 0
                                 ? SettingsEdits.chooseCount(rule)
                                 : SettingsEdits.setCount(rule,

@@ -12,6 +12,8 @@ public final class ParentGid {
     /** Empty if there is none. The baggage of an outermost transaction names that transaction itself. */
     public static String of(Attributes attributes) {
         String named = attributes.label(Beginning.PARENT_LABEL);
-        return named.isEmpty() && !attributes.headers().isEmpty() ? Baggage.parentId(TraceContext.of(attributes).baggage()) : named;
+        return named.isEmpty() && !attributes.headers().isEmpty()
+                ? Baggage.parentId(TraceContext.of(attributes).baggage())
+                : named;
     }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.server.tenant;
 
-import io.holdfast.server.participant.ParentGid;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.core.Attributes;
@@ -10,6 +9,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.Beginning;
 import io.holdfast.server.participant.Baggage;
+import io.holdfast.server.participant.ParentGid;
 import io.holdfast.server.participant.TraceContext;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -70,46 +70,46 @@ class HealthChecksTest {
     }
 
     @Test
- void leadershipNeverMovesToASlowOrLaggingNode() {
- ObjectNode cluster = new ObjectMapper().createObjectNode();
- var nodes = cluster.putArray("nodes");
- nodes.addObject().put("id", "slow").put("ready", true).put("syncP99Millis", 300);
- nodes.addObject().put("id", "behind").put("ready", true).put("lagEntries", 9_000);
- nodes.addObject().put("id", "fast").put("ready", true);
+    void leadershipNeverMovesToASlowOrLaggingNode() {
+        ObjectNode cluster = new ObjectMapper().createObjectNode();
+        var nodes = cluster.putArray("nodes");
+        nodes.addObject().put("id", "slow").put("ready", true).put("syncP99Millis", 300);
+        nodes.addObject().put("id", "behind").put("ready", true).put("lagEntries", 9_000);
+        nodes.addObject().put("id", "fast").put("ready", true);
 
- NodeChecks.syncLatency(cluster, slowSamples(16), result);
+        NodeChecks.syncLatency(cluster, slowSamples(16), result);
 
- assertThat(result.build().findings()).extracting(Finding::command)
- .containsExactly(ShellCommand.holdfast("members", "lead", "fast"));
- }
+        assertThat(result.build().findings()).extracting(Finding::command)
+                .containsExactly(ShellCommand.holdfast("members", "lead", "fast"));
+    }
 
- @Test
- void aShortHistoryOfSlowWritesIsNotClean() {
- NodeChecks.syncLatency(new ObjectMapper().createObjectNode(), slowSamples(3), result);
+    @Test
+    void aShortHistoryOfSlowWritesIsNotClean() {
+        NodeChecks.syncLatency(new ObjectMapper().createObjectNode(), slowSamples(3), result);
 
- assertThat(result.build().status()).isEqualTo(CheckResult.Status.SKIPPED);
- }
+        assertThat(result.build().status()).isEqualTo(CheckResult.Status.SKIPPED);
+    }
 
- private static ObjectNode slowSamples(int count) {
- ObjectNode statistics = new ObjectMapper().createObjectNode();
- for (int i = 0; i < count; i++) {
- statistics.withArray("samples").addObject().put("syncP99Millis", 300);
- }
- return statistics;
- }
+    private static ObjectNode slowSamples(int count) {
+        ObjectNode statistics = new ObjectMapper().createObjectNode();
+        for (int i = 0; i < count; i++) {
+            statistics.withArray("samples").addObject().put("syncP99Millis", 300);
+        }
+        return statistics;
+    }
 
- @Test
- void aCommandForAnUnknownHostNeverRunsLocally() {
- ObjectNode cluster = new ObjectMapper().createObjectNode();
- cluster.putArray("nodes").addObject().put("api", "http://node_1:36789");
+    @Test
+    void aCommandForAnUnknownHostNeverRunsLocally() {
+        ObjectNode cluster = new ObjectMapper().createObjectNode();
+        cluster.putArray("nodes").addObject().put("api", "http://node_1:36789");
 
- NodeChecks.availability(cluster, result);
+        NodeChecks.availability(cluster, result);
 
- assertThat(result.build().findings().toString()).contains("ssh \"${NODE_HOST:?}\" sudo systemctl");
- }
+        assertThat(result.build().findings().toString()).contains("ssh \"${NODE_HOST:?}\" sudo systemctl");
+    }
 
- @Test
- void aPauseEndsAPeriodOfRejections() {
+    @Test
+    void aPauseEndsAPeriodOfRejections() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         RejectionHistory history = new RejectionHistory(meters);
         List<Long> lengths = Stream.of(0, 20, 40, 80).map(second -> {
@@ -129,7 +129,7 @@ class HealthChecksTest {
         assertThat(report.checks()).filteredOn(check -> check.status() == CheckResult.Status.INCOMPLETE)
                 .extracting(CheckResult::id)
                 .containsExactly("R5", "R6", "R8", "R10", "R12", "R15", "R17", "R19", "R21");
- assertThat(report.count(CheckResult.Status.CLEAN)).as("nothing was observed").isZero();
+        assertThat(report.count(CheckResult.Status.CLEAN)).as("nothing was observed").isZero();
     }
 
     private static <T> CompletableFuture<T> failed() {

@@ -1,11 +1,11 @@
 package io.holdfast.client.internal;
 
-import io.holdfast.api.UnavailableException;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Ids;
 import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
+import io.holdfast.api.UnavailableException;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.client.Client;
@@ -84,7 +84,6 @@ public final class ClientRuntime extends Client {
     private final Watchers watchers = new Watchers();
     private final Tracing tracing = new Tracing();
     private final AtomicReference<@Nullable CommitCheck> commitCheck = new AtomicReference<>();
-    
 
     private final Tenants tenants = new Tenants(() -> link().identity());
     private final List<CallerState> callerStates = new CopyOnWriteArrayList<>();

@@ -1,7 +1,7 @@
 package io.holdfast.client.internal;
 
-import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.api.UnavailableException;
+import io.holdfast.client.internal.participant.ListenerPhase;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -81,17 +81,18 @@ class ClusterRisksIT {
     }
 
     @Test
- void thePrintedCommandAddsAThirdMember() throws Exception {
- try (ServerGroup cluster = new ServerGroup(directory, 2, 1, ""); Doctor doctor = new Doctor(directory, cluster.get(0))) {
- Finding finding = doctor.awaitPrinted(Risk.NODES, "fewer than three");
- String[] member = cluster.member(cluster.startSpare(List.of(0, 1))).split(" ", -1);
- doctor.paste(finding, Map.of("NODE_ID", member[0], "NODE_ADDRESS", member[1], "NODE_URL", member[2]));
- doctor.awaitClean(Risk.NODES);
- }
- }
+    void thePrintedCommandAddsAThirdMember() throws Exception {
+        try (ServerGroup cluster = new ServerGroup(directory, 2, 1, "");
+                Doctor doctor = new Doctor(directory, cluster.get(0))) {
+            Finding finding = doctor.awaitPrinted(Risk.NODES, "fewer than three");
+            String[] member = cluster.member(cluster.startSpare(List.of(0, 1))).split(" ", -1);
+            doctor.paste(finding, Map.of("NODE_ID", member[0], "NODE_ADDRESS", member[1], "NODE_URL", member[2]));
+            doctor.awaitClean(Risk.NODES);
+        }
+    }
 
- @Test
- void wrongClockAndSlowDisk() throws Exception {
+    @Test
+    void wrongClockAndSlowDisk() throws Exception {
         FaultyLibc libc = new FaultyLibc(FaultyLibc.compile(directory), directory.resolve("faults"));
         try (ServerGroup cluster = cluster(
                 List.of(new Place("127.0.0.1", List.of(), libc.environment()), Place.HERE, Place.HERE));

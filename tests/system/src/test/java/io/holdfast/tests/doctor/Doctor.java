@@ -157,19 +157,20 @@ final class Doctor implements AutoCloseable {
 
     void paste(Finding finding, Map<String, String> variables) throws Exception {
         Cli.Outcome outcome = attempt(finding, variables, "yes");
- assertThat(outcome.exitCode()).as("%s%n%s", finding, outcome.out()).isZero();
- }
+        assertThat(outcome.exitCode()).as("%s%n%s", finding, outcome.out()).isZero();
+    }
 
- /** {@code SETTINGS_FILE} defaults to the server's own file. */
- Cli.Outcome attempt(Finding finding, Map<String, String> variables, String answer) throws Exception {
- Map<String, String> all = new HashMap<>(variables);
- all.putIfAbsent("SETTINGS_FILE", directory.resolve("settings.yaml").toString());
- return new Terminal(directory).run(Objects.requireNonNull(finding.command(), finding::toString).text(), all, answer);
- }
+    /** {@code SETTINGS_FILE} defaults to the server's own file. */
+    Cli.Outcome attempt(Finding finding, Map<String, String> variables, String answer) throws Exception {
+        Map<String, String> all = new HashMap<>(variables);
+        all.putIfAbsent("SETTINGS_FILE", directory.resolve("settings.yaml").toString());
+        return new Terminal(directory).run(Objects.requireNonNull(finding.command(), finding::toString).text(), all,
+                answer);
+    }
 
- boolean accepts(String secret) throws Exception {
- return api.send(api.request("transactions/absent").header("Authorization", "Bearer " + secret)).status() == 404;
- }
+    boolean accepts(String secret) throws Exception {
+        return api.send(api.request("transactions/absent").header("Authorization", "Bearer " + secret)).status() == 404;
+    }
 
     @Override
     public void close() {

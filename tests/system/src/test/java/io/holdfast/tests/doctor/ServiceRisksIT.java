@@ -114,26 +114,28 @@ class ServiceRisksIT {
 
     private static Holdfast connect(String service, String token) {
         return connectWithSecret(service, Doctor.token(token));
- }
+    }
 
- private static Holdfast connectWithSecret(String service, String secret) {
- return Holdfast.connect(Map.of("holdfast.server", doctor.url(), "holdfast.name", service, "holdfast.token", secret));
- }
+    private static Holdfast connectWithSecret(String service, String secret) {
+        return Holdfast
+                .connect(Map.of("holdfast.server", doctor.url(), "holdfast.name", service, "holdfast.token", secret));
+    }
 
- /** Writes a service's build file, with one version in a property. */
- private static Path pom(Path directory) throws IOException {
- return Files.writeString(directory.resolve("pom.xml"), """
-                <project>
-                  <modelVersion>4.0.0</modelVersion>
-                  <groupId>example</groupId><artifactId>stock</artifactId><version>1</version>
-                  <properties><holdfast.version>0.0.1</holdfast.version></properties>
-                  <dependencies>
-                    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId><version>${holdfast.version}</version></dependency>
-                    <dependency><groupId>example</groupId><artifactId>contract</artifactId><version>7.0</version></dependency>
-                  </dependencies>
-                </project>
-                """);
- }
+    /** Writes a service's build file, with one version in a property. */
+    private static Path pom(Path directory) throws IOException {
+        return Files.writeString(directory.resolve("pom.xml"),
+                """
+                        <project>
+                          <modelVersion>4.0.0</modelVersion>
+                          <groupId>example</groupId><artifactId>stock</artifactId><version>1</version>
+                          <properties><holdfast.version>0.0.1</holdfast.version></properties>
+                          <dependencies>
+                            <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId><version>${holdfast.version}</version></dependency>
+                            <dependency><groupId>example</groupId><artifactId>contract</artifactId><version>7.0</version></dependency>
+                          </dependencies>
+                        </project>
+                        """);
+    }
 
     private static <B> Holdfast deploy(String service, Class<B> contract, Fence fence) {
         Holdfast client = connect(service, "shop");
@@ -156,10 +158,11 @@ class ServiceRisksIT {
         try (var _ = deploy("stock", Stock.class, database("stock"))) {
             try (var _ = deploy("stock", NumberedStock.class, Fence.none())) {
                 Path pom = pom(directory);
- doctor.paste(doctor.awaitFound(Risk.CONTRACT_MISMATCH, "stock"),
- Map.of("SERVICE_POM", pom.toString(), "CONTRACT", "example:contract", "CONTRACT_VERSION", "8.0"));
- assertThat(pom).content().contains(">8.0<", ">0.0.1<");
- doctor.paste(doctor.awaitPrinted(Risk.FENCE_MISMATCH, "stock"), Map.of());
+                doctor.paste(doctor.awaitFound(Risk.CONTRACT_MISMATCH, "stock"),
+                        Map.of("SERVICE_POM", pom.toString(), "CONTRACT", "example:contract", "CONTRACT_VERSION",
+                                "8.0"));
+                assertThat(pom).content().contains(">8.0<", ">0.0.1<");
+                doctor.paste(doctor.awaitPrinted(Risk.FENCE_MISMATCH, "stock"), Map.of());
                 doctor.awaitFound(Risk.UNPROTECTED_BRANCH, "without a fence");
             }
             try (var _ = deploy("stock", Stock.class, database("stock"))) {
@@ -203,8 +206,9 @@ class ServiceRisksIT {
         try (var _ = new Load(200,
                 () -> stream.write(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(1)).build()))) {
             Path pom = pom(directory);
- doctor.paste(doctor.awaitFound(Risk.OUTDATED_CLIENT, "old"), Map.of("SERVICE_POM", pom.toString()));
- assertThat(pom).content().contains(">7.0<", ">" + doctor.get("viewer", "nodes").findPath("version").asText() + "<");
+            doctor.paste(doctor.awaitFound(Risk.OUTDATED_CLIENT, "old"), Map.of("SERVICE_POM", pom.toString()));
+            assertThat(pom).content().contains(">7.0<",
+                    ">" + doctor.get("viewer", "nodes").findPath("version").asText() + "<");
             assertThat(doctor.check(Risk.CONTRACT_MISMATCH).status()).isEqualTo(CheckResult.Status.SKIPPED);
         } finally {
             stream.cancel("upgrade", null);
@@ -223,8 +227,8 @@ class ServiceRisksIT {
             doctor.awaitFound(Risk.DEPRECATED_BRANCH, "still called by shop");
         }
         try (var _ = deploy("shop", Stock.class, database("stock"))) {
-doctor.awaitClean(Risk.DEPRECATED_BRANCH);
-}
+            doctor.awaitClean(Risk.DEPRECATED_BRANCH);
+        }
     }
 
     @Test
@@ -239,27 +243,28 @@ doctor.awaitClean(Risk.DEPRECATED_BRANCH);
     }
 
     @ParameterizedTest
- @ValueSource(strings = {"admin", "root"})
- void serviceWithAnAdminToken(String admin, @TempDir Path directory) throws Exception {
- Path file = directory.resolve("stock.token");
- try (Holdfast stock = connect("stock", admin)) {
- stock.register(Stock.class, IDLE, database("stock"));
- Finding finding = doctor.awaitPrinted(Risk.ADMIN_TOKEN, "used by stock");
- assertThat(doctor.attempt(finding, Map.of("TOKEN_NAME", "shop", "TOKEN_FILE", file.toString()), "").out())
- .contains("already exists");
- doctor.paste(finding, Map.of("TOKEN_NAME", "was-" + admin, "TOKEN_FILE", file.toString()));
- assertThat(doctor.attempt(finding, Map.of("TOKEN_NAME", "another", "TOKEN_FILE", file.toString()), "").exitCode())
- .as("the file exists").isNotZero();
- }
- String secret = Files.readString(file).strip();
- Eventually.holds("the new token is valid", Duration.ofMinutes(1), () -> doctor.accepts(secret));
- try (Holdfast stock = connectWithSecret("stock", secret)) {
- stock.register(Stock.class, IDLE, database("stock"));
- awaitReports(1);
- doctor.awaitClean(Risk.ADMIN_TOKEN);
- }
- assertThat(doctor.get(admin, "nodes").has("nodes")).as("the admin token keeps its role").isTrue();
- }
+    @ValueSource(strings = {"admin", "root"})
+    void serviceWithAnAdminToken(String admin, @TempDir Path directory) throws Exception {
+        Path file = directory.resolve("stock.token");
+        try (Holdfast stock = connect("stock", admin)) {
+            stock.register(Stock.class, IDLE, database("stock"));
+            Finding finding = doctor.awaitPrinted(Risk.ADMIN_TOKEN, "used by stock");
+            assertThat(doctor.attempt(finding, Map.of("TOKEN_NAME", "shop", "TOKEN_FILE", file.toString()), "").out())
+                    .contains("already exists");
+            doctor.paste(finding, Map.of("TOKEN_NAME", "was-" + admin, "TOKEN_FILE", file.toString()));
+            assertThat(doctor.attempt(finding, Map.of("TOKEN_NAME", "another", "TOKEN_FILE", file.toString()), "")
+                    .exitCode())
+                    .as("the file exists").isNotZero();
+        }
+        String secret = Files.readString(file).strip();
+        Eventually.holds("the new token is valid", Duration.ofMinutes(1), () -> doctor.accepts(secret));
+        try (Holdfast stock = connectWithSecret("stock", secret)) {
+            stock.register(Stock.class, IDLE, database("stock"));
+            awaitReports(1);
+            doctor.awaitClean(Risk.ADMIN_TOKEN);
+        }
+        assertThat(doctor.get(admin, "nodes").has("nodes")).as("the admin token keeps its role").isTrue();
+    }
 
     @Test
     void redisThatEvicts() throws Exception {

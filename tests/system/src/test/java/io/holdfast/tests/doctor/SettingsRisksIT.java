@@ -69,24 +69,24 @@ class SettingsRisksIT {
 
             Files.delete(file);
             Finding unreadable = doctor.awaitPrinted(Risk.SETTINGS, "cannot load");
- Path source = Files.writeString(directory.resolve("source.yaml"), "misspelled: 1\n" + edited);
- Map<String, String> files = Map.of("SETTINGS_FILE", source.toString(), "NODE_SETTINGS", file.toString());
- assertThat(doctor.attempt(unreadable, files, "").out()).contains("misspelled");
- assertThat(file).doesNotExist();
- Files.writeString(source, edited);
- doctor.paste(unreadable, files);
- doctor.awaitClean(Risk.SETTINGS);
- }
- }
+            Path source = Files.writeString(directory.resolve("source.yaml"), "misspelled: 1\n" + edited);
+            Map<String, String> files = Map.of("SETTINGS_FILE", source.toString(), "NODE_SETTINGS", file.toString());
+            assertThat(doctor.attempt(unreadable, files, "").out()).contains("misspelled");
+            assertThat(file).doesNotExist();
+            Files.writeString(source, edited);
+            doctor.paste(unreadable, files);
+            doctor.awaitClean(Risk.SETTINGS);
+        }
+    }
 
- @Test
- void aBlockIsLiftedOnlyWithAChosenLimit() throws Exception {
- try (Doctor doctor = Doctor.start(directory, Place.HERE, "flow-rules: [{resource: shop, count: 0}]\n");
- var _ = new Load(500, () -> doctor.post("shop", "transactions", TCC))) {
- Finding blocked = doctor.awaitPrinted(Risk.DEGRADATION, "shop/default/QPS");
- assertThat(doctor.attempt(blocked, Map.of(), "").exitCode()).isNotZero();
- doctor.paste(blocked, Map.of("LIMIT", "100"));
- doctor.awaitClean(Risk.DEGRADATION);
- }
- }
+    @Test
+    void aBlockIsLiftedOnlyWithAChosenLimit() throws Exception {
+        try (Doctor doctor = Doctor.start(directory, Place.HERE, "flow-rules: [{resource: shop, count: 0}]\n");
+                var _ = new Load(500, () -> doctor.post("shop", "transactions", TCC))) {
+            Finding blocked = doctor.awaitPrinted(Risk.DEGRADATION, "shop/default/QPS");
+            assertThat(doctor.attempt(blocked, Map.of(), "").exitCode()).isNotZero();
+            doctor.paste(blocked, Map.of("LIMIT", "100"));
+            doctor.awaitClean(Risk.DEGRADATION);
+        }
+    }
 }

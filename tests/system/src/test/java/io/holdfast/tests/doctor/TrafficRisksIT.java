@@ -43,8 +43,8 @@ class TrafficRisksIT {
                     .isLessThan(300);
             doctor.fix(Risk.STUCK_TRANSACTIONS, "paused");
             assertThat(doctor.attempt(doctor.awaitPrinted(Risk.STUCK_TRANSACTIONS, "callers"), Map.of(), "no").out())
- .contains("-cart", "not confirmed");
- doctor.fix(Risk.STUCK_TRANSACTIONS, "callers");
+                    .contains("-cart", "not confirmed");
+            doctor.fix(Risk.STUCK_TRANSACTIONS, "callers");
 
             Finding stuck = doctor.awaitPrinted(Risk.STUCK_TRANSACTIONS, warehouse.target());
             warehouse.status = 200;
@@ -155,14 +155,15 @@ class TrafficRisksIT {
             assertThat(after.status()).isEqualTo(CheckResult.Status.INCOMPLETE);
             assertThat(after.notes()).singleElement().asString().contains("No migration controller");
 
- Process controller = new Cli(directory).start(directory.resolve("guard.out"), directory.resolve("guard.err"),
- "migrate", "guard", option.replace("--move=", "--file="), "--port=0");
- try {
- Eventually.holds("the migration is clean", Duration.ofMinutes(2),
- () -> doctor.printed(Risk.MIGRATION, option).status() == CheckResult.Status.CLEAN);
- } finally {
- controller.destroyForcibly().waitFor();
- }
+            Process controller = new Cli(directory).start(directory.resolve("guard.out"),
+                    directory.resolve("guard.err"),
+                    "migrate", "guard", option.replace("--move=", "--file="), "--port=0");
+            try {
+                Eventually.holds("the migration is clean", Duration.ofMinutes(2),
+                        () -> doctor.printed(Risk.MIGRATION, option).status() == CheckResult.Status.CLEAN);
+            } finally {
+                controller.destroyForcibly().waitFor();
+            }
         }
     }
 }

@@ -1,27 +1,15 @@
 package io.holdfast.tests.sdk;
 
-import io.holdfast.client.AfterCommitRejectedException;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.springframework.transaction.support.TransactionTemplate;
-import java.util.Collections;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.NullSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
-import org.springframework.transaction.event.TransactionPhase;
-import org.springframework.transaction.annotation.Propagation;
-import org.springframework.transaction.annotation.Transactional;
-import org.springframework.context.ConfigurableApplicationContext;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Callable;
-import io.holdfast.client.TenantSource;
+
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
+import io.holdfast.client.AfterCommitRejectedException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
+import io.holdfast.client.TenantSource;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.components.FreePort;
 import io.holdfast.tests.process.Eventually;
@@ -30,12 +18,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,13 +36,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** A branch's listener has no caller that could see an exception, so its Sagas and messages have to be accepted. */
 @Tag("nightly")
@@ -192,7 +193,8 @@ class BranchListenersIT {
                 settings.toString());
         CLEAN_UP.push(server::close);
         server.awaitListening();
-        shop = ListeningShop.start(Shop.class, "--holdfast.server=" + server.url(), "--holdfast.fence.create=always", "--holdfast.branches.external.fence=intent");
+        shop = ListeningShop.start(Shop.class, "--holdfast.server=" + server.url(), "--holdfast.fence.create=always",
+                "--holdfast.branches.external.fence=intent");
         CLEAN_UP.push(shop::close);
     }
 
@@ -251,7 +253,8 @@ class BranchListenersIT {
         withoutTransaction(() -> {
             int attempt = attempts.incrementAndGet();
             new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class))
-                    .executeWithoutResult(status -> shop.publishEvent(new Committed(() -> saga("item " + attempt % 2))));
+                    .executeWithoutResult(
+                            status -> shop.publishEvent(new Committed(() -> saga("item " + attempt % 2))));
             if (attempt == 1) {
                 throw new IllegalStateException("transient");
             }

@@ -1,11 +1,5 @@
 package io.holdfast.client.internal.caller;
 
-import java.util.stream.Stream;
-import io.holdfast.client.internal.payload.Payloads;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
-import java.security.MessageDigest;
-import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.api.Ids;
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.MessageLabels;
@@ -13,15 +7,21 @@ import io.holdfast.client.Calls;
 import io.holdfast.client.Saga;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.participant.ListenerPhase;
+import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.workflow.WorkflowRules;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The calls that a plan collects before it runs. */
@@ -98,7 +98,8 @@ public abstract class CallList<P> implements Calls<P> {
 
     /** Requests the overdraft of flow rules for a listener, whose transaction can no longer be refused. */
     protected final void markIfAfterCommit() {
-        if (client.surroundings().listenerPhase() != ListenerPhase.NONE && client.link().identity().honorsAfterCommit(answerLimit())) {
+        if (client.surroundings().listenerPhase() != ListenerPhase.NONE
+                && client.link().identity().honorsAfterCommit(answerLimit())) {
             labels.put(MessageLabels.AFTER_COMMIT, "true");
         }
     }
@@ -138,7 +139,9 @@ public abstract class CallList<P> implements Calls<P> {
                 || client.surroundings().listenerPhase() == ListenerPhase.NONE) {
             return derived;
         }
-        return client.tenants().areRestorable() && client.tenants().areDeclared() ? derived.inTenant(selected) : derived;
+        return client.tenants().areRestorable() && client.tenants().areDeclared()
+                ? derived.inTenant(selected)
+                : derived;
     }
 
     /** As {@link #gidFor}, for a caller that waits for the outcome. A Try is not retried, so its transactions have one attempt. */

@@ -170,9 +170,11 @@ public final class OpenTransaction {
     void afterOutcome(Outcome<?> outcome) {
         LogContext logging = openLogContext();
         try {
-            Tasks.wrap(() -> callbacks.afterOutcome(outcome), listeners -> () -> Scope.current() instanceof BranchScope branch
- ? Scope.call(branch.listenersOf(gid), () -> onOwnThread(listeners))
- : onOwnThread(listeners)).run();
+            Tasks.wrap(() -> callbacks.afterOutcome(outcome),
+                    listeners -> () -> Scope.current() instanceof BranchScope branch
+                            ? Scope.call(branch.listenersOf(gid), () -> onOwnThread(listeners))
+                            : onOwnThread(listeners))
+                    .run();
         } finally {
             logging.close();
         }

@@ -1,11 +1,11 @@
 package io.holdfast.client.internal.link;
 
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.util.Optional;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.UnavailableException;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The coordinator has refused a request, and has changed nothing. */

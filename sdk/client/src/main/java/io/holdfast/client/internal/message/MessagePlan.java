@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.message;
 
-import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.Message;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.BodyScope;
@@ -12,6 +11,7 @@ import io.holdfast.client.internal.caller.Lookups;
 import io.holdfast.client.internal.caller.Steps;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
+import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.message.Commits.Phase;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.propagation.Scope;
@@ -143,7 +143,8 @@ final class MessagePlan extends CallList<Message> implements Message {
         String digest = withTenants(branch, digest());
         BranchScope.MessageGid next = branch.nextMessageGid(digest);
         try {
-            return withDerivedGid(branch, inListenersTenant(branch, next.derived()), digest, transaction, phase).releasing(next.release());
+            return withDerivedGid(branch, inListenersTenant(branch, next.derived()), digest, transaction, phase)
+                    .releasing(next.release());
         } catch (SQLException | RuntimeException e) {
             next.release().run();
             throw e;

@@ -1,10 +1,9 @@
 package io.holdfast.spring.internal.caller;
 
-import io.holdfast.spring.internal.transaction.RunningListeners;
-import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.spring.internal.analysis.LaterWrites;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.jpa.EntitiesInBody;
@@ -15,6 +14,7 @@ import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.transaction.DynamicTransactions;
 import io.holdfast.spring.internal.transaction.ListenerRejections;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
+import io.holdfast.spring.internal.transaction.RunningListeners;
 import io.holdfast.spring.internal.transaction.TransactionProgress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -109,7 +109,8 @@ public final class TransactionalListeners implements BeanDefinitionRegistryPostP
         @Override
         public void processEvent(ApplicationEvent event) {
             RunningListeners.run(getTransactionPhase(),
-() -> WritesAfterMessages.inListener(() -> VersionConflicts.inListener(() -> super.processEvent(event))));
+                    () -> WritesAfterMessages
+                            .inListener(() -> VersionConflicts.inListener(() -> super.processEvent(event))));
             if (Library.HIBERNATE.isPresent() && getTransactionPhase() != TransactionPhase.BEFORE_COMMIT
                     && TransactionSynchronizationManager.isActualTransactionActive()) {
                 EntitiesAfterCommit.afterListener();
