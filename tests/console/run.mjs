@@ -8,7 +8,10 @@ import { fillShop } from './fixture/shop.mjs';
 /** @type {Record<string, {shop: boolean, files: string[]}>} */
 const SUITES = {
   quick: { shop: true, files: ['on-call'] },
-  full: { shop: true, files: ['appearance', 'on-call', 'navigation', 'transaction', 'commands', 'live-updates', 'access', 'user-text'] },
+  full: {
+    shop: true,
+    files: ['appearance', 'on-call', 'navigation', 'transaction', 'commands', 'consequences', 'live-updates', 'access', 'user-text'],
+  },
   readme: { shop: true, files: ['readme'] },
   empty: { shop: false, files: ['empty-server'] },
   migration: { shop: false, files: ['migration'] },

@@ -50,7 +50,7 @@ check('settling requires a reason and the name, and keeps the decision', async o
   const { gid, businessKey } = await stuckOrder();
   const page = await open(transactionPage(gid));
   await button(page, 'Settle by hand').click();
-  await shows(page.getByRole('dialog'), 'The decision remains: Confirm', /yourself: coupons/);
+  await shows(page.getByRole('dialog'), 'Its decision, confirm, does not change', 'still unconfirmed: coupons', 'deletes the payloads');
   await submitDialog(page, { reason: '', again: businessKey });
   await submitDialog(page, { reason: 'refunded', again: 'another-order' });
   await shows(page.getByRole('dialog'), 'does not match');

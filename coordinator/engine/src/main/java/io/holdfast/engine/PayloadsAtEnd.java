@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Payloads that the archive keeps, because dtm's clients see them in queries after the end too. Only small ones are
  * kept, because a look-up unpacks many transactions at once.
  */
-final class PayloadsAtEnd {
+public final class PayloadsAtEnd {
 
     /** Maximum for all payloads of one transaction. */
     static final int MAX_BYTES = 16 << 10;
@@ -30,7 +30,7 @@ final class PayloadsAtEnd {
     private PayloadsAtEnd() {
     }
 
-    static boolean areKept(Transaction transaction) {
+    public static boolean areKept(Transaction transaction) {
         if (!transaction.terms().attributes().isOfDtm()) {
             return false;
         }

@@ -12,6 +12,7 @@ import io.holdfast.config.tls.ServerCertificate;
 import io.holdfast.console.ConsoleFiles;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.server.access.AccessControl;
+import io.holdfast.server.api.Consequences;
 import io.holdfast.server.api.NativeApi;
 import io.holdfast.server.api.grpc.GrpcEndpoints;
 import io.holdfast.server.api.grpc.HelloReplies;
@@ -198,7 +199,8 @@ public final class HttpServer implements AutoCloseable {
                 callOrder).bind(builder);
         backups = new BackupEndpoints(config);
         backups.bind(builder, traffic, metrics);
-        NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches());
+        NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches(),
+                new Consequences(workers.workflowSteps()::mayBeWorkflow));
         new RestEndpoints(entrance, api, config.workers().isPaused()).bind(builder);
         hellos = new HelloReplies(config.token(), () -> !settings.current().tenants().isEmpty());
         new GrpcEndpoints(entrance, api, workers, config.token(), hellos, config.maxRequestBytes()).bind(builder, dtm);

@@ -68,15 +68,17 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
      * @param states        unfinished states
      * @param errorContains part of the last error of a branch
      * @param target        host and port of a participant to which a call is owed
+     * @param cause         the id of a cause in the overview
      */
     public record Filter(List<State> states, @Nullable Mode mode, long createdFromWallMillis, long createdToWallMillis,
             @Nullable Boolean needsAttention, @Nullable Boolean paused, String errorContains, String target,
-            @Nullable TransactionKind kind) implements Selection {
+            @Nullable TransactionKind kind, String cause) implements Selection {
 
         private static final List<State> UNFINISHED = Arrays.stream(State.values()).filter(s -> !s.isFinished())
                 .toList();
 
         public Filter {
+            CauseKey.checkId("filter.cause", cause);
             Bounds.text("filter.errorContains", errorContains, 0, 256);
             Bounds.text("filter.target", target, 0, 256);
             target = target.isEmpty() ? target : TargetFilter.normalize("filter.target", target);
@@ -86,7 +88,7 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
             Bounds.timeRange("filter.", createdFromWallMillis, createdToWallMillis);
             if (states.isEmpty() && mode == null && kind == null && createdFromWallMillis == 0
                     && createdToWallMillis == 0
-                    && needsAttention == null && paused == null && errorContains.isEmpty() && target.isEmpty()) {
+                    && needsAttention == null && paused == null && errorContains.isEmpty() && target.isEmpty() && cause.isEmpty()) {
                 throw ApiProblem.field("filter", "empty", "at least one condition");
             }
             for (State state : states) {
@@ -105,7 +107,7 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
         /** Checks the conditions that the list of the engine does not support. */
         boolean matches(Transaction transaction, List<PendingCall> calls) {
             return (errorContains.isEmpty() || OwedCall.hasError(transaction, calls, errorContains))
-                    && matchesTarget(transaction);
+                    && matchesTarget(transaction) && CauseKey.matches(cause, transaction, calls);
         }
 
         boolean matchesTarget(Transaction transaction) {
@@ -128,7 +130,8 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
      * @param nextCursor where further matches may be; empty at the end
      * @param applied    for how many the order was carried out; 0 in a dry run
      */
-    public record Result(boolean dryRun, List<String> gids, String nextCursor, int applied, List<Refusal> refused) {}
+    public record Result(boolean dryRun, List<String> gids, String nextCursor, int applied, List<Refusal> refused,
+            List<Notice> notices) {}
 
     /** A transaction for which the order was refused, for example because it has finished meanwhile. */
     public record Refusal(String gid, String code, String message) {}

@@ -1,6 +1,8 @@
 package io.holdfast.server.api;
 
 import io.holdfast.api.ErrorCode;
+import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
@@ -10,8 +12,10 @@ import io.holdfast.engine.Coordinator.Page;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
+import io.holdfast.engine.operations.OperatorCommand;
 import io.holdfast.server.access.Session;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,11 +38,15 @@ final class BatchRun {
     private final List<String> gids = new ArrayList<>();
     private final Set<String> suggestedTargets = new TreeSet<>();
     private final List<BatchOrder.Refusal> excluded = new ArrayList<>();
+    private final Consequences consequences;
+    private final Notices notices = new Notices();
+    private final Set<String> alreadyPaused = new HashSet<>();
     private int pages;
     private boolean skippedPaused;
     private boolean skippedPausedWithoutError;
 
-    BatchRun(Session session, Coordinator coordinator, BatchOrder batch) {
+    BatchRun(Session session, Coordinator coordinator, BatchOrder batch, Consequences consequences) {
+        this.consequences = consequences;
         this.session = session;
         this.coordinator = coordinator;
         this.batch = batch;
@@ -50,6 +58,7 @@ final class BatchRun {
             case BatchOrder.Filter filter -> collect(filter, batch.cursor()).thenApply(nextCursor -> {
                 rejectIncompleteTarget(nextCursor);
                 rejectUnknownErrors(filter);
+                notices.addIf(filter.kind() == TransactionKind.WORKFLOW, Notice.Type.ONLY_DTM_WORKFLOWS);
                 return nextCursor;
             });
         };
@@ -81,11 +90,29 @@ final class BatchRun {
             exclude(gid, ErrorCode.NOT_FOUND, "no transaction has this gid");
         } else if (transaction.state().isFinished()) {
             exclude(gid, ErrorCode.WRONG_STATE, "the transaction is finished: state " + transaction.state());
+            if (transaction.state() != State.CONFIRMED) {
+                notices.add(transaction.state() == State.CANCELLED ? Notice.Type.ENDED_CANCELLED : Notice.Type.ENDED_SETTLED, gid);
+            }
         } else if (!isEligible(transaction)) {
             exclude(gid, ErrorCode.WRONG_STATE,
                     "a decided or prepared transaction or a message cannot be cancelled: state " + transaction.state());
         } else {
-            gids.add(gid);
+            consequences.refusal(batch.order().action(), transaction)
+                    .ifPresentOrElse(message -> exclude(gid, ErrorCode.WRONG_STATE, message), () -> include(transaction));
+        }
+    }
+
+    private void include(Transaction transaction) {
+        OperatorAction action = batch.order().action();
+        gids.add(transaction.gid());
+        boolean selectsPaused = batch.selection() instanceof BatchOrder.Filter filter && Boolean.TRUE.equals(filter.paused());
+        if (action == OperatorAction.PAUSE && transaction.isPaused() && !selectsPaused) {
+            alreadyPaused.add(transaction.gid());
+            notices.add(Notice.Type.KEEPS_PAUSE, transaction.gid());
+        } else if (!OperatorCommand.isIrreversible(action)) {
+            // The warnings of cancel and settle name branches, so clients read them from each transaction.
+            consequences.of(action, transaction).stream().filter(notice -> notice.severity() != Notice.Severity.INFO)
+                    .forEach(notice -> notices.add(notice.type(), transaction.gid()));
         }
     }
 
@@ -135,8 +162,9 @@ final class BatchRun {
                 continue;
             }
             if (filter.matches(transaction, page.calls().get(i))) {
-                gids.add(transaction.gid());
-            } else if (transaction.isPaused() && filter.matchesTarget(transaction)) {
+                consequences.refusal(batch.order().action(), transaction)
+                        .ifPresentOrElse(message -> notices.add(Notice.Type.SKIPPED_UNSAFE, transaction.gid()), () -> include(transaction));
+            } else if (!filter.errorContains().isEmpty() && transaction.isPaused() && filter.matchesTarget(transaction)) {
                 skippedPaused = true;
                 skippedPausedWithoutError |= transaction.branches().stream()
                         .allMatch(branch -> branch.lastError().isEmpty());
@@ -154,12 +182,13 @@ final class BatchRun {
             throw new ApiProblem(ErrorCode.WRONG_STATE, "confirmCount is " + expected + ", but " + gids.size()
                     + " transactions match now; nothing was changed, repeat the dry run", null, null);
         }
-        List<CompletableFuture<Reply>> replies = session.submitAll(gids.stream().map(batch.order()::forGid).toList());
+        List<String> submitted = gids.stream().filter(gid -> !alreadyPaused.contains(gid)).toList();
+        List<CompletableFuture<Reply>> replies = session.submitAll(submitted.stream().map(batch.order()::forGid).toList());
         return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new)).thenApply(all -> {
             List<BatchOrder.Refusal> refused = new ArrayList<>();
-            for (int i = 0; i < gids.size(); i++) {
+            for (int i = 0; i < submitted.size(); i++) {
                 if (replies.get(i).join() instanceof Reply.Refused no) {
-                    refused.add(new BatchOrder.Refusal(gids.get(i), no.code().wireName(), no.message()));
+                    refused.add(new BatchOrder.Refusal(submitted.get(i), no.code().wireName(), no.message()));
                 }
             }
             OrderLog.done(batch.order(), gids.size() - refused.size(), refused.size());
@@ -169,6 +198,6 @@ final class BatchRun {
 
     private BatchOrder.Result result(String nextCursor, int applied, List<BatchOrder.Refusal> refused) {
         return new BatchOrder.Result(batch.dryRun(), List.copyOf(gids), nextCursor, applied,
-                Stream.concat(excluded.stream(), refused.stream()).toList());
+                Stream.concat(excluded.stream(), refused.stream()).toList(), notices.toList());
     }
 }

@@ -3,6 +3,8 @@ package io.holdfast.server.api;
 import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.api.internal.Durations;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
@@ -95,11 +97,20 @@ public final class Diagnosis {
                     + " done";
             case COMPENSATING -> "decided to compensate; " + branchesDone(transaction) + " of "
                     + counted(started(), "action that may have run is", "actions that may have run are")
-                    + " compensated";
+                    + (transaction.branches().stream().anyMatch(Reversibility::lacksReversal)
+                            ? " compensated or without a compensation" : " compensated");
             case CONFIRMED -> "confirmed: all branches took effect";
-            case CANCELLED -> "cancelled: all branches were rolled back";
+            case CANCELLED -> cancelledText();
             case SETTLED_BY_HAND -> "settled by hand: an operator took over, and participants are no longer called";
         };
+    }
+
+    private String cancelledText() {
+        long remaining = transaction.branches().stream().filter(branch -> Reversibility.staysInEffect(transaction, branch)).count();
+        if (remaining > 0) {
+            return "cancelled, but " + counted((int) remaining, "branch", "branches") + " could not be reversed";
+        }
+        return transaction.mode() == Mode.SAGA ? "cancelled: all compensations have run" : "cancelled: all branches were rolled back";
     }
 
     private String doneOf(int all) {
@@ -206,7 +217,7 @@ public final class Diagnosis {
                 + Address.authority(branch.url(operation)), call);
     }
 
-    private static String progress(String what, PendingCall call) {
+    private String progress(String what, PendingCall call) {
         return what + switch (CallStatus.of(call)) {
             case NO_SLOT ->
                 " is waiting for a free slot: all workers are busy, none is connected, or the server is paused";
@@ -216,7 +227,9 @@ public final class Diagnosis {
             case RESPONSE -> call.inFlight()
                     ? " has been in progress for " + Durations.describe(call.lastAttemptAgoMillis())
                     : " was called and has not responded yet";
-            case ONGOING -> " reported that its work is ongoing, and asked to be called again";
+            case ONGOING -> transaction.kind() == TransactionKind.XA
+                    ? " has responded and is repeated, because an XA branch needs two acknowledgements"
+                    : " reported that its work is ongoing, and asked to be called again";
             case FAILING -> " has not succeeded after " + counted(call.attempts(), "attempt", "attempts")
                     + "; the last error was: " + oneLine(call.lastError());
         };
@@ -281,7 +294,7 @@ public final class Diagnosis {
 
     private String runningEnds() {
         int limit = transaction.terms().policy().retryLimit();
-        return (limit == 0 ? "" : "; after " + limit + " failed attempts the Saga compensates")
+        return (limit == 0 ? "" : "; after " + (limit + 1) + " failed attempts the Saga compensates")
                 + deadlineStillDecides();
     }
 
@@ -355,12 +368,25 @@ public final class Diagnosis {
         boolean tcc = transaction.mode() == Mode.TCC;
         return switch (branch.backward()) {
             case OWED -> owed(tcc ? Operation.CANCEL : Operation.COMPENSATE, branchIndex);
-            case DONE -> tcc ? "cancelled" : "compensated";
+            case DONE -> reversedText(branch, tcc);
             case FAILED, ABANDONED -> throw new IllegalStateException("only an action can fail or be abandoned");
             case IDLE -> transaction.state() == State.COMPENSATING && branch.forward() != Progress.IDLE
+                    && !Reversibility.lacksReversal(branch)
                     ? "compensation is waiting for later steps to be compensated"
                     : forwardText(branch, branchIndex, tcc);
         };
+    }
+
+    private String reversedText(Branch branch, boolean tcc) {
+        if (Reversibility.lacksReversal(branch)) {
+            return tcc ? "has no Cancel" : "has no compensation; " + switch (branch.forward()) {
+                case DONE -> "the action stays in effect";
+                case FAILED -> "the action was rejected";
+                case IDLE, OWED, ABANDONED -> "the action may have run";
+            };
+        }
+        // The compensation of a Java workflow reverses only the steps that have an undo.
+        return tcc ? "cancelled" : BranchAddress.tryParse(branch.backwardUrl()) == null ? "compensated" : "compensation has run";
     }
 
     private String forwardText(Branch branch, int branchIndex, boolean tcc) {
@@ -376,9 +402,9 @@ public final class Diagnosis {
     private String idle() {
         return switch (transaction.state()) {
             case TRYING -> "registered; the caller invokes Try";
-            case RUNNING, CONFIRMING -> "waiting for earlier steps";
+            case RUNNING, CONFIRMING, CANCELLING -> "waiting for earlier steps";
             case SETTLED_BY_HAND -> "unchanged since the transaction was settled by hand";
-            case CANCELLING, COMPENSATING, CONFIRMED, CANCELLED -> "never started";
+            case COMPENSATING, CONFIRMED, CANCELLED -> "never started";
         };
     }
 

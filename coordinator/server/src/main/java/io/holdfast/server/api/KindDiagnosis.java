@@ -48,6 +48,10 @@ final class KindDiagnosis {
         if (transaction.isPrepared()) {
             return Optional.of("prepared: waiting for its " + owner());
         }
+        Optional<Branch> check = state == State.CANCELLED ? Reversibility.commitCheck(transaction) : Optional.empty();
+        if (check.isPresent()) {
+            return Optional.of("cancelled: the message was dropped; " + senderText(check.get()));
+        }
         if (isTwoPhaseMessage) {
             return switch (state) {
                 case CONFIRMING -> Optional.of("decided to send; " + progress + " delivered");
@@ -72,6 +76,14 @@ final class KindDiagnosis {
             };
         }
         return Optional.empty();
+    }
+
+    private static String senderText(Branch commitCheck) {
+        return switch (commitCheck.forward()) {
+            case DONE -> "the sender committed";
+            case FAILED -> "the sender rolled back";
+            case IDLE, OWED, ABANDONED -> "the sender may have committed";
+        };
     }
 
     private String owner() {
@@ -107,6 +119,9 @@ final class KindDiagnosis {
         boolean hasAddress = OwedCall.callback(transaction).isPresent();
         if (isWorkflow && !hasAddress) {
             return "The workflow waits until its client runs it again; there is no deadline.";
+        }
+        if (isWorkflow && transaction.isPaused()) {
+            return "The client is not called back, but can still call participants and finish the workflow; there is no deadline.";
         }
         if (transaction.isPaused()) {
             return "No calls are made until an operator resumes the transaction, but its " + owner()
@@ -150,6 +165,9 @@ final class KindDiagnosis {
         WorkflowStep step = branch.step();
         if (step != null) {
             return Optional.of(step.phase().wireName() + (step.succeeded() ? " succeeded" : " failed"));
+        }
+        if (Reversibility.isCommitCheck(branch) && branch.forward() != Progress.OWED) {
+            return Optional.of(senderText(branch));
         }
         if (!isTwoPhaseMessage && !isXa) {
             return transaction.isPrepared() ? Optional.of("waiting for the decision") : Optional.empty();

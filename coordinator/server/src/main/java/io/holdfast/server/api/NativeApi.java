@@ -1,5 +1,7 @@
 package io.holdfast.server.api;
 
+import io.holdfast.api.ErrorCode;
+import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
@@ -23,8 +25,10 @@ public final class NativeApi {
 
     private final Lifecycle lifecycle;
     private final NativeOperations operations;
+    private final Consequences consequences;
 
-    public NativeApi(Lifecycle lifecycle, AddressGuard guard, int maxBranches) {
+    public NativeApi(Lifecycle lifecycle, AddressGuard guard, int maxBranches, Consequences consequences) {
+        this.consequences = consequences;
         this.lifecycle = lifecycle;
         this.operations = new NativeOperations(
                 (gid, branches) -> guard.check(gid, branches).thenAccept(NativeApi::throwIfRejected), maxBranches);
@@ -34,6 +38,10 @@ public final class NativeApi {
         if (rejected != null) {
             throw new ApiProblem(rejected.code(), String.valueOf(rejected.getMessage()), null, null);
         }
+    }
+
+    public Consequences consequences() {
+        return consequences;
     }
 
     public NativeOperations operations() {
@@ -50,14 +58,30 @@ public final class NativeApi {
         return new BoundedWait(coordinator, gid).within(timeoutMillis, lifecycle);
     }
 
-    /** Executes and logs {@link NativeOperations#operate}. */
+    /** Executes and logs {@link NativeOperations#operate}. An unsafe cancel is refused unless it is forced. */
     public CompletableFuture<Reply.Done> operate(Coordinator coordinator, String gid, OperatorCommand command,
-            String confirmGid) {
+            String confirmGid, boolean force) {
+        boolean cancels = command.action() == OperatorAction.CANCEL;
+        if (force && !cancels) {
+            throw ApiProblem.field("force", "given", "only with the action cancel");
+        }
+        if (!cancels || force) {
+            return execute(coordinator, gid, command, confirmGid);
+        }
+        return operations.find(coordinator, gid).thenCompose(view -> {
+            consequences.refusal(command.action(), view.transaction()).ifPresent(message -> {
+                throw new ApiProblem(ErrorCode.WRONG_STATE, message, null, null);
+            });
+            return execute(coordinator, gid, command, confirmGid);
+        });
+    }
+
+    private CompletableFuture<Reply.Done> execute(Coordinator coordinator, String gid, OperatorCommand command, String confirmGid) {
         return operations.operate(coordinator, gid, command, confirmGid)
                 .thenApply(done -> OrderLog.done(command.forGid(gid), done));
     }
 
     public CompletableFuture<BatchOrder.Result> operateAll(Session session, Coordinator coordinator, BatchOrder batch) {
-        return new BatchRun(session, coordinator, batch).run();
+        return new BatchRun(session, coordinator, batch, consequences).run();
     }
 }

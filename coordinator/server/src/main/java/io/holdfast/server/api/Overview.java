@@ -18,10 +18,11 @@ public record Overview(long asOfWallMillis, boolean complete, int unfinished, in
     }
 
     /**
+     * @param id     selects exactly these transactions in a search or a batch command
      * @param target empty if no call is pending
      * @param error  the text with which all their last errors start; empty if no call has failed
      */
-    public record Cause(Party waitsFor, String target, String error, int count, int needAttention, Oldest oldest,
+    public record Cause(String id, Party waitsFor, String target, String error, int count, int needAttention, Oldest oldest,
             long newestWallMillis) {}
 
     /** The first transaction of a cause. */

@@ -1,6 +1,5 @@
 package io.holdfast.server.api;
 
-import io.holdfast.api.State;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Coordinator.ListQuery;
@@ -13,27 +12,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.regex.Pattern;
 
 /** Computes one {@link Overview}, reading the unfinished transactions in slices. */
 final class OverviewScan {
 
     private static final int SLICE = 4_096;
     private static final int MAX_CAUSES = 100;
-    /** Short enough for the filter {@code errorContains}. */
-    private static final int MAX_ERROR_CODE_POINTS = 120;
-    /** IDs and amounts in an error must not split a cause, but an HTTP status must. */
-    private static final Pattern VARIABLE_WORD = Pattern.compile("\\b(?![1-5]\\d\\d\\b)[A-Za-z_-]*+\\d[\\w-]*+");
 
     private final Coordinator coordinator;
     private final ListQuery query;
     private final Executor executor;
     private final TimeBudget budget;
     private final long startedWallMillis = System.currentTimeMillis();
-    private final Map<Key, Overview.Cause> causes = new LinkedHashMap<>();
+    private final Map<CauseKey, Overview.Cause> causes = new LinkedHashMap<>();
     private final Map<String, String> patterns = new HashMap<>();
-
-    private record Key(Overview.Party waitsFor, String target, String errorPattern) {}
 
     OverviewScan(Coordinator coordinator, String gidPrefix, Executor executor, TimeBudget budget) {
         this.coordinator = coordinator;
@@ -59,36 +51,19 @@ final class OverviewScan {
 
     private void add(Transaction transaction, List<PendingCall> calls) {
         Diagnosis diagnosis = Diagnosis.ofListed(transaction, calls);
-        String target = diagnosis.owedTarget();
-        String error = transaction.isPaused() ? "" : clip(diagnosis.lastError());
-        Overview.Party party = waitsFor(transaction);
+        CauseKey key = CauseKey.of(transaction, diagnosis, error -> patterns.computeIfAbsent(error, CauseKey::pattern));
+        Overview.Cause known = causes.get(key);
         long created = transaction.terms().createdWallMillis();
-        causes.merge(new Key(party, target, patterns.computeIfAbsent(error, OverviewScan::pattern)),
-                new Overview.Cause(party, target, error, 1, transaction.needsAttention() ? 1 : 0,
+        causes.merge(key,
+                new Overview.Cause(known == null ? key.id() : known.id(), key.waitsFor(), key.target(),
+                        CauseKey.error(transaction, diagnosis), 1, transaction.needsAttention() ? 1 : 0,
                         new Overview.Oldest(transaction.gid(), transaction.terms().attributes().businessKey(), created),
                         created),
                 OverviewScan::merge);
     }
 
-    private static Overview.Party waitsFor(Transaction transaction) {
-        if (transaction.isPaused()) {
-            return Overview.Party.OPERATOR;
-        }
-        return transaction.state() == State.TRYING ? Overview.Party.CALLER : Overview.Party.PARTICIPANT;
-    }
-
-    private static String pattern(String error) {
-        return VARIABLE_WORD.matcher(error).replaceAll("#");
-    }
-
-    private static String clip(String error) {
-        return error.codePointCount(0, error.length()) <= MAX_ERROR_CODE_POINTS
-                ? error
-                : error.substring(0, error.offsetByCodePoints(0, MAX_ERROR_CODE_POINTS));
-    }
-
     private static Overview.Cause merge(Overview.Cause one, Overview.Cause other) {
-        return new Overview.Cause(one.waitsFor(), one.target(), commonStart(one.error(), other.error()),
+        return new Overview.Cause(one.id(), one.waitsFor(), one.target(), commonStart(one.error(), other.error()),
                 one.count() + other.count(), one.needAttention() + other.needAttention(),
                 other.oldest().createdWallMillis() < one.oldest().createdWallMillis() ? other.oldest() : one.oldest(),
                 Math.max(one.newestWallMillis(), other.newestWallMillis()));

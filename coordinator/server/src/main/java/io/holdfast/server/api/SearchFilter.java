@@ -1,15 +1,20 @@
 package io.holdfast.server.api;
 
+import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Attributes.Label;
 import io.holdfast.core.Branch;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.server.participant.ParentGid;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The conditions of a search that are too expensive for the engine's threads. An empty value matches all.
@@ -18,11 +23,13 @@ import java.util.Locale;
  * @param errorContains part of the last error of an unfinished transaction
  * @param text          part of the gid, the business key, a label, a reason or an error, in any case; or a trace ID
  * @param parent        the gid of the enclosing transaction
+ * @param cause         the id of a cause in the overview
+ * @param participant   a participant of any branch or callback, in any state
  */
 public record SearchFilter(List<Label> labels, String target, String errorContains, String text, String traceId,
-        String parent) {
+        String parent, String cause, String participant) {
 
-    private static final SearchFilter NONE = new SearchFilter(List.of(), "", "", "", "", "");
+    private static final SearchFilter NONE = new SearchFilter(List.of(), "", "", "", "", "", "", "");
     private static final int MAX_CHARS = 256;
     private static final int MAX_LABELS = 32;
     /** Where the trace ID starts in a traceparent. */
@@ -37,6 +44,9 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
         if (!traceId.isEmpty() && !traceId.matches("\\p{XDigit}{32}")) {
             throw ApiProblem.field("trace", ApiProblem.shown(traceId), "a trace ID of 32 hexadecimal digits");
         }
+        CauseKey.checkId("cause", cause);
+        Bounds.text("participant", participant, 0, MAX_CHARS);
+        participant = participant.isEmpty() ? participant : TargetFilter.normalize("participant", participant);
         labels = List.copyOf(labels);
         target = target.isEmpty() ? target : TargetFilter.normalize("target", target);
         traceId = traceId.toLowerCase(Locale.ROOT);
@@ -48,7 +58,23 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
 
     /** Whether no finished transaction can match. */
     boolean requiresUnfinished() {
-        return !target.isEmpty() || !errorContains.isEmpty();
+        return !target.isEmpty() || !errorContains.isEmpty() || !cause.isEmpty();
+    }
+
+    /** Explains which transactions this search cannot find. */
+    public List<Notice> limits(ListQuery query) {
+        Notices notices = new Notices();
+        notices.addIf(requiresUnfinished() && (query.states().isEmpty() || query.states().stream().anyMatch(State::isFinished)),
+                Notice.Type.ONLY_UNFINISHED);
+        notices.addIf(!text.isEmpty() || (!errorContains.isEmpty() && cause.isEmpty()), Notice.Type.ERRORS_NOT_RETAINED);
+        notices.addIf(query.kind() == TransactionKind.WORKFLOW, Notice.Type.ONLY_DTM_WORKFLOWS);
+        return notices.toList();
+    }
+
+    private boolean involvesParticipant(Transaction transaction) {
+        return Stream.concat(Stream.ofNullable(transaction.callback()).map(Callback::url),
+                transaction.branches().stream().flatMap(branch -> Stream.of(branch.forwardUrl(), branch.backwardUrl())))
+                .anyMatch(url -> !url.isEmpty() && (TargetFilter.matches(participant, url) || TargetFilter.isIncomplete(participant, url)));
     }
 
     boolean matches(Transaction transaction, List<PendingCall> calls) {
@@ -59,6 +85,8 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
                 && (parent.isEmpty() || parent.equals(parentOf(transaction)))
                 && (target.isEmpty() || OwedCall.urls(transaction).anyMatch(url -> TargetFilter.matches(target, url)))
                 && (errorContains.isEmpty() || OwedCall.hasError(transaction, calls, errorContains))
+                && (participant.isEmpty() || involvesParticipant(transaction))
+                && CauseKey.matches(cause, transaction, calls)
                 && (text.isEmpty() || hasText(transaction, calls));
     }
 

@@ -2,6 +2,7 @@ package io.holdfast.server.worker;
 
 import io.holdfast.api.Mode;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.core.Branch;
 import io.holdfast.core.Transaction;
 import io.holdfast.rpc.v1.DescribeReply;
 import io.holdfast.rpc.v1.DescribeRequest;
@@ -41,12 +42,10 @@ public final class WorkflowSteps {
     /** @param request names a branch of {@code transaction}, with its recorded address */
     public CompletableFuture<Result> describe(Transaction transaction, DescribeRequest request) {
         BranchAddress address = BranchAddress.tryParse(request.getUrl());
-        if (transaction.mode() != Mode.SAGA || address == null || address.name().equals(BranchAddress.COMMIT_CHECK)
-                || address.fence().equals(BranchAddress.NO_FENCE)) {
+        if (address == null || !canHaveSteps(transaction, address)) {
             return CompletableFuture.completedFuture(NOT_WORKFLOW);
         }
-        BranchOffers eligible = services.offers(address.name(), transaction.gid(), transaction.terms().attributes());
-        BranchOffers offers = address.fence().isEmpty() ? eligible : eligible.with(address.fence());
+        BranchOffers offers = offers(transaction, address);
         List<ServiceInstance> live = offers.instances().stream().filter(ServiceInstance::isLive).toList();
         List<ServiceInstance> capable = live.stream()
                 .filter(one -> one.diagnostics().supportsDescribe() && mayBeWorkflow(one, address))
@@ -59,6 +58,26 @@ public final class WorkflowSteps {
                     new Unavailable(Reason.NO_RECORD, "The workflow has not been assigned to one of its databases."));
         }
         return query(capable, request);
+    }
+
+    private static boolean canHaveSteps(Transaction transaction, BranchAddress address) {
+        return transaction.mode() == Mode.SAGA && !address.name().equals(BranchAddress.COMMIT_CHECK)
+                && !address.fence().equals(BranchAddress.NO_FENCE);
+    }
+
+    private BranchOffers offers(Transaction transaction, BranchAddress address) {
+        BranchOffers eligible = services.offers(address.name(), transaction.gid(), transaction.terms().attributes());
+        return address.fence().isEmpty() ? eligible : eligible.with(address.fence());
+    }
+
+    /** True unless its address or the connected instances rule out that a branch is a Java workflow. */
+    public boolean mayBeWorkflow(Transaction transaction, Branch branch) {
+        BranchAddress address = BranchAddress.tryParse(branch.forwardUrl());
+        if (address == null || !canHaveSteps(transaction, address)) {
+            return false;
+        }
+        List<ServiceInstance> instances = offers(transaction, address).instances();
+        return instances.isEmpty() || instances.stream().anyMatch(one -> mayBeWorkflow(one, address));
     }
 
     private static boolean mayBeWorkflow(ServiceInstance instance, BranchAddress address) {

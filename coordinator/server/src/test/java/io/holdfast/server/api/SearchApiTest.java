@@ -118,7 +118,7 @@ class SearchApiTest {
         assertThat(many.path("total").asInt()).isBetween(1_000, FINISHED);
 
         Search.Result result = new Search(engine.coordinator(), new ListQuery(List.of(), null, "", 0, 0, "", 5),
-                new SearchFilter(List.of(), "", "", "absent", "", ""), false, Runnable::run,
+                new SearchFilter(List.of(), "", "", "absent", "", "", "", ""), false, Runnable::run,
                 new TimeBudget(Duration.ZERO)).run().join();
         assertThat(result.complete()).isFalse();
         assertThat(result.nextCursor()).isNotEmpty();
@@ -172,7 +172,7 @@ class SearchApiTest {
                 "{'gids':['named','named','acme:old','none'],'dryRun':false,'reason':'r','confirmCount':1}");
 
         assertThat(result.path("applied").asInt()).isEqualTo(1);
-        assertThat(result.findValuesAsText("code")).containsExactly("wrong_state", "not_found");
+        assertThat(result.path("refused").findValuesAsText("code")).containsExactly("wrong_state", "not_found");
         assertThat(all("audit?action=settle")).containsExactly("named");
         assertThat(get("operator", "transactions/named/branches/01/payload").json().path("available").asBoolean(true))
                 .isFalse();

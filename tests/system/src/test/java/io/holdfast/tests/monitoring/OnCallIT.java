@@ -188,7 +188,7 @@ class OnCallIT {
             assertThat(refused.exitCode()).as("%s", refused).isEqualTo(USAGE);
             assertUntouched(GID);
         }
-        assertThat(run("settle")).contains("Its decision, confirm, does not change", "release these reservations",
+        assertThat(run("settle")).contains("Its decision, confirm, does not change", "only if they are still unconfirmed",
                 "money",
                 "No changes were made.", "settled by hand");
         JsonNode settled = api.transaction(GID);

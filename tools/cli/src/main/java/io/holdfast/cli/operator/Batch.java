@@ -28,11 +28,11 @@ final class Batch {
     private record Page(String cursor, int matched) {}
 
     /** The result of a dry run. */
-    record Found(List<Page> pages, List<String> gids) {
+    record Found(List<Page> pages, List<String> gids, List<String> notices) {
 
         /** For a command that names the gids. */
         Found asOnePage() {
-            return new Found(List.of(new Page("", gids.size())), gids);
+            return new Found(List.of(new Page("", gids.size())), gids, notices);
         }
     }
 
@@ -57,6 +57,7 @@ final class Batch {
     Found look() throws ClientException, InterruptedException {
         List<Page> pages = new ArrayList<>();
         List<String> gids = new ArrayList<>();
+        List<String> notices = new ArrayList<>();
         String cursor = "";
         do {
             JsonNode answer = client.post(path, request(cursor).put("dryRun", true));
@@ -66,10 +67,11 @@ final class Batch {
                         "no changes were made: " + Words.text(refused, "gid") + ": " + Words.text(refused, "message"));
             }
             answer.path("gids").forEach(gid -> gids.add(gid.asText()));
+            notices.addAll(Notices.texts(answer.path("notices")));
             pages.add(new Page(cursor, answer.path("matched").asInt()));
             cursor = answer.path("nextCursor").asText("");
         } while (!cursor.isEmpty());
-        return new Found(pages, gids);
+        return new Found(pages, gids, notices);
     }
 
     /**

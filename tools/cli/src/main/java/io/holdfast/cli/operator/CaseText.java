@@ -21,13 +21,15 @@ final class CaseText {
     private final Instant now;
     private final int alike;
     private final String server;
+    private final Children children;
     private final List<String> lines = new ArrayList<>();
 
     /**
      * @param alike  how many transactions wait for the same target; -1 if this one waits for none
      * @param server the options that name the server in a suggested command
      */
-    CaseText(JsonNode transaction, Instant now, int alike, String server) {
+    CaseText(JsonNode transaction, Instant now, int alike, String server, Children children) {
+        this.children = children;
         this.transaction = transaction;
         this.now = now;
         this.alike = alike;
@@ -39,6 +41,7 @@ final class CaseText {
         why();
         callback();
         branches();
+        children();
         audit();
         next();
         return lines;
@@ -51,7 +54,8 @@ final class CaseText {
         line("State", text("stateText"));
         line("Decision", transaction.has("decision")
                 ? text("decision") + moment("decidedAt") + reason()
-                : "none yet");
+                : isSettled() ? "none" : "none yet");
+        line("Settled because", isSettled() ? text("reason") : "");
         line("Started",
                 text("createdAt") + ", " + Words.ago(transaction, "createdAt", now) + " ago, via " + text("wire"));
         line("Deadline", deadline());
@@ -68,6 +72,10 @@ final class CaseText {
     private String kindAndMode() {
         String kind = text("kind");
         return kind.isEmpty() || kind.equals(text("mode")) ? text("mode") : kind + ", mode " + text("mode");
+    }
+
+    private boolean isSettled() {
+        return text("state").equals(State.SETTLED_BY_HAND.name());
     }
 
     private boolean isPrepared() {
@@ -92,7 +100,7 @@ final class CaseText {
     }
 
     private String reason() {
-        return text("reason").isEmpty() ? "" : ": " + text("reason");
+        return text("reason").isEmpty() || isSettled() ? "" : ": " + text("reason");
     }
 
     private String moment(String field) {
@@ -109,7 +117,7 @@ final class CaseText {
         return transaction.has("deadlineInMillis")
                 ? "in " + Words.span(Duration.ofMillis(transaction.path("deadlineInMillis").asLong())) + ", out of "
                         + whole
-                : whole + "; no longer applies because the transaction is decided";
+                : whole + "; no longer applies because the transaction is " + (isSettled() ? "settled" : "decided");
     }
 
     private void why() {
@@ -121,10 +129,11 @@ final class CaseText {
         line("If nothing is done", text("ifNothingIsDone"));
         List<String> held = new ArrayList<>();
         transaction.path("held").forEach(branch -> held.add(Words.clean(branch.asText())));
+        Notices.texts(transaction.path("remainingWork")).forEach(text -> line("Remaining work", text));
         if (text("kind").equals(TransactionKind.WORKFLOW.wireName()) && !held.isEmpty()) {
             // Only the client knows whether a step has a second phase.
             line("Executed steps", String.join(", ", held) + " (no commit or rollback recorded)");
-        } else {
+        } else if (!transaction.has("remainingWork")) {
             line("Still reserved", held.isEmpty() ? "nothing" : String.join(", ", held));
         }
         if (alike >= 0 && !isDelayed()) {
@@ -185,13 +194,32 @@ final class CaseText {
 
     private String lastAnswer(JsonNode branch) {
         if (branch.has("lastError")) {
-            return Words.text(branch, "lastError");
+            boolean isRepeated = text("kind").equals(TransactionKind.XA.wireName()) && Words.text(branch, "callStatus").equals("ongoing");
+            return isRepeated ? "responded; the call is repeated" : Words.text(branch, "lastError");
         }
         String done = Words.ago(owed(branch), "doneAt", now);
-        if (done.isEmpty() || branch.has("step")) {
+        if (done.isEmpty() || branch.has("step") || !owed(branch).has("url")) {
             return Words.NOTHING;
         }
         return (branch.path("alreadyDone").asBoolean() ? "already applied, reported " : "done ") + done + " ago";
+    }
+
+    private void children() {
+        if (children.mayExist()) {
+            lines.add("");
+            lines.add("Child transactions" + (children.complete() ? "" : " (incomplete; use tx list --parent)"));
+            children.found().forEach(child -> lines.add("  " + Words.text(child, "gid") + ": " + Words.text(child, "stateText")
+                    + (child.has("lastError") ? "; last error: " + Words.text(child, "lastError") : "")));
+        }
+    }
+
+    private String conclusion() {
+        if (isSettled() || transaction.has("remainingWork")) {
+            return "The coordinator makes no more calls. Resolve the remaining work at the participants.";
+        }
+        return children.mayExist()
+                ? "Child transactions finish separately. Check each of them with tx show."
+                : "No action is required.";
     }
 
     private void audit() {
@@ -210,9 +238,7 @@ final class CaseText {
     private void next() {
         lines.add("");
         if (transaction.path("finished").asBoolean() || isDelayed()) {
-            lines.add(transaction.path("finished").asBoolean() && !transaction.path("held").isEmpty()
-                    ? "The coordinator makes no more calls. Resolve the remaining branches at their participants."
-                    : "No action is required.");
+            lines.add(conclusion());
             return;
         }
         lines.add("Next");
@@ -224,6 +250,8 @@ final class CaseText {
                             ? "retry the callback, once its service is fixed"
                             : "retry now, once the participant is fixed");
         }
+        Notices.warnings(transaction, transaction.path("paused").asBoolean() ? "resume" : "retry")
+                .forEach(warning -> lines.add("      " + warning));
         if (alike > 1 && !isServerPaused()) {
             next("retry --target " + TerminalText.quoted(Words.clean(Cases.target(transaction))) + " --dry-run"
                     + server,

@@ -39,6 +39,9 @@ final class FilterOptions {
     @Option(names = "--paused", description = "Selects only paused transactions.")
     private boolean paused;
 
+    @Option(names = "--cause", paramLabel = "ID", description = "Selects exactly the transactions of one row of tx overview.")
+    private @Nullable String cause;
+
     /** Rejects values that would otherwise be ignored, and so select more transactions than intended. */
     void check(CommandLine command) {
         CommandLine.ParseResult given = command.getParseResult();
@@ -63,12 +66,12 @@ final class FilterOptions {
 
     boolean isEmpty() {
         return states.isEmpty() && mode == null && kind == null && from == null && to == null && !needsAttention
-                && !paused;
+                && !paused && cause == null;
     }
 
     /** The filter as a query of a list; each part begins with an ampersand. The caller adds the states. */
     String query() {
-        StringBuilder query = new StringBuilder();
+        StringBuilder query = new StringBuilder(ServerClient.parameter("cause", cause));
         if (mode != null) {
             query.append("&mode=").append(mode.name().toLowerCase(Locale.ROOT));
         }
@@ -88,6 +91,9 @@ final class FilterOptions {
     /** The filter as JSON, for an order. */
     ObjectNode json() {
         ObjectNode json = Json.object();
+        if (cause != null) {
+            json.put("cause", cause);
+        }
         if (!states.isEmpty()) {
             ArrayNode names = json.putArray("states");
             states.forEach(state -> names.add(state.name()));

@@ -7,7 +7,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** An order that cannot make a transaction inconsistent. For one transaction it is carried out at once; for many it needs a confirmation. */
+/** An order that needs no typed gid. For one transaction it is carried out at once; for many it needs a confirmation. */
 abstract class HarmlessOrder extends OrderCommand {
 
     @Option(names = "--yes", description = "Skips the confirmation prompt when a filter is used.")
@@ -19,6 +19,8 @@ abstract class HarmlessOrder extends OrderCommand {
 
     @Override
     boolean confirmed(JsonNode transaction, PrintWriter err) {
+        Notices.warnings(transaction, action()).forEach(err::println);
+        err.flush();
         return true;
     }
 

@@ -55,6 +55,10 @@ record Matches(int count, List<JsonNode> shown) {
         return lines;
     }
 
+    List<String> warnings(String action) {
+        return shown.stream().flatMap(one -> Notices.warnings(one, action).stream()).toList();
+    }
+
     private static String decision(JsonNode transaction) {
         return transaction.has("state") && !transaction.has("decision")
                 ? "undecided"

@@ -75,8 +75,10 @@ abstract class OrderCommand implements Callable<Integer> {
     /** The server's name for this order. */
     abstract String action();
 
-    /** The effect on one transaction, as a sentence that is shown before the order. */
-    abstract String effect(JsonNode transaction);
+    /** The effect on one transaction, which is shown before the order. */
+    String effect(JsonNode transaction) {
+        return Notices.effect(transaction, action());
+    }
 
     /** Whether to give the order for one transaction; if not, the reason was printed. */
     abstract boolean confirmed(JsonNode transaction, PrintWriter err);
@@ -253,6 +255,7 @@ abstract class OrderCommand implements Callable<Integer> {
     private void tell(JsonNode done, String found, PrintWriter out) {
         out.println(action() + " of " + Words.clean(found) + ": requested by " + Words.clean(actor) + ".");
         out.println("State: " + Words.text(done, "stateText") + ".");
+        Notices.texts(done.path("remainingWork")).forEach(out::println);
         if (!done.path("finished").asBoolean()) {
             out.println(Words.text(done, "whyStuck"));
             out.println(Words.text(done, "ifNothingIsDone"));
@@ -286,6 +289,8 @@ abstract class OrderCommand implements Callable<Integer> {
         Batch batch = new Batch(client, action(), order);
         Batch.Found found = batch.look();
         int count = found.gids().size();
+        found.notices().forEach(notice -> err.println("Warning: " + notice));
+        err.flush();
         Matches matches = Matches.read(client, found.gids(), shown(count));
         list(matches, out, err);
         String tooMany = tooMany(count);

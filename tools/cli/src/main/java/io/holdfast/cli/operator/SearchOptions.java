@@ -19,6 +19,9 @@ final class SearchOptions {
     @Option(names = "--target", paramLabel = "HOST:PORT", description = "Selects transactions with a pending call to this participant.")
     private @Nullable String target;
 
+    @Option(names = "--participant", paramLabel = "HOST:PORT", description = "Finds the transactions that involve this participant, including finished ones. Use branch:NAME for a Java branch or workflow.")
+    private @Nullable String participant;
+
     @Option(names = "--error-contains", paramLabel = "TEXT", description = "Selects unfinished transactions whose last error contains this text.")
     private @Nullable String errorContains;
 
@@ -26,13 +29,14 @@ final class SearchOptions {
     private @Nullable String tenant;
 
     boolean includesFinished() {
-        return text != null || trace != null || parent != null;
+        return text != null || trace != null || parent != null || participant != null;
     }
 
     /** Each part begins with an ampersand. */
     String query() {
         return ServerClient.parameter("text", text) + ServerClient.parameter("trace", trace)
                 + ServerClient.parameter("parent", parent) + ServerClient.parameter("target", target)
-                + ServerClient.parameter("errorContains", errorContains) + ServerClient.parameter("tenant", tenant);
+                + ServerClient.parameter("errorContains", errorContains) + ServerClient.parameter("tenant", tenant)
+                + ServerClient.parameter("participant", participant);
     }
 }

@@ -7,7 +7,6 @@ import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -35,15 +34,6 @@ final class SettleEach {
         this.client = client;
         this.signed = signed;
         this.told = told;
-    }
-
-    /** What settling abandons besides reservations, as a sentence. */
-    static Optional<String> consequence(JsonNode transaction) {
-        return switch (Words.text(transaction, "kind")) {
-            case "message" -> Optional.of("The remaining actions of the message are never delivered.");
-            case "workflow" -> Optional.of("The workflow is never resumed.");
-            default -> Optional.empty();
-        };
     }
 
     Batch.Done carryOut(List<JsonNode> transactions) throws InterruptedException {
@@ -76,8 +66,7 @@ final class SettleEach {
         }
         settled++;
         String kind = Words.text(transaction, "kind");
-        told.accept("  " + Words.clean(gid) + ": settled" + (kind.isEmpty() ? "" : " (" + kind + ")")
-                + consequence(transaction).map(text -> ". " + text).orElse(""));
+        told.accept("  " + Words.clean(gid) + ": settled" + (kind.isEmpty() ? "" : " (" + kind + ")"));
         return true;
     }
 

@@ -12,8 +12,9 @@ import java.util.function.Predicate;
  *
  * @param found the summaries, oldest first
  * @param more  whether further ones match
+ * @param notices which transactions the search cannot find
  */
-record Summaries(List<JsonNode> found, boolean more) {
+record Summaries(List<JsonNode> found, boolean more, List<String> notices) {
 
     private static final int MAX_PAGE = 1_000;
     /** Each page covers a limited number of transactions, and a command has to end. */
@@ -26,6 +27,7 @@ record Summaries(List<JsonNode> found, boolean more) {
     static Summaries read(ServerClient client, String query, Predicate<JsonNode> wanted, int most)
             throws ClientException, InterruptedException {
         List<JsonNode> found = new ArrayList<>();
+        List<String> notices = List.of();
         String cursor = "";
         for (int pages = 0; pages < MAX_PAGES; pages++) {
             // One more than wanted shows whether there are further ones. If one page is not enough, large pages need fewer requests.
@@ -37,15 +39,16 @@ record Summaries(List<JsonNode> found, boolean more) {
                     found.add(summary);
                 }
             }
+            notices = Notices.texts(page.path("notices"));
             String next = page.path("nextCursor").asText("");
             if (found.size() > most) {
-                return new Summaries(found.subList(0, most), true);
+                return new Summaries(found.subList(0, most), true, notices);
             }
             if (next.isEmpty()) {
-                return new Summaries(found, false);
+                return new Summaries(found, false, notices);
             }
             cursor = next;
         }
-        return new Summaries(found, true);
+        return new Summaries(found, true, notices);
     }
 }

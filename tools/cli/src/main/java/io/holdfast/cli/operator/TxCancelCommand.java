@@ -6,16 +6,22 @@ import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code holdfast tx cancel}. */
 @Command(name = "cancel", description = {
-        "Cancels an undecided transaction and rolls back its branches. This cannot be undone. Messages and prepared transactions cannot be cancelled.",
+        "Cancels an undecided transaction and calls the Cancel or compensation of its branches. This cannot be undone. Messages and prepared transactions cannot be cancelled.",
         "Requires --reason. Several transactions also require confirmation or --yes, and exactly the listed ones are cancelled."}, mixinStandardHelpOptions = true)
 final class TxCancelCommand extends HarmlessOrder.Calling {
 
     /** The limit of one request. */
     private static final int MAX_AT_ONCE = 1_000;
+
+    @Option(names = "--force", description = "Cancels one transaction although this can leave data inconsistent, for example a refund or a"
+            + " Saga with a step that has no compensation. See --dry-run first.")
+    private boolean force;
 
     TxCancelCommand(Prompt prompt) {
         super(prompt);
@@ -29,6 +35,9 @@ final class TxCancelCommand extends HarmlessOrder.Calling {
     @Override
     void check() {
         super.check();
+        if (force && !isAboutOne()) {
+            throw usage("--force applies to one transaction; specify its GID");
+        }
         String why = reason();
         if (why == null || why.isBlank()) {
             throw usage("cancel requires --reason for the audit trail");
@@ -36,10 +45,15 @@ final class TxCancelCommand extends HarmlessOrder.Calling {
     }
 
     @Override
-    String effect(JsonNode transaction) {
-        return transaction.path("cancellable").asBoolean()
-                ? "The transaction would be cancelled, and its branches rolled back. It could no longer be confirmed."
-                : "The transaction is decided, prepared or a message, so the command would be rejected.";
+    void complete(ObjectNode order, String confirmedGid) {
+        if (force) {
+            order.put("force", true);
+        }
+    }
+
+    @Override
+    List<String> warnings(Matches matches) {
+        return Stream.concat(super.warnings(matches).stream(), matches.warnings(action()).stream()).toList();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.client.ServerOptions;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -86,13 +87,22 @@ final class TxListCommand implements Callable<Integer> {
         }
         PrintWriter out = commandLine.getOut();
         try (ServerClient client = server.open()) {
+            List<String> notices;
             if (total) {
-                total(client.get("/api/v1/transactions?limit=1&total=true" + query()), out);
-            } else if (group) {
-                groups(Groups.of(Summaries.read(client, query(), any -> true, most)), client.now(), out);
+                JsonNode page = client.get("/api/v1/transactions?limit=1&total=true" + query());
+                notices = Notices.texts(page.path("notices"));
+                total(page, out);
             } else {
-                list(Summaries.read(client, query(), any -> true, most), client.now(), out);
+                Summaries summaries = Summaries.read(client, query(), any -> true, most);
+                notices = summaries.notices();
+                if (group) {
+                    groups(Groups.of(summaries), client.now(), out);
+                } else {
+                    list(summaries, client.now(), out);
+                }
             }
+            notices.forEach(notice -> commandLine.getErr().println("Note: " + notice));
+            commandLine.getErr().flush();
         }
         out.flush();
         return OK;

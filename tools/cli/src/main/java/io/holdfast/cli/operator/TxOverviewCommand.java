@@ -52,11 +52,12 @@ final class TxOverviewCommand implements Callable<Integer> {
     private static void print(JsonNode overview, Instant now, PrintWriter out) {
         out.println("Unfinished: " + overview.path("unfinished") + ", needing attention: "
                 + overview.path("needAttention") + ", paused: " + overview.path("paused"));
-        Table table = new Table("COUNT", "ATTENTION", "WAITS FOR", "TARGET", "OLDEST", "EXAMPLE", "ERROR");
+        Table table = new Table("COUNT", "ATTENTION", "WAITS FOR", "TARGET", "OLDEST", "EXAMPLE", "CAUSE", "ERROR");
         for (JsonNode cause : overview.path("causes")) {
             table.row(Words.text(cause, "count"), Words.text(cause, "needAttention"), Words.text(cause, "waitsFor"),
                     Words.orNothing(Words.text(cause, "target")), Words.ago(cause.path("oldest"), "createdAt", now),
-                    Words.text(cause.path("oldest"), "gid"), Words.orNothing(Words.text(cause, "error")));
+                    Words.text(cause.path("oldest"), "gid"), Words.text(cause, "id"),
+                    Words.orNothing(Words.text(cause, "error")));
         }
         if (!overview.path("causes").isEmpty()) {
             table.lines().forEach(out::println);

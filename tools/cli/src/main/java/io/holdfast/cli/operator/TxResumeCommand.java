@@ -1,6 +1,5 @@
 package io.holdfast.cli.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
 
 /** {@code holdfast tx resume}. */
@@ -15,12 +14,5 @@ final class TxResumeCommand extends HarmlessOrder.Calling {
     @Override
     String action() {
         return "resume";
-    }
-
-    @Override
-    String effect(JsonNode transaction) {
-        return transaction.path("finished").asBoolean()
-                ? "The transaction is finished, so the command would be rejected."
-                : "The transaction would be resumed and its pending calls sent immediately.";
     }
 }

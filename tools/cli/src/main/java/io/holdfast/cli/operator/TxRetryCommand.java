@@ -1,6 +1,5 @@
 package io.holdfast.cli.operator;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import picocli.CommandLine.Command;
 
 /** {@code holdfast tx retry}. */
@@ -15,15 +14,5 @@ final class TxRetryCommand extends HarmlessOrder.Calling {
     @Override
     String action() {
         return "retry";
-    }
-
-    @Override
-    String effect(JsonNode transaction) {
-        if (transaction.path("finished").asBoolean()) {
-            return "The transaction is finished, so the command would be rejected.";
-        }
-        return transaction.path("paused").asBoolean()
-                ? "The transaction is paused, so no participant would be called until it is resumed."
-                : "Pending calls would be retried immediately. The decision would not change.";
     }
 }

@@ -6,7 +6,6 @@ import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.client.TerminalText;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -54,31 +53,6 @@ final class TxSettleCommand extends OrderCommand {
     }
 
     @Override
-    String effect(JsonNode transaction) {
-        if (transaction.path("finished").asBoolean()) {
-            return "The transaction is finished, so the command would be rejected.";
-        }
-        return "The transaction would be marked as manually settled, and no participant would be called again. "
-                + (transaction.has("decision")
-                        ? "Its decision, " + Words.text(transaction, "decision") + ", does not change. "
-                        : "It remains permanently undecided. ")
-                + SettleEach.consequence(transaction).map(text -> text + " ").orElse("")
-                + reservations(transaction).orElse("No reservations remain.");
-    }
-
-    private static Optional<String> reservations(JsonNode transaction) {
-        List<String> held = Matches.held(transaction);
-        return held.isEmpty()
-                ? Optional.empty()
-                : Optional.of("You must confirm or release these reservations at the participants: "
-                        + String.join(", ", held) + ".");
-    }
-
-    private static String warning(JsonNode transaction, String text) {
-        return "Warning for " + Words.text(transaction, "gid") + ": " + text;
-    }
-
-    @Override
     boolean confirmed(JsonNode transaction, PrintWriter err) {
         String gid = transaction.path("gid").asText();
         String typed = confirm;
@@ -92,8 +66,7 @@ final class TxSettleCommand extends OrderCommand {
             return false;
         }
         if (confirm != null) {
-            SettleEach.consequence(transaction).ifPresent(text -> err.println(warning(transaction, text)));
-            reservations(transaction).ifPresent(text -> err.println(warning(transaction, text)));
+            Notices.warnings(transaction, action()).forEach(err::println);
             err.flush();
         }
         return true;
@@ -101,8 +74,7 @@ final class TxSettleCommand extends OrderCommand {
 
     @Override
     List<String> warnings(Matches matches) {
-        return matches.shown().stream().flatMap(one -> SettleEach.consequence(one)
-                .map(text -> warning(one, text)).stream()).toList();
+        return matches.warnings(action());
     }
 
     @Override

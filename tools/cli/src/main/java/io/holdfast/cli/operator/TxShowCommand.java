@@ -66,7 +66,8 @@ final class TxShowCommand implements Callable<Integer> {
                     : Cases.byKey(client, key);
             List<String> lines = json
                     ? List.of(Words.prettyJson(transaction))
-                    : new CaseText(transaction, client.now(), Cases.alike(client, transaction), server.again()).lines();
+                    : new CaseText(transaction, client.now(), Cases.alike(client, transaction), server.again(),
+                            Children.of(client, transaction)).lines();
             Path file = text;
             if (file == null) {
                 lines.forEach(out::println);

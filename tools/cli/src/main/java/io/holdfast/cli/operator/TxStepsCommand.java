@@ -110,6 +110,9 @@ final class TxStepsCommand implements Callable<Integer> {
                                 : Words.NOTHING);
             }
             table.lines().forEach(out::println);
+            if (workflow.path("steps").findValuesAsText("state").contains("undone")) {
+                out.println("A step that has no undo stays in effect, even if it is listed as undone.");
+            }
         }
         if (workflow.hasNonNull("waitsUntil")) {
             out.println("Waiting until " + Words.text(workflow, "waitsUntil") + ", as the workflow requested.");

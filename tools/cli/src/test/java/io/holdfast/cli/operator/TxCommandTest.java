@@ -89,7 +89,7 @@ class TxCommandTest {
             assertThat(tx.run(action, "g1", "--reason", "why", "--dry-run")).as(tx.err()).isZero();
             assertThat(tx.out()).contains("g1 is decided to confirm", "would", "No changes were made.");
         }
-        assertThat(tx.out()).contains("Its decision, confirm, does not change", "release these reservations", "money");
+        assertThat(tx.out()).contains("Its decision, confirm, does not change", "only if they are still unconfirmed", "money");
         assertThat(server.coordinator.commands()).isEmpty();
     }
 
@@ -110,7 +110,7 @@ class TxCommandTest {
         assertThat(tx.run("settle", "g1", "--confirm", "g1")).isEqualTo(2);
         assertThat(tx.err()).contains("settle requires --reason");
         assertThat(tx.run("settle", "g1", "--reason", "given up")).isEqualTo(2);
-        assertThat(tx.err()).contains("release these reservations", "no changes were made", "--confirm g1");
+        assertThat(tx.err()).contains("only if they are still unconfirmed", "no changes were made", "--confirm g1");
         assertThat(tx.run("settle", "g1", "--reason", "given up", "--confirm", "g2")).isEqualTo(2);
         assertThat(server.coordinator.commands()).isEmpty();
 
@@ -317,7 +317,7 @@ class TxCommandTest {
 
         assertThat(server.coordinator.listQueries()).extracting(ListQuery::kind).containsOnly(TransactionKind.MESSAGE);
         assertThat(tx.seenWhenAsked()).contains("KIND", "Warning for g1", "never delivered");
-        assertThat(tx.out()).contains("g1: settled (message). The remaining actions");
+        assertThat(tx.out()).contains("g1: settled (message)");
     }
 
     @Test
@@ -349,7 +349,7 @@ class TxCommandTest {
     @Test
     void confirmedSettleOfOneWarnsAboutWhatItAbandons() {
         assertThat(tx.run("settle", "g1", "--reason", "r", "--confirm", "g1")).isZero();
-        assertThat(tx.err()).contains("release these reservations", "money");
+        assertThat(tx.err()).contains("only if they are still unconfirmed", "money");
 
         server.coordinator.knows(message(0));
         assertThat(tx.run("settle", "g1", "--reason", "r", "--confirm", "g1", "--json")).isZero();

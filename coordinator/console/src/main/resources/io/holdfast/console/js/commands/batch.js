@@ -7,16 +7,20 @@ import { openDialog } from '../dialog.js';
 import { messageOf } from '../http.js';
 import { plural, t } from '../i18n.js';
 import { html, nothing } from '../lit.js';
+import { noticeList } from '../notices.js';
 import { redraw } from '../redraw.js';
 import { actor, hasRole } from '../session.js';
 import { serverText, text } from '../text.js';
 import { whyWaiting } from '../transaction/explanation.js';
-import { commandName, kindName } from '../vocabulary.js';
+import { commandName, kindName, stateName } from '../vocabulary.js';
 import { commandFailure, commandLine, reasonField } from './form.js';
 
 /** A page of a dry run has up to 1,000 gids, which is also the limit of one command. */
 const MAX_PAGES = 10;
-const LISTED = 6;
+const LISTED_REFUSALS = 6;
+const PAGE_SIZE = 1000;
+/** A filter could select other transactions later, so the command line names each gid. More would not be readable. */
+const MAX_COMMAND_LINE_GIDS = 20;
 
 const COMMANDS = /** @type {const} */ ({
   retry: { button: 'Retry all', question: 'Retry {0}?', result: 'Retry requested for {0}' },
@@ -33,48 +37,46 @@ const transactionCount = count => plural(count, '{0} transaction', '{0} transact
 async function dryRun(action, criteria) {
   const filter = { ...criteria, paused: action === 'resume' };
   const pages = [];
+  const notices = [];
   let cursor;
   do {
     const reply = await api.batchCommand(action, { filter, dryRun: true, cursor });
     if (reply.gids.length) pages.push(reply.gids);
+    notices.push(...reply.notices ?? []);
     cursor = reply.nextCursor;
   } while (cursor && pages.length < MAX_PAGES);
   const gids = pages.flat();
-  const { transactions } = await api.unfinishedTransactions(filter, { limit: LISTED });
-  const names = gids.slice(0, LISTED).map(gid => displayName(transactions.find(summary => summary.gid === gid) ?? { gid }));
-  return { pages, names, total: gids.length, truncated: Boolean(cursor) };
+  const { transactions } = await api.unfinishedTransactions(filter, { limit: PAGE_SIZE });
+  const summaries = new Map(transactions.map(summary => [summary.gid, summary]));
+  const rows = gids.map(gid => ({ name: displayName(summaries.get(gid) ?? { gid }), pausedReason: summaries.get(gid)?.pausedReason }));
+  return { pages, rows, notices, total: gids.length, truncated: Boolean(cursor) };
 }
 
-/** An accepted retry may still fail. A dry run by gid tells which transactions are unfinished. @param {string[][]} pages */
+/** An accepted retry may still fail. A dry run by gid tells what became of each transaction. @param {string[][]} pages */
 async function findUnfinished(pages) {
   const unfinished = [];
-  for (const gids of pages) unfinished.push(...(await api.batchCommand('retry', { gids, dryRun: true })).gids);
-  return { count: unfinished.length, example: unfinished.length ? await api.transaction(unfinished[0]) : null };
+  const endings = [];
+  for (const gids of pages) {
+    const reply = await api.batchCommand('retry', { gids, dryRun: true });
+    unfinished.push(...reply.gids);
+    endings.push(...(reply.notices ?? []).filter(({ code }) => ['ended_cancelled', 'ended_settled'].includes(code)));
+  }
+  return { endings, count: unfinished.length, example: unfinished.length ? await api.transaction(unfinished[0]) : null };
 }
 
 /** @param {Awaited<ReturnType<typeof findUnfinished>> | undefined} unfinished */
 function retryProgress(unfinished) {
   if (!unfinished) return t('Waiting for the response.');
-  const { count, example } = unfinished;
-  if (!example) return t('All of them have finished.');
+  const { count, example, endings } = unfinished;
+  if (!example) return endings.length ? t('All of them have finished, but not all were confirmed.') : t('All of them were confirmed.');
   return html`
     <strong>${plural(count, '{0} is still unfinished.', '{0} are still unfinished.')}</strong>
-    <span class="detail">${text(displayName(example))}: ${whyWaiting(example)}</span>`;
+    <span class="detail">${text(displayName(example))}: ${stateName(example.state)} · ${whyWaiting(example)}</span>`;
 }
-
-/** @param {Filter} filter */
-const filterArguments = ({ states = [], kind, target, errorContains, needsAttention, paused }) => [
-  ...states.flatMap(state => ['--state', state]),
-  ...kind ? ['--kind', kind] : [],
-  ...target ? ['--target', target] : [],
-  ...errorContains ? ['--error-contains', errorContains] : [],
-  ...needsAttention ? ['--needs-attention'] : [],
-  ...paused ? ['--paused'] : [],
-];
 
 /** @param {unknown[]} items @param {number} total */
 const excerpt = (items, total) => html`
-  <ul class="which">
+  <ul class="which" tabindex="0">
     ${items.map(item => html`<li>${item}</li>`)}
     ${total > items.length ? html`<li class="quiet">${t('and {0} more', total - items.length)}</li>` : nothing}
   </ul>`;
@@ -82,7 +84,7 @@ const excerpt = (items, total) => html`
 /** @param {Schemas['OperatorRefusal'][]} refused */
 const refusals = refused => !refused.length ? nothing : html`
   <p class="error">${t('Refused for {0}:', transactionCount(refused.length))}</p>
-  ${excerpt(refused.slice(0, LISTED).map(({ gid, message }) => html`${text(gid)}: ${serverText(message)}`), refused.length)}`;
+  ${excerpt(refused.slice(0, LISTED_REFUSALS).map(({ gid, message }) => html`${text(gid)}: ${serverText(message)}`), refused.length)}`;
 
 /** @param {Action} action @param {Filter} filter */
 export const confirmBatch = (action, filter) => openDialog(({ scope, close }) => {
@@ -121,14 +123,19 @@ export const confirmBatch = (action, filter) => openDialog(({ scope, close }) =>
     return selection.value ? t(COMMANDS[action].question, transactionCount(selection.value.total)) : t('Loading…');
   }
 
-  const question = () => html`
-    ${selection.value && excerpt(selection.value.names.map(name => html`<span class="key">${text(name)}</span>`), selection.value.total)}
-    ${reasonField(false)}
-    ${commandLine(action, filterArguments(filter))}`;
+  function question() {
+    const { rows = [], pages = [], notices, total = 0 } = selection.value ?? {};
+    return html`
+      ${excerpt(rows.map(row => html`<span class="key">${text(row.name)}</span> ${text(row.pausedReason)}`), total)}
+      ${noticeList(notices)}
+      ${reasonField(false)}
+      ${total && total <= MAX_COMMAND_LINE_GIDS ? commandLine(action, pages.flat().map(gid => `--gid=${gid}`)) : nothing}`;
+  }
 
   const result = () => html`
     ${error && applied ? html`<p>${t(COMMANDS[action].result, transactionCount(applied))}</p>` : nothing}
     ${unfinished && html`<p class="result" role="status">${retryProgress(unfinished.value)}</p>`}
+    ${noticeList(unfinished?.value?.endings)}
     ${refusals(refused)}`;
 
   return () => html`

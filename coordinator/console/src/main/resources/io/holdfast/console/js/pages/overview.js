@@ -20,7 +20,7 @@ const NORMAL_WAIT_MILLIS = 5000;
 const RECENT_ROWS = 12;
 
 /** @param {Cause} cause */
-function describe({ waitsFor, target, error }) {
+function describe({ id: cause, waitsFor, target, error }) {
   const participant = html`<strong>${text(target)}</strong>`;
   /** @param {string} title */
   const withTarget = title => target ? rich('{0}: {1}', title, participant) : title;
@@ -28,17 +28,16 @@ function describe({ waitsFor, target, error }) {
     case 'operator':
       return {
         title: withTarget(t('Paused by an operator')),
-        query: { show: 'paused', target },
-        // No filter selects only the transactions without a target, so the button would resume the other rows too.
-        button: target ? batchButton('resume', { paused: true, target }) : nothing,
+        query: { show: 'paused', target, cause },
+        button: batchButton('resume', { target, cause }),
       };
     case 'caller':
-      return { title: withTarget(t("Waiting for the caller's decision")), query: { show: 'undecided', target, error }, button: nothing };
+      return { title: withTarget(t("Waiting for the caller's decision")), query: { show: 'undecided', target, cause }, button: nothing };
     default:
       return {
         title: rich('Waiting for {0}', target ? participant : t('a participant')),
-        query: { target, error },
-        button: target ? batchButton('retry', { target, errorContains: error }) : nothing,
+        query: { target, cause },
+        button: target ? batchButton('retry', { target, errorContains: error, cause }) : nothing,
       };
   }
 }

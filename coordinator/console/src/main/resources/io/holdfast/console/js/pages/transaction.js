@@ -14,7 +14,7 @@ import { transactionActions } from '../transaction/actions.js';
 import { branchDetails } from '../transaction/branch-details.js';
 import { isPending } from '../transaction/branch-state.js';
 import { branchTable } from '../transaction/branches.js';
-import { diagnosis, stateLine } from '../transaction/diagnosis.js';
+import { diagnosis, remainingWork, stateLine } from '../transaction/diagnosis.js';
 import { sagaGraph } from '../transaction/graph.js';
 import { childrenView, PARENT_LABEL, relatedLinks } from '../transaction/related.js';
 import { commandName, kindName } from '../vocabulary.js';
@@ -84,6 +84,7 @@ function details(scope, latest, refresh) {
       ${facts(transaction)}
       ${relatedLinks(transaction)}
       ${diagnosis(transaction)}
+      ${remainingWork(transaction)}
       ${actions.outcome()}
       ${sagaGraph(transaction, selected, select)}
       ${branches(transaction, history?.attempts ?? [], selected)}

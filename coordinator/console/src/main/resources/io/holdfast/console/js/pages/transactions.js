@@ -7,6 +7,7 @@ import { chip, labelLink, note, pagination, summaryLink, table, timestamp } from
 import { age, elapsed, time } from '../format.js';
 import { plural, t } from '../i18n.js';
 import { html, nothing } from '../lit.js';
+import { noticeList } from '../notices.js';
 import { pageHref } from '../routes.js';
 import { hasRole } from '../session.js';
 import { stableRows } from '../stable-rows.js';
@@ -26,7 +27,10 @@ const TABS = [
 ];
 
 /** @type {Record<string, Message>} */
-const CHIPS = { target: 'Participant', error: 'Error', q: 'Text', label: 'Label', trace: 'Trace', parent: 'Parent', tenant: 'Tenant' };
+const CHIPS = {
+  target: 'Participant', cause: 'Overview row', error: 'Error', q: 'Text', label: 'Label',
+  trace: 'Trace', parent: 'Parent', tenant: 'Tenant',
+};
 
 /** @param {Summary} row */
 const state = row => html`
@@ -65,10 +69,12 @@ export function open(scope, { parameters }) {
   const search = { text: given.q, label: given.label, trace: given.trace, parent: given.parent, tenant: given.tenant };
   const searching = Object.values(search).some(Boolean);
   const tab = TABS.find(({ name }) => name === (given.show ?? (searching ? 'all' : ''))) ?? TABS[0];
-  const criteria = { kind: /** @type {Filter['kind']} */ (given.kind), target: given.target, errorContains: given.error };
+  const criteria = { kind: /** @type {Filter['kind']} */ (given.kind), target: given.target, errorContains: given.error, cause: given.cause };
   const filter = { ...tab.filter, ...criteria };
   const query = { ...search, limit: PAGE_SIZE, cursor: given.cursor };
-  const load = () => tab.filter ? api.unfinishedTransactions(filter, query) : api.transactions({ ...criteria, ...query, order: 'newest' });
+  const load = () => tab.filter
+    ? api.unfinishedTransactions(filter, query)
+    : api.transactions({ ...criteria, ...query, target: undefined, participant: given.target, order: 'newest' });
   // Filtering finished transactions scans the archive, so it is repeated only on request.
   const scansArchive = !tab.filter && (searching || Object.values(criteria).some(Boolean));
   const result = scansArchive ? scope.load(load) : scope.poll(2000, load);
@@ -84,7 +90,8 @@ export function open(scope, { parameters }) {
 
   const filters = () => html`
     <div class="choice" role="group" aria-label=${t('State')}>
-      ${TABS.map(({ name, label }) => html`<a href=${href({ show: name })} aria-current=${name === tab.name || nothing}>${t(label)}</a>`)}
+      ${TABS.map(({ name, label }) => html`
+        <a href=${href({ show: name, cause: undefined })} aria-current=${name === tab.name || nothing}>${t(label)}</a>`)}
     </div>
     <div class="choice" role="group" aria-label=${t('Kind')}>${[undefined, ...Object.keys(KINDS)].map(kind => html`
       <a href=${href({ kind })} aria-current=${kind === given.kind || nothing}>${kind ? kindName(kind) : t('All kinds')}</a>`)}
@@ -115,6 +122,7 @@ export function open(scope, { parameters }) {
       </div>
       ${transactionTable(rows)}
       ${rows.length || paged ? nothing : html`<p class="empty">${t('No transactions match.')}</p>`}
+      ${noticeList(page.notices)}
       ${incomplete ? incompleteSearch(page) : nothing}
       ${pagination(nextCursor, incomplete ? t('Search further') : t('Next page'))}`;
   }

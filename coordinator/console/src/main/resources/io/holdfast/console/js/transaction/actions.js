@@ -8,11 +8,13 @@ import { time } from '../format.js';
 import { rich, t } from '../i18n.js';
 import { icon } from '../icons.js';
 import { html, nothing } from '../lit.js';
+import { isWarning, noticeText } from '../notices.js';
 import { redraw } from '../redraw.js';
 import { actor, hasRole } from '../session.js';
 import { block, text, visible } from '../text.js';
 import { stateName } from '../vocabulary.js';
 import { isPending } from './branch-state.js';
+import { whyWaiting } from './explanation.js';
 
 /** The pending calls by branch id. The callback to the owner has the empty id. @param {Transaction} transaction */
 const pendingCalls = ({ branches, callback }) => callback?.url ? [{ ...callback, branchId: '' }] : branches.filter(isPending);
@@ -23,7 +25,7 @@ const summary = transaction => [
   transaction.stateText,
   transaction.whyStuck,
   transaction.ifNothingIsDone,
-  t('{0}: {1}', t('Open reservations'), transaction.held.join(', ') || t('None')),
+  ...transaction.remainingWork?.map(noticeText) ?? [t('{0}: {1}', t('Open reservations'), transaction.held.join(', ') || t('None'))],
   ...transaction.branches.map(branch => `  ${branch.branchId}: ${branch.stateText} ${branch.lastError ?? ''}`),
   ...transaction.audit.map(line => `  ${line.at} ${line.actor}: ${line.action} ${line.reason ?? ''}`),
   location.href,
@@ -37,11 +39,12 @@ function retryOutcome(before, after) {
   if (after.finished) return t('The transaction has finished: {0}.', stateName(after.state));
   const earlier = new Map(pendingCalls(before).map(call => [call.branchId, call.attempts - Number(call.inFlight)]));
   const remaining = pendingCalls(after).filter(call => earlier.has(call.branchId));
-  if (!remaining.length || before.state !== after.state) return t('The transaction has advanced but is not finished.');
-  const failed = remaining.find(call => !call.inFlight && call.lastError && call.attempts !== earlier.get(call.branchId));
+  if (before.state !== after.state) return t('The transaction is not finished. Its state is now: {0}.', stateName(after.state));
+  if (!remaining.length) return t('The transaction has advanced but is not finished.');
+  const failed = remaining.find(call => !call.inFlight && call.callStatus === 'failing' && call.attempts !== earlier.get(call.branchId));
   return failed?.lastAttemptAt
     ? rich('Called at {0}: {1}', time(failed.lastAttemptAt), text(failed.lastError))
-    : t('Waiting for the response.');
+    : whyWaiting(after);
 }
 
 /** @param {() => Transaction} latest @param {() => unknown} refresh */
@@ -51,18 +54,23 @@ export function transactionActions(latest, refresh) {
   let sending = false;
 
   const canCommand = () => hasRole('operator') && !latest().finished;
-  const canRetry = () => canCommand() && !latest().paused && pendingCalls(latest()).length > 0;
+  const canRetry = () => canCommand() && !latest().paused && pendingCalls(latest()).length > 0 && latest().waitReason !== 'delayed';
 
   /** @param {'retry' | 'resume'} action */
   async function send(action) {
     if (sending) return;
-    sending = true;
     const before = latest();
+    const result = () => action === 'retry' ? retryOutcome(before, latest()) : t('The transaction was resumed.');
+    if (before.consequences?.[action]?.some(isWarning)) {
+      confirm(action, result);
+      return;
+    }
+    sending = true;
     outcome = () => t('Waiting for the response.');
     redraw();
     try {
       await api.command(before.gid, action, { actor: actor() });
-      outcome = () => action === 'retry' ? retryOutcome(before, latest()) : t('The transaction was resumed.');
+      outcome = result;
     } catch (error) {
       outcome = () => html`<em>${text(commandFailure(error))}</em>`;
     }
@@ -70,9 +78,9 @@ export function transactionActions(latest, refresh) {
     refresh();
   }
 
-  /** @param {'pause' | 'cancel' | 'settle'} action */
-  const confirm = action => confirmCommand(action, latest, () => {
-    outcome = undefined;
+  /** @param {Parameters<typeof confirmCommand>[0]} action @param {() => unknown} [result] */
+  const confirm = (action, result) => confirmCommand(action, latest, () => {
+    outcome = result;
     refresh();
   });
 

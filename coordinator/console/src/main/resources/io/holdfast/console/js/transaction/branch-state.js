@@ -6,6 +6,15 @@ import { names, operationName, resultName } from '../vocabulary.js';
 const phaseName = names({ action: 'Action', commit: 'Commit', rollback: 'Rollback' });
 const progressName = names({ idle: 'not started', owed: 'pending', done: 'done', failed: 'rejected', abandoned: 'abandoned' });
 
+/** The first branch of a Java message only checks the sender's commit, and its compensation does nothing. */
+const COMMIT_CHECK = /^branch:holdfast-commit(?![\w.-])/;
+
+/** @param {string} progress */
+function senderStatus(progress) {
+  if (progress === 'done') return t('The sender committed');
+  return progress === 'failed' ? t('The sender rolled back') : t('The sender may have committed');
+}
+
 /** @param {Branch} branch */
 export const currentCall = ({ forward, backward }) => backward.progress === 'idle' ? forward : backward;
 
@@ -25,6 +34,9 @@ export function callName({ kind }, operation) {
 /** A short, translated alternative to the server's description. @param {Branch} branch */
 export function branchStatus(branch) {
   if (branch.step) return t('{0}: {1}', phaseName(branch.step.phase), resultName(branch.step.succeeded ? 'success' : 'failure'));
-  const { operation, progress } = currentCall(branch);
+  const { forward } = branch;
+  if (COMMIT_CHECK.test(forward.url ?? '')) return senderStatus(forward.progress);
+  const { operation, progress, url } = currentCall(branch);
+  if (!url && progress === 'done') return t('{0}: {1}', operationName(operation), t('None'));
   return t('{0}: {1}', operationName(operation), progressName(progress));
 }

@@ -3,6 +3,7 @@
 import { language, t } from '../i18n.js';
 import { stateIcon } from '../icons.js';
 import { html, nothing } from '../lit.js';
+import { noticeList } from '../notices.js';
 import { pageHref } from '../routes.js';
 import { sentence, text } from '../text.js';
 import { statusName } from '../vocabulary.js';
@@ -46,16 +47,20 @@ function waiting(transaction) {
     </div>`;
 }
 
-/** A transaction that was settled by hand can still have reservations. @param {Transaction} transaction */
+/** @param {Transaction} transaction */
+export const remainingWork = transaction => transaction.remainingWork && html`
+  <section class="remaining"><h2>${t('Remaining work')}</h2>${noticeList(transaction.remainingWork)}</section>`;
+
+/** @param {Transaction} transaction */
 export function diagnosis(transaction) {
   const { finished, reason, held } = transaction;
-  if (finished && !reason && !held.length) return nothing;
+  if (finished && !reason) return nothing;
   return html`
     <div class="why">
       ${finished ? nothing : waiting(transaction)}
       <div>
-        ${reason && html`<h2>${t('Reason')}</h2><p>${text(reason)}</p>`}
-        ${finished && !held.length ? nothing : html`
+        ${reason && html`<h2>${transaction.state === 'SETTLED_BY_HAND' ? t('Reason for settling') : t('Reason')}</h2><p>${text(reason)}</p>`}
+        ${finished ? nothing : html`
           <h2>${t('Open reservations')}</h2>
           <p>${held.length ? text(held.join(', ')) : t('None')}</p>`}
       </div>

@@ -31,7 +31,9 @@ function branchCause(transaction) {
   // The transaction's target may belong to another pending branch.
   const address = transaction.target && url?.includes(transaction.target) ? transaction.target : url;
   const subject = rich('The call "{0}" of branch {1} at {2}', callName(transaction, operation), text(branch.branchId), text(address));
-  const progress = callProgress(subject, branch);
+  const progress = transaction.kind === 'xa' && branch.callStatus === 'ongoing'
+    ? rich('{0} has responded and is repeated, because an XA branch needs two acknowledgements.', subject)
+    : callProgress(subject, branch);
   const others = transaction.branches.filter(isPending).length - 1;
   return progress && [progress, others > 0 ? t('Other waiting branches: {0}.', others) : ''];
 }
@@ -81,6 +83,7 @@ function nextCall(calls) {
 /** @param {Transaction} transaction @param {Schemas['CallbackView']} callback */
 function preparedOutlook({ kind, paused }, callback) {
   if (kind === 'workflow' && !callback.url) return t('The workflow waits until its client runs it again.');
+  if (paused && kind === 'workflow') return t('The client can still call participants and finish the workflow.');
   if (paused) return t('The caller can still decide; there is no deadline.');
   if (!callback.url) return t('Unless the sender aborts it, the message is submitted when its timeout expires.');
   return [nextCall([callback]), t('The callback is retried until the outcome is known; there is no deadline.')];
@@ -103,7 +106,7 @@ function outlook(transaction) {
   if (state !== 'RUNNING') return [retries, t('The decision is final.')];
   return [
     retries,
-    retryLimit && !paused ? t('After {0} failed retries, the Saga compensates.', retryLimit) : '',
+    retryLimit && !paused ? t('After {0} failed attempts, the Saga compensates.', retryLimit + 1) : '',
     deadline ? t('In {0}, the deadline expires and the Saga compensates.', deadline) : '',
   ];
 }
@@ -114,4 +117,4 @@ export const whyWaiting = transaction => (language() !== 'en' && cause(transacti
 /** @param {Transaction} transaction an unfinished one */
 export const withoutIntervention = transaction => language() === 'en' || !cause(transaction)
   ? serverText(transaction.ifNothingIsDone)
-  : [transaction.paused ? t('No participant is called until an operator resumes the transaction.') : '', outlook(transaction)];
+  : [transaction.paused ? t('The coordinator makes no calls until the transaction is resumed.') : '', outlook(transaction)];

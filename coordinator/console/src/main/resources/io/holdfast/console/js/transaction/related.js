@@ -51,14 +51,20 @@ export function relatedLinks(transaction) {
 }
 
 /**
- * The children that began while the transaction ran. Finding them scans the archive, so the list is not polled.
+ * The unfinished children, and those that began while the transaction ran. Finding them scans the archive, so the list is not polled.
  * @param {Scope} scope @param {() => Transaction} latest
  */
 export function childrenView(scope, latest) {
   const parent = latest().gid;
-  const children = scope.load(() => {
+  const children = scope.load(async () => {
     const { from, to } = timeRange(latest());
-    return api.transactions({ parent, from: new Date(from).toISOString(), to: new Date(to).toISOString(), limit: LISTED_CHILDREN });
+    const query = { parent, limit: LISTED_CHILDREN };
+    const pages = await Promise.all([
+      api.unfinishedTransactions({}, query),
+      api.transactions({ ...query, from: new Date(from).toISOString(), to: new Date(to).toISOString() }),
+    ]);
+    const byGid = new Map(pages.flatMap(page => page.transactions).map(child => [child.gid, child]));
+    return { transactions: [...byGid.values()], nextCursor: pages[0].nextCursor ?? pages[1].nextCursor };
   });
   return () => !children.value?.transactions.length ? nothing : html`
     <section class="children">

@@ -7,7 +7,7 @@ import { html, nothing } from '../lit.js';
 import { serverText, text } from '../text.js';
 import { names } from '../vocabulary.js';
 
-const stepState = names({ started: 'In progress', done: 'Succeeded', rejected: 'Rejected', undone: 'Compensated' });
+const stepState = names({ started: 'In progress', done: 'Succeeded', rejected: 'Rejected', undone: 'Undone, if it has an undo' });
 
 const unavailableReason = names({
   no_record: 'No steps are recorded: the workflow has not started, or its records were deleted.',

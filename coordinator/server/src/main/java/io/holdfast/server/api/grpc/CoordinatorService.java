@@ -162,7 +162,7 @@ final class CoordinatorService extends CoordinatorImplBase {
             OperatorCommand order = new OperatorCommand(
                     ProtoNames.action(ProtoRequests.known(request).getAction()), request.getActor(),
                     request.getReason());
-            return api.operate(coordinator, request.getGid(), order, request.getConfirmGid())
+            return api.operate(coordinator, request.getGid(), order, request.getConfirmGid(), false)
                     .thenApply(ProtoOperations::status);
         });
     }

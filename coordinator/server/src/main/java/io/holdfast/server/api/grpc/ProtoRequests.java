@@ -141,7 +141,7 @@ final class ProtoRequests {
                         time("filter.toUnixMillis", filter.getToUnixMillis()),
                         filter.hasNeedsAttention() ? filter.getNeedsAttention() : null,
                         filter.hasPaused() ? filter.getPaused() : null, filter.getErrorContains(), filter.getTarget(),
-                        ProtoNames.anyKind(filter.getKind())),
+                        ProtoNames.anyKind(filter.getKind()), ""),
                 from.getDryRun(), from.hasConfirmCount() ? from.getConfirmCount() : null, from.getCursor());
     }
 

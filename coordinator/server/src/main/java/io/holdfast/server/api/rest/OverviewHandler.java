@@ -32,7 +32,7 @@ final class OverviewHandler {
     }
 
     private static ObjectNode json(Overview.Cause cause) {
-        ObjectNode json = Answers.object().put("waitsFor", Names.of(cause.waitsFor()));
+        ObjectNode json = Answers.object().put("id", cause.id()).put("waitsFor", Names.of(cause.waitsFor()));
         TransactionJson.putText(json, "target", cause.target());
         TransactionJson.putText(json, "error", cause.error());
         json.put("count", cause.count()).put("needAttention", cause.needAttention());

@@ -42,10 +42,10 @@ final class RequestJson {
     static final Set<String> REGISTER = Set.of("branches", "joined", "tried");
     static final Set<String> DECISION = Set.of("decision", "reason", "tryResults", "givenUp");
     static final Set<String> HEARTBEAT = Set.of("gids");
-    static final Set<String> OPERATOR = Set.of("reason", "actor", "confirmGid");
+    static final Set<String> OPERATOR = Set.of("reason", "actor", "confirmGid", "force");
     static final Set<String> BATCH = Set.of("filter", "gids", "dryRun", "reason", "actor", "confirmCount", "cursor");
     static final Set<String> FILTER = Set.of("states", "mode", "from", "to", "needsAttention", "paused",
-            "errorContains", "target", "kind");
+            "errorContains", "target", "kind", "cause");
 
     private RequestJson() {
     }
@@ -169,13 +169,13 @@ final class RequestJson {
     }
 
     /** An order for one transaction. */
-    record OperatorRequest(OperatorCommand order, String confirmGid) {}
+    record OperatorRequest(OperatorCommand order, String confirmGid, boolean force) {}
 
     static OperatorRequest operator(byte[] bytes, OperatorAction action) {
         // Most orders need no fields.
         JsonBody body = JsonBody.parse(bytes.length == 0 ? new byte[]{'{', '}'} : bytes, OPERATOR);
         return new OperatorRequest(new OperatorCommand(action, body.text("actor"), body.text("reason")),
-                body.text("confirmGid"));
+                body.text("confirmGid"), Boolean.TRUE.equals(body.flag("force")));
     }
 
     /** @param hasEmptyStates whether the filter has {@code states: []}, which generated clients may send for an unset field */
@@ -211,7 +211,7 @@ final class RequestJson {
     }
 
     private static BatchOrder.Filter filter(JsonBody filter) {
-        for (String name : List.of("target", "errorContains", "from", "to")) {
+        for (String name : List.of("target", "cause", "errorContains", "from", "to")) {
             if (filter.has(name) && filter.text(name).isEmpty()) {
                 throw ApiProblem.field("filter." + name, "empty", "a value; omit the field to match all transactions");
             }
@@ -223,7 +223,7 @@ final class RequestJson {
         return new BatchOrder.Filter(states, filter.oneOf("mode", Mode.class, true),
                 Times.parse("filter.from", filter.text("from")), Times.parse("filter.to", filter.text("to")),
                 filter.flag("needsAttention"), filter.flag("paused"), filter.text("errorContains"),
-                filter.text("target"), filter.oneOf("kind", TransactionKind.class, true));
+                filter.text("target"), filter.oneOf("kind", TransactionKind.class, true), filter.text("cause"));
     }
 
     static OperatorAction action(String text) {

@@ -92,7 +92,7 @@ final class RestHandlers {
         request.requireNoQuery();
         RequestJson.OperatorRequest order = RequestJson.operator(request.body(),
                 RequestJson.action(request.path("action")));
-        return answer(request, api.operate(request.coordinator(), request.gid(), order.order(), order.confirmGid()),
+        return answer(request, api.operate(request.coordinator(), request.gid(), order.order(), order.confirmGid(), order.force()),
                 done -> RestAnswers.ok(status(done)));
     }
 
@@ -114,6 +114,7 @@ final class RestHandlers {
         ArrayNode gids = body.putArray("gids");
         result.gids().forEach(gids::add);
         body.put("applied", result.applied());
+        NoticeJson.put(body, "notices", result.notices());
         ArrayNode refused = body.putArray("refused");
         result.refused().forEach(one -> refused.addObject().put("gid", one.gid()).put("code", one.code())
                 .put("message", one.message()));
@@ -124,6 +125,7 @@ final class RestHandlers {
         request.requireNoQuery();
         return api.operations().find(request.coordinator(), request.gid()).thenApplyAsync(view -> {
             ObjectNode body = TransactionJson.view(view);
+            NoticeJson.putConsequences(body, api.consequences(), view.transaction());
             return RestAnswers.ok(isServerPaused ? body.put("serverPaused", true) : body);
         }, request.readers());
     }

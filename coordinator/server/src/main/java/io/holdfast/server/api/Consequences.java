@@ -1,0 +1,167 @@
+package io.holdfast.server.api;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.Mode;
+import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
+import io.holdfast.core.Branch;
+import io.holdfast.core.Branch.Progress;
+import io.holdfast.core.Command.OperatorAction;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.PayloadsAtEnd;
+import io.holdfast.engine.operations.Decisions;
+import io.holdfast.server.api.Notice.Type;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/** Describes the effects of operator commands, and the work that a transaction leaves behind. Every client shows these notices. Thread-safe. */
+public final class Consequences {
+
+    private final BiPredicate<Transaction, Branch> mayBeWorkflow;
+
+    /** @param mayBeWorkflow whether a branch can be a Java workflow, whose undos only its service knows */
+    public Consequences(BiPredicate<Transaction, Branch> mayBeWorkflow) {
+        this.mayBeWorkflow = mayBeWorkflow;
+    }
+
+    public List<Notice> of(OperatorAction action, Transaction transaction) {
+        Notices notices = new Notices();
+        if (transaction.state().isFinished()) {
+            notices.add(Type.FINISHED);
+            return notices.toList();
+        }
+        switch (action) {
+            case RETRY -> retry(transaction, notices);
+            case RESUME -> resume(transaction, notices);
+            case PAUSE -> pause(transaction, notices);
+            case CANCEL -> cancel(transaction, notices);
+            case SETTLE -> settle(transaction, notices);
+        }
+        return notices.toList();
+    }
+
+    /** Why the command must be forced; empty if it need not be. */
+    Optional<String> refusal(OperatorAction action, Transaction transaction) {
+        if (action != OperatorAction.CANCEL) {
+            return Optional.empty();
+        }
+        List<String> risks = of(action, transaction).stream().filter(notice -> notice.severity() == Notice.Severity.UNSAFE)
+                .map(Notice::text).toList();
+        return risks.isEmpty()
+                ? Optional.empty()
+                : Optional.of(String.join(" ", risks) + " To accept this and repair the data yourself, cancel this transaction"
+                        + " alone with --force (REST: \"force\": true)");
+    }
+
+    /** The work that stays in effect or undone, although the transaction was cancelled or settled. */
+    public List<Notice> remainingWork(Transaction transaction) {
+        Notices notices = new Notices();
+        if (transaction.state() == State.SETTLED_BY_HAND) {
+            ManualRepair.describe(transaction, notices);
+        }
+        unreversed(transaction, notices);
+        return notices.toList();
+    }
+
+    private void unreversed(Transaction transaction, Notices notices) {
+        if (Decisions.of(transaction) != Decision.CANCEL) {
+            return;
+        }
+        Reversibility.commitCheck(transaction).ifPresentOrElse(check -> {
+            notices.addIf(check.forward() == Progress.DONE, Type.SENDER_COMMITTED);
+            notices.addIf(check.forward() == Progress.ABANDONED, Type.ASK_OWNER);
+        }, () -> notices.addIf(Reversibility.followsOtherWork(transaction), Type.PARENT_NOT_REVERSED));
+        for (Branch branch : transaction.branches()) {
+            if (Reversibility.staysInEffect(transaction, branch)) {
+                notices.add(Type.NOT_REVERSED, branch.branchId());
+            } else if (branch.forward() != Progress.IDLE && mayBeWorkflow.test(transaction, branch)) {
+                notices.add(Type.CHECK_STEPS, branch.branchId());
+            }
+        }
+    }
+
+    private static void retry(Transaction transaction, Notices notices) {
+        if (transaction.isPaused()) {
+            notices.add(Type.STAYS_PAUSED);
+        } else if (OwedCall.urls(transaction).findAny().isEmpty()) {
+            notices.add(Type.NOTHING_TO_CALL);
+        } else if (transaction.isPrepared()) {
+            notices.add(transaction.kind() == TransactionKind.WORKFLOW ? Type.RUNS_AGAIN : Type.EARLY_CALLBACK);
+        } else {
+            notices.add(Type.CALLS_NOW);
+            limitsOfCalls(transaction, notices);
+        }
+    }
+
+    private static void resume(Transaction transaction, Notices notices) {
+        if (transaction.isPaused()) {
+            notices.add(Type.CALLS_CONTINUE);
+            limitsOfCalls(transaction, notices);
+        } else {
+            notices.add(Type.NOT_PAUSED);
+        }
+    }
+
+    private static void limitsOfCalls(Transaction transaction, Notices notices) {
+        notices.addIf(transaction.terms().dueWallMillis() != 0, Type.DELAY_APPLIES);
+        notices.addIf(transaction.state() == State.RUNNING && transaction.terms().policy().retryLimit() > 0, Type.RETRY_LIMIT);
+    }
+
+    private static void pause(Transaction transaction, Notices notices) {
+        if (transaction.isPaused()) {
+            notices.add(Type.REPLACES_PAUSE, transaction.paused());
+        }
+        notices.add(Type.STAYS_PAUSED);
+        if (transaction.kind() == TransactionKind.WORKFLOW) {
+            notices.add(Type.WORKFLOW_CONTINUES);
+        } else {
+            notices.add(transaction.state() == State.TRYING ? Type.CALLER_CONTINUES : Type.CALLS_IN_PROGRESS);
+        }
+        notices.addIf(transaction.state().isUndecided() && transaction.terms().deadlineAtMillis() != 0, Type.DEADLINE_APPLIES);
+        notices.add(Type.CHILDREN_CONTINUE);
+    }
+
+    private void cancel(Transaction transaction, Notices notices) {
+        if (!transaction.isCancellable()) {
+            notices.add(Type.NOT_CANCELLABLE);
+            return;
+        }
+        boolean isSaga = transaction.mode() == Mode.SAGA;
+        notices.add(isSaga ? Type.CALLS_COMPENSATION : Type.CALLS_CANCEL);
+        // Earlier releases stored Java messages as Sagas.
+        notices.addIf(Reversibility.followsOtherWork(transaction) || Reversibility.commitCheck(transaction).isPresent(),
+                Type.FOLLOWS_OTHER_WORK);
+        for (Branch branch : transaction.branches()) {
+            // Unless the Saga is paused, a later action can start before the command is applied.
+            if (isSaga && transaction.isPaused() && branch.forward() == Progress.IDLE) {
+                continue;
+            }
+            if (Reversibility.lacksReversal(branch)) {
+                notices.add(isSaga ? Type.NO_COMPENSATION : Type.NOT_REVERSED, branch.branchId());
+            } else if (mayBeWorkflow.test(transaction, branch)) {
+                notices.add(Type.MAY_LACK_UNDO, branch.branchId());
+            }
+        }
+        notices.addIf(transaction.isPaused(), Type.STAYS_PAUSED);
+        notices.add(Type.CHILDREN_CONTINUE);
+        notices.add(Type.IRREVERSIBLE);
+    }
+
+    private void settle(Transaction transaction, Notices notices) {
+        notices.add(Type.CALLS_STOP);
+        Decision decision = Decisions.of(transaction);
+        notices.add(decision == null ? Type.STAYS_UNDECIDED : decision == Decision.CONFIRM ? Type.STAYS_CONFIRMED : Type.STAYS_CANCELLED);
+        ManualRepair.describe(transaction, notices);
+        unreversed(transaction, notices);
+        boolean keepsPayloads = PayloadsAtEnd.areKept(transaction);
+        for (Branch branch : transaction.branches()) {
+            if ((branch.payloadBytes() > 0 && !keepsPayloads) || branch.tryResultBytes() > 0) {
+                notices.add(Type.PAYLOADS_DELETED, branch.branchId());
+            }
+        }
+        notices.addIf(transaction.state() != State.TRYING, Type.CALLS_IN_PROGRESS);
+        notices.add(Type.CHILDREN_CONTINUE);
+        notices.add(Type.IRREVERSIBLE);
+    }
+}

@@ -1,0 +1,72 @@
+package io.holdfast.server.api;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.Mode;
+import io.holdfast.api.TransactionKind;
+import io.holdfast.core.Branch;
+import io.holdfast.core.Branch.Progress;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.operations.Decisions;
+import io.holdfast.server.api.Notice.Type;
+import java.util.List;
+import java.util.Optional;
+
+/** The work that settling leaves to the operator. It is the same before and after the command. */
+final class ManualRepair {
+
+    private ManualRepair() {
+    }
+
+    static void describe(Transaction transaction, Notices notices) {
+        if (transaction.kind() == TransactionKind.WORKFLOW) {
+            notices.add(Type.NEVER_RESUMED);
+            Diagnosis.ofListed(transaction, List.of()).held().forEach(id -> notices.add(Type.OUTCOME_UNKNOWN, id));
+            return;
+        }
+        boolean cancelled = Decisions.of(transaction) == Decision.CANCEL;
+        if (!cancelled) {
+            describeGoal(transaction, notices);
+        }
+        for (Branch branch : transaction.branches()) {
+            boolean isEmptyStep = transaction.mode() == Mode.SAGA && branch.forwardUrl().isEmpty() && branch.backwardUrl().isEmpty();
+            if (!isEmptyStep && !Reversibility.isCommitCheck(branch) && !(cancelled && Reversibility.staysInEffect(transaction, branch))) {
+                notices.add(cancelled ? backward(transaction, branch) : forward(transaction, branch), branch.branchId());
+            }
+        }
+        notices.addIf(transaction.kind() == TransactionKind.XA, Type.XA_LOCKS);
+    }
+
+    private static void describeGoal(Transaction transaction, Notices notices) {
+        Optional<Branch> check = Reversibility.commitCheck(transaction);
+        boolean isMessage = transaction.kind() == TransactionKind.MESSAGE || check.isPresent();
+        notices.addIf(isMessage, Type.UNDELIVERED);
+        if (Decisions.of(transaction) == null) {
+            boolean ownerKnows = transaction.callback() != null || check.filter(step -> step.forward() != Progress.DONE).isPresent();
+            notices.addIf(ownerKnows, Type.ASK_OWNER);
+            notices.addIf(!ownerKnows && !isMessage, Type.ALL_OR_NOTHING);
+            notices.addIf(Reversibility.followsOtherWork(transaction), Type.COMPLETE_FOR_PARENT);
+        }
+    }
+
+    private static Type forward(Transaction transaction, Branch branch) {
+        if (branch.forward() == Progress.DONE) {
+            return Type.APPLIED;
+        }
+        if (transaction.mode() == Mode.SAGA || transaction.kind() == TransactionKind.MESSAGE) {
+            return branch.forward() == Progress.IDLE ? Type.NOT_STARTED : Type.OUTCOME_UNKNOWN;
+        }
+        return Decisions.of(transaction) == null ? Type.MAY_BE_RESERVED : Type.CHECK_THEN_CONFIRM;
+    }
+
+    private static Type backward(Transaction transaction, Branch branch) {
+        if (branch.backward() == Progress.DONE && !branch.backwardUrl().isEmpty()) {
+            return Type.REVERSED;
+        }
+        return switch (branch.forward()) {
+            case FAILED -> Type.REJECTED;
+            case IDLE -> transaction.mode() == Mode.SAGA ? Type.NOT_STARTED : Type.CHECK_THEN_REVERSE;
+            case DONE -> branch.backward() == Progress.IDLE ? Type.MUST_REVERSE : Type.CHECK_THEN_REVERSE;
+            case OWED, ABANDONED -> Type.CHECK_THEN_REVERSE;
+        };
+    }
+}

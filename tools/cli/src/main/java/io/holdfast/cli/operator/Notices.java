@@ -1,0 +1,29 @@
+package io.holdfast.cli.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+
+/** Reads the server's notices, which the console shows too. */
+final class Notices {
+
+    private Notices() {
+    }
+
+    static List<String> texts(JsonNode notices) {
+        return notices.valueStream().map(notice -> Words.text(notice, "text")).toList();
+    }
+
+    /** All consequences of a command, one on each line. */
+    static String effect(JsonNode transaction, String action) {
+        List<String> texts = texts(transaction.path("consequences").path(action));
+        return texts.isEmpty()
+                ? "This server is too old to describe what the command would do."
+                : "The command would have these effects:\n  " + String.join("\n  ", texts);
+    }
+
+    static List<String> warnings(JsonNode transaction, String action) {
+        return transaction.path("consequences").path(action).valueStream()
+                .filter(notice -> !notice.path("severity").asText().equals("info"))
+                .map(notice -> "Warning for " + Words.text(transaction, "gid") + ": " + Words.text(notice, "text")).toList();
+    }
+}

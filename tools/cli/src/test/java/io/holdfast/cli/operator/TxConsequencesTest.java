@@ -1,0 +1,165 @@
+package io.holdfast.cli.operator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.engine.Participants.Result;
+import io.holdfast.server.api.Notice;
+import io.holdfast.server.RunningEngine;
+import io.holdfast.server.config.ConfigLoader;
+import io.holdfast.server.config.Setting;
+import io.holdfast.server.node.Nodes;
+import io.holdfast.server.testing.TestServer;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares the statements about commands with the behavior of a real engine. */
+@Tag("extended")
+@Timeout(120)
+class TxConsequencesTest {
+
+    private RunningEngine engine;
+    private TestServer server;
+    private TxRun tx;
+
+    @BeforeEach
+    void start(@TempDir Path data) throws Exception {
+        engine = Nodes.start(ConfigLoader.load(null, Map.of(Setting.DATA, List.of(data.toString()))), (call, whenDone) -> {
+            if (call.url().endsWith("reject")) {
+                whenDone.accept(new Result.Failure("no"));
+            } else if (call.url().endsWith("hang")) {
+                whenDone.accept(new Result.Ongoing("", 3_600_000));
+            } else {
+                whenDone.accept(new Result.Success(false));
+            }
+        });
+        server = TestServer.starting(null);
+        server.server.serve(engine.coordinator(), registry -> {
+        });
+        tx = new TxRun("--server", server.server.url());
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        server.close();
+        engine.close();
+    }
+
+    @Test
+    void cancelThatLeavesWorkInEffectMustBeForced() {
+        saga("pivot", "", "debit ok ok", "credit ok -", "mail hang ok");
+        saga("workflow", "", "run branch:hang branch:hang");
+        saga("safe", "", "debit hang ok");
+        await("pivot", "/branches/2/forward/progress", "owed");
+        assertThat(run(1, "cancel pivot --reason r")).contains("no compensation", "credit", "--force");
+        assertThat(run(1, "cancel --gid workflow --reason r --yes")).contains("no undo");
+        run(2, "cancel --mode saga --reason r --yes --force");
+        assertThat(run(0, "cancel --mode saga --reason r --yes")).contains("separately: pivot, workflow.", "for 1 of them");
+        run(0, "cancel pivot --reason r --force");
+        await("pivot", "/state", "CANCELLED");
+        assertThat(run(0, "show pivot")).contains("1 branch could not be reversed", "stays in effect: credit.")
+                .doesNotContain("No action is required").doesNotContainPattern("credit +compensated");
+    }
+
+    @Test
+    void refundIsProtectedAndShownWithItsParent() {
+        String derived = "b-" + "0".repeat(32) + "-compensate-1";
+        saga("order", "", "pay reject ok");
+        saga("refund", "\"labels\":{\"holdfast.parent\":\"order\"},", "credit hang ok");
+        saga("listener", "\"labels\":{\"holdfast.after-commit\":\"true\"},", "credit hang ok");
+        saga(derived, "", "credit hang ok");
+        await("order", "/state", "CANCELLED");
+        for (String gid : List.of("refund", "listener", derived)) {
+            assertThat(run(1, "cancel --reason r " + gid)).contains("as its refund");
+        }
+        assertThat(run(0, "show order")).contains("refund: running").doesNotContain("No action is required");
+    }
+
+    @Test
+    void rejectedJavaMessageLeavesItsSenderCommitted() {
+        saga("message", "", "commit branch:holdfast-commit branch:holdfast-commit", "credit reject ok");
+        await("message", "/state", "CANCELLED");
+        assertThat(run(0, "show message")).contains("Send it again").containsPattern("commit +the sender committed")
+                .doesNotContain("No action is required", "were rolled back");
+    }
+
+    @Test
+    void settleClassifiesEveryBranch() {
+        saga("forward", "", "debit ok ok", "risk hang ok", "credit ok ok");
+        saga("back", "", "credit ok ok", "debit reject hang");
+        await("forward", "/branches/1/forward/progress", "owed");
+        await("back", "/state", "COMPENSATING");
+        assertThat(run(0, "settle forward --reason r --dry-run")).contains("do not apply them again: debit.",
+                "before you apply or reverse them: risk.", "not started: credit.", "deletes the payloads");
+        run(0, "settle back --reason ticket --confirm back");
+        assertThat(run(0, "show back")).contains("reverse them yourself: credit.").containsPattern("Do not reverse them.*: debit")
+                .containsPattern("Settled because +ticket").doesNotContainPattern("Decision.*ticket");
+    }
+
+    @Test
+    void batchWarnsAndKeepsAnEarlierPause() {
+        saga("one", "", "a hang ok");
+        saga("two", "\"policy\":{\"retryLimit\":2},", "a hang ok");
+        run(0, "pause one --reason keep");
+        assertThat(run(0, "show two")).contains("after 3 failed attempts");
+        assertThat(run(0, "retry --mode saga --dry-run")).contains("cancels the Saga: two.");
+        for (JsonNode cause : server.get("/api/v1/overview").json().path("causes")) {
+            assertThat(run(0, "list --total --cause " + cause.path("id").asText()).strip()).isEqualTo("1");
+        }
+        run(0, "pause --mode saga --reason other --yes");
+        assertThat(server.get("/api/v1/transactions").json().findValuesAsText("pausedReason")).containsExactly("keep", "other");
+    }
+
+    @Test
+    void searchesNameTheirLimits() {
+        saga("done", "", "a branch:stock branch:stock");
+        await("done", "/state", "CONFIRMED");
+        assertThat(run(0, "list --participant branch:stock")).contains("done");
+        assertThat(run(0, "list --all --target branch:stock")).contains("Finished transactions are omitted");
+        assertThat(run(0, "list --text locked")).contains("discarded by a pause");
+        assertThat(run(0, "list --kind workflow")).contains("Java workflow");
+    }
+
+    @Test
+    void consoleTranslatesEveryNotice() throws Exception {
+        try (InputStream file = Notice.class.getResourceAsStream("/io/holdfast/console/js/locales/zh-CN-notices.js")) {
+            assertThat(new String(file.readAllBytes(), StandardCharsets.UTF_8))
+                    .contains(Stream.of(Notice.Type.values()).map(type -> " " + type.name().toLowerCase(Locale.ROOT) + ":").toList());
+        }
+    }
+
+    private String run(int exitCode, String command) {
+        assertThat(tx.run(command.split(" "))).as(tx.err()).isEqualTo(exitCode);
+        return tx.out() + tx.err();
+    }
+
+    private void await(String gid, String pointer, String value) {
+        TestServer.eventually(() -> server.get("/api/v1/transactions/" + gid).json().at(pointer).asText().equals(value));
+    }
+
+    /** @param steps each with its id, the behavior of its action, and that of its compensation or "-" for none */
+    private void saga(String gid, String fields, String... steps) {
+        String branches = Stream.of(steps).map(step -> step.split(" ")).map(step -> """
+                {"branchId":"%s","action":"%s","compensate":"%s","payload":[7]}""".formatted(step[0], url(step[1]), url(step[2])))
+                .collect(Collectors.joining(","));
+        var reply = server.post("/api/v1/sagas", """
+                {"gid":"%s","deadlineMillis":0,%s"branches":[%s]}""".formatted(gid, fields, branches));
+        assertThat(reply.status()).as("%s", reply.json()).isEqualTo(201);
+    }
+
+    private String url(String behavior) {
+        return behavior.equals("-") ? "" : behavior.startsWith("branch:") ? behavior : server.server.url() + "/" + behavior;
+    }
+}
