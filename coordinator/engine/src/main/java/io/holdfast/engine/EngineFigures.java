@@ -36,9 +36,10 @@ public record EngineFigures(Transactions transactions, Storage storage, Calls ca
      * @param snapshots          since this process started
      * @param expired            finished transactions that retention has removed, since this process started
      * @param expiryAgeMillis    since retention last had nothing left to remove
+     * @param restored           whether the data descends from a restored backup
      */
     public record Storage(long sequence, int waiting, long logFreeBytes, long logReservedBytes, long bytesSinceSnapshot,
-            long storeFreeBytes, long storeReservedBytes, long snapshots, long expired, long expiryAgeMillis) {}
+            long storeFreeBytes, long storeReservedBytes, long snapshots, long expired, long expiryAgeMillis, boolean restored) {}
 
     /**
      * @param inFlight         calls to participants under way

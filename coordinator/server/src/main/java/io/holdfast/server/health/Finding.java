@@ -3,7 +3,7 @@ package io.holdfast.server.health;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One occurrence of a risk. Support bundles include it, so it contains no credentials, payloads or responses of participants.
+ * One occurrence of a risk. Support bundles include all but the command, so its text contains no credentials, payloads or responses of participants.
  *
  * @param subject the affected branch, node, token or participant
  * @param advice  how to fix it

@@ -133,7 +133,7 @@ final class InstanceChecks {
                             SET_DEPENDENCY.then("-Dincludes=io.holdfast", "-DdepVersion=" + serverVersion));
                 }
             } catch (IllegalArgumentException e) {
-                result.skip("The client version of " + instance.service() + " cannot be compared.");
+                result.incomplete("The client version of " + instance.service() + " cannot be compared.");
             }
         }
     }

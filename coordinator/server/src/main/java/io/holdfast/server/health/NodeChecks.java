@@ -50,6 +50,25 @@ public final class NodeChecks {
         }
     }
 
+    /** Returns whether the responding node is paused, in which case no participant is at fault for a waiting transaction. */
+    static boolean findPaused(JsonNode cluster, CheckResult.Builder result) {
+        List<String> paused = cluster.path("nodes").valueStream().filter(node -> node.path("paused").asBoolean())
+                .map(NodeChecks::id).toList();
+        paused.forEach(id -> result.find(id, "The node runs with --paused, and calls no participants while it leads.",
+                "Finish the steps under \"After a restore\" in docs/operations/backup.md, then restart it without that setting."));
+        boolean isSuspended = paused.contains(cluster.path("answeredBy").asText());
+        if (isSuspended) {
+            result.incomplete("Waiting transactions are not checked while the server is paused.");
+        }
+        return isSuspended;
+    }
+
+    /** False only if the leader reports that its data was never restored from a backup. */
+    public static boolean mayBeRestored(JsonNode cluster) {
+        return cluster.path("nodes").valueStream().filter(node -> node.path("leader").asBoolean())
+                .allMatch(node -> node.path("restored").asBoolean(true));
+    }
+
     private static String margin(long spare) {
         if (spare < 0) {
             return "The cluster has no quorum.";
@@ -75,9 +94,9 @@ public final class NodeChecks {
             result.find(id(node), "The clock is " + Durations.describe(Math.abs(offset))
                     + (offset > 0 ? " ahead of " : " behind ") + reference + ".",
                     "Enable time synchronization on both nodes.", onHost(node, "timedatectl", "set-ntp", "true"));
-        } else if (Math.abs(offset) > MAX_CLOCK_OFFSET_MILLIS) {
-            result.skip("Node " + id(node) + " responded too slowly to compare its clock.");
-        }
+ } else if (Math.abs(offset) > MAX_CLOCK_OFFSET_MILLIS) {
+ result.incomplete("Node " + id(node) + " responded too slowly to compare its clock.");
+ }
     }
 
     private static void space(JsonNode node, String part, int reserves, CheckResult.Builder result) {

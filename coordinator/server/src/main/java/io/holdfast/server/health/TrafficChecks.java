@@ -19,11 +19,13 @@ final class TrafficChecks {
     /** Fewer are probably manual requests. */
     private static final int MIN_UNTRACED = 10;
     private static final long MAX_RULE_COUNT = 1_000_000_000;
+    private static final String REVIEW_RESTORED = "A restore may have lost their outcome. Compare each with its participants' data"
+            + " before you cancel or resume it.";
 
     private TrafficChecks() {
     }
 
-    static void stuck(Overview overview, CheckResult.Builder result) {
+    static void stuck(Overview overview, boolean mayBeRestored, CheckResult.Builder result) {
         if (!overview.complete()) {
             result.incomplete("Not all unfinished transactions could be read.");
         }
@@ -36,23 +38,23 @@ final class TrafficChecks {
                 byTarget.merge(cause.target(), count, Long::sum);
             }
         }
-        byTarget.forEach((target, count) -> needAttention(target, count, result));
+        byTarget.forEach((target, count) -> needAttention(target, count, mayBeRestored, result));
         if (unlisted > 0) {
             result.incomplete("Further transactions that need attention: " + unlisted + ".");
         }
         if (overview.paused() > 0) {
             result.find("paused", "Paused transactions: " + overview.paused() + ".",
-                    "See why with holdfast tx list --paused. Resume them when the reason no longer applies.",
-                    ShellCommand.holdfast("tx", "resume", "--paused"));
+                    mayBeRestored ? REVIEW_RESTORED : "See why with holdfast tx list --paused. Resume them when the reason no longer applies.",
+                    ShellCommand.holdfast("tx", mayBeRestored ? "list" : "resume", "--paused"));
         }
     }
 
-    private static void needAttention(String target, long count, CheckResult.Builder result) {
+    private static void needAttention(String target, long count, boolean mayBeRestored, CheckResult.Builder result) {
         if (target.isEmpty()) {
             result.find("callers", "Transactions that need attention and wait for their caller: " + count + ".",
-                    "Unless the callers keep them open on purpose, cancel them. The command lists them and asks first.",
-                    ShellCommand.holdfast("tx", "cancel", "--needs-attention", "--state=TRYING",
-                            "--reason=abandoned by the caller"));
+                    mayBeRestored ? REVIEW_RESTORED : "Unless the callers keep them open on purpose, cancel them. The command lists them and asks first.",
+ mayBeRestored ? ShellCommand.holdfast("tx", "list", "--needs-attention", "--state=TRYING")
+ : ShellCommand.holdfast("tx", "cancel", "--needs-attention", "--state=TRYING", "--reason=abandoned by the caller"));
         } else {
             result.find(target, "Transactions that need attention and wait for this participant: " + count + ".",
                     "See the error with holdfast tx overview. Repair the participant, then retry.", retry(target));

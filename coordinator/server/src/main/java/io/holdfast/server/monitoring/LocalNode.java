@@ -27,9 +27,11 @@ final class LocalNode {
     private final LiveSettings settings;
     private final TokenUsage tokens;
     private final Statistics statistics;
+    private final boolean isPaused;
 
     LocalNode(Lifecycle lifecycle, MeterRegistry registry, LiveSettings settings, TokenUsage tokens,
-            Statistics statistics) {
+            Statistics statistics, boolean isPaused) {
+        this.isPaused = isPaused;
         this.lifecycle = lifecycle;
         this.registry = registry;
         this.settings = settings;
@@ -55,7 +57,7 @@ final class LocalNode {
 
     private void putProcess(ObjectNode json) {
         Runtime runtime = Runtime.getRuntime();
-        json.put("version", Version.CURRENT)
+        json.put("version", Version.CURRENT).put("paused", isPaused)
                 .put("uptimeSeconds", ManagementFactory.getRuntimeMXBean().getUptime() / 1_000)
                 .put("heapBytes", runtime.totalMemory() - runtime.freeMemory())
                 .put("maxHeapBytes", runtime.maxMemory());
@@ -81,7 +83,8 @@ final class LocalNode {
         json.put("appliedEntry", storage.sequence()).put("logFreeBytes", storage.logFreeBytes())
                 .put("logReservedBytes", storage.logReservedBytes())
                 .put("storeFreeBytes", storage.storeFreeBytes()).put("storeReservedBytes", storage.storeReservedBytes())
-                .put("bytesSinceSnapshot", storage.bytesSinceSnapshot()).put("snapshots", storage.snapshots());
+                .put("bytesSinceSnapshot", storage.bytesSinceSnapshot()).put("snapshots", storage.snapshots())
+                .put("restored", storage.restored());
         SyncLatency before = statistics.syncMinuteAgo();
         SyncLatency now = SyncLatency.read(registry);
         now.percentileMillis(50, before).ifPresent(millis -> json.put("syncP50Millis", millis));

@@ -52,11 +52,11 @@ public final class Monitoring implements AutoCloseable {
 
     /** @param token for other nodes; null for none */
     public Monitoring(Lifecycle lifecycle, MeterRegistry registry, LiveSettings settings, TokenUsage tokens,
-            @Nullable AccessToken token) {
+            @Nullable AccessToken token, boolean isPaused) {
         this.lifecycle = lifecycle;
         this.registry = registry;
         this.token = token;
-        this.local = new LocalNode(lifecycle, registry, settings, tokens, statistics);
+        this.local = new LocalNode(lifecycle, registry, settings, tokens, statistics, isPaused);
     }
 
     /** Starts sampling. Until then, queries fail with {@link Coordinator.EngineUnavailable}. */

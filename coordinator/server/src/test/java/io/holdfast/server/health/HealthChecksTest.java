@@ -37,7 +37,7 @@ class HealthChecksTest {
 
     @ParameterizedTest
     @CsvSource({", FOUND", "1.9.0, FOUND", "1.10.0-SNAPSHOT, FOUND", "1.10.0, CLEAN", "2.0.0, CLEAN",
-            "unknown, SKIPPED"})
+            "unknown, INCOMPLETE"})
     void comparesClientVersions(@Nullable String version, CheckResult.Status expected) {
         new InstanceChecks(List.of(instance(version, null, "h", "a"))).versions("1.10.0", result);
 
@@ -57,7 +57,7 @@ class HealthChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5000, 0, 0, CLEAN", "5001, 0, 0, FOUND", "0, -3000, 10, FOUND", "0, 3000, 1500, SKIPPED"})
+    @CsvSource({"5000, 0, 0, CLEAN", "5001, 0, 0, FOUND", "0, -3000, 10, FOUND", "0, 3000, 1500, INCOMPLETE"})
     void toleratesSomeLagAndUncertainClocks(long lag, long offset, long uncertainty, CheckResult.Status expected) {
         ObjectNode cluster = new ObjectMapper().createObjectNode();
         cluster.putArray("nodes").addObject().put("reachable", true).put("ready", true).put("logFreeBytes", 1)
