@@ -27,6 +27,9 @@ import io.holdfast.server.health.Finding;
 import io.holdfast.tests.process.Cli;
 import io.holdfast.tests.process.Eventually;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -161,10 +164,12 @@ class ReconciliationIT {
     }
 
     private List<CheckResult> check(String token, String... more) throws Exception {
-        Options options = CommandLine.populateCommand(new Options(),
-                server.options(token, Stream.concat(Stream.of(more),
-                        Stream.of("--fence", pool.getJdbcUrl(), "--barrier-table=barrier", "--fence-grace=0s"))
-                        .toArray(String[]::new)));
+        return checkOnly(token, Stream.concat(Stream.of(more),
+                Stream.of("--fence", pool.getJdbcUrl(), "--barrier-table=barrier", "--fence-grace=0s")).toArray(String[]::new));
+    }
+
+    private static List<CheckResult> checkOnly(String token, String... arguments) throws Exception {
+        Options options = CommandLine.populateCommand(new Options(), server.options(token, arguments));
         try (ServerClient client = options.server.open()) {
             return options.fences.check(client);
         }
@@ -266,33 +271,109 @@ class ReconciliationIT {
     }
 
     @Test
-    void aBranchOfADtmClientIsCompletedToo() throws Exception {
-        String gid = prefix + "dtm";
+    void aBranchOfADtmClientNeedsManualReview() throws Exception {
+        String gid = prefix + "订单#1001";
         String request = "{\"gid\":\"" + gid + "\",\"trans_type\":\"xa\"";
         server.dtm("prepare", request + ",\"timeout_to_fail\":600}");
         post(gid, "operator/pause", Map.of("reason", "test"));
         server.dtm("registerBranch",
                 request + ",\"branch_id\":\"01\",\"url\":\"http://127.0.0.1:" + FreePort.choose() + "/xa\"}");
-        String script = dialect == Dialect.POSTGRESQL
-                ? "begin;WORK;prepare transaction ID"
-                : "xa start ID;WORK;xa end ID;xa prepare ID";
-        try (Connection session = DriverManager.getConnection(pool.getJdbcUrl());
-                Statement sql = session.createStatement()) {
-            for (String statement : script.split(";", -1)) {
-                sql.execute(statement.replace("ID", "'" + gid + "-01'").replace("WORK",
-                        "insert into journal values (0, 7)"));
-            }
-        }
+        prepare(gid + "-01");
         server.dtm("submit", request + "}");
         assertClean();
         assertThat(completeXa("--fence", pool.getJdbcUrl(), "--xid", gid + "-01")).as("still the coordinator's")
                 .isOne();
         settle(gid, null);
 
-        runAsPrinted(findings("viewer").getFirst());
+        assertManualReview(1);
+        db.execute((dialect == Dialect.POSTGRESQL ? "commit prepared '" : "xa commit '") + gid + "-01'");
 
         assertClean();
         assertMoney(0, 7);
+    }
+
+    private void prepare(String name) throws Exception {
+        String script = dialect == Dialect.POSTGRESQL
+                ? "begin;WORK;prepare transaction ID"
+                : "xa start ID;WORK;xa end ID;xa prepare ID";
+        try (Connection session = DriverManager.getConnection(pool.getJdbcUrl());
+                Statement sql = session.createStatement()) {
+            for (String statement : script.split(";", -1)) {
+                sql.execute(statement.replace("ID", "'" + name + "'").replace("WORK",
+                        "insert into journal values (0, 7)"));
+            }
+        }
+    }
+
+    private void assertManualReview(int count) throws Exception {
+        for (Finding finding : findings("viewer")) {
+            assertThat(completeXa("--fence", pool.getJdbcUrl(), "--xid", finding.subject())).isOne();
+        }
+        assertThat(findings("viewer")).hasSize(count)
+                .allMatch(finding -> finding.command() == null && !finding.advice().contains("SQL"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"routed ledger.1@n75aa75200f7c92c", "other_software"})
+    void anUnattributableBranchIsAFinding(String name) throws Exception {
+        prepare(name);
+        assertManualReview(1);
+        db.execute((dialect == Dialect.POSTGRESQL ? "rollback prepared '" : "xa rollback '") + name + "'");
+    }
+
+    @Test
+    void aDecisionAfterARestoreNeedsManualReview(@TempDir Path directory) throws Exception {
+        TenantServer shared = server;
+        try (TenantServer own = new TenantServer(directory)) {
+            server = own;
+            shop.close();
+            shop = own.connect("shop");
+            Wallet wallet = shop.register(Wallet.class, new SqlWallet(db), fence(false));
+            String gid = order("restored").and(wallet::reserve, 5).and(ledger()::book, 5).hold();
+            own.restorePaused();
+            settle(gid, "cancel");
+
+            assertManualReview(2);
+            assertThat(findings("viewer")).allMatch(finding -> finding.advice().contains("predate a restore"));
+            assertThat(own.get("viewer", "health-report").toString()).contains("runs with --paused");
+        } finally {
+            server = shared;
+            deliver(Fence.xa(pool, TABLES), prefix + "restored", "ledger.1", Operation.CANCEL);
+        }
+    }
+
+    @Test
+    void aReservationNeedsManualReviewUnlessItsCallIsMissingInThisDatabase() throws Exception {
+        Wallet wallet = shop.register(Wallet.class, new SqlWallet(db), fence(false));
+        order("acknowledged").and(wallet::reserve, 1).run().get();
+        Eventually.holds("the row is reopened", LIMIT,
+                () -> db.update("update holdfast_fence set state = 'tried' where state = 'confirmed'") == 1);
+        server.post("transactions", """
+                {"gid":"%shttp","branches":[{"branchId":"01","confirm":"%2$s","cancel":"%2$s"}]}"""
+                .formatted(prefix, "http://127.0.0.1:" + FreePort.choose()));
+        settle(prefix + "http", "cancel");
+        deliver(fence(false), prefix + "http", "01", Operation.TRY);
+
+        Eventually.holds("both have finished", LIMIT, () -> findings("viewer").size() == 2);
+        assertManualReview(2);
+    }
+
+    @Test
+    void anInaccessibleDefaultTableIsIncomplete() throws Exception {
+        fence(false).id();
+        String user = dialect == Dialect.POSTGRESQL ? "sre" : "sre@'127.0.0.1'";
+        db.execute("create user " + user);
+        db.execute("grant select on holdfast_fence to " + user);
+        String url = "--fence=" + pool.getJdbcUrl().replaceFirst("\\?.*", "?user=sre");
+
+        assertThat(checkOnly("viewer", url).getFirst().status()).isEqualTo(CheckResult.Status.INCOMPLETE);
+        assertThat(checkOnly("viewer", url, "--barrier-table=none").getFirst().status()).isEqualTo(CheckResult.Status.CLEAN);
+        assertThat(checkOnly("viewer", url, "--barrier-table=none", "--fence-table=none")).extracting(CheckResult::status)
+                .containsExactly(CheckResult.Status.SKIPPED, CheckResult.Status.CLEAN);
+        if (dialect == Dialect.POSTGRESQL) {
+            db.execute("alter table holdfast_fence enable row level security");
+            assertThat(checkOnly("viewer", url, "--barrier-table=none").toString()).contains("row security");
+        }
     }
 
     @Test
@@ -303,11 +384,7 @@ class ReconciliationIT {
         deliver(xa, prefix + "lost", "ledger.1", Operation.TRY);
         deliver(fence(false), prefix + "lost", "wallet.1", Operation.TRY);
         try {
-            for (Finding finding : findings("viewer")) {
-                assertThat(completeXa("--fence", pool.getJdbcUrl(), "--xid", finding.subject())).isOne();
-            }
-            assertThat(findings("viewer")).hasSize(3)
-                    .allMatch(finding -> finding.command() == null && !finding.advice().contains("SQL"));
+            assertManualReview(3);
             assertThat(check("acme-viewer")).as("invisible transactions")
                     .allMatch(result -> result.status() == CheckResult.Status.INCOMPLETE);
         } finally {
@@ -317,7 +394,7 @@ class ReconciliationIT {
     }
 
     @Test
-    void rowsOfExpiredTransactionsAreNoFindings() throws Exception {
+    void onlyOpenRowsOfExpiredTransactionsAreFindings() throws Exception {
         for (Fence fence : List.of(fence(false), fence(true))) {
             deliver(fence, "expired", "01", Operation.TRY);
             deliver(fence, "expired", "01", Operation.CONFIRM);
@@ -326,12 +403,12 @@ class ReconciliationIT {
         }
         assertClean();
 
-        order("history").and(ledger()::book, 1).run().get();
-        deliver(fence(true), "only-tried", "01", Operation.TRY);
-        db.update("update barrier set create_time = '2020-01-01'");
-        assertThat(check("viewer").getFirst().status()).isEqualTo(CheckResult.Status.SKIPPED);
-        Eventually.holds("a Try within the history is reported", LIMIT,
-                () -> db.update("update barrier set create_time = now()") > 0 && findings("viewer").size() == 1);
+        db.update("insert into barrier (gid, branch_id, op, barrier_id, reason) values ('expired', '01', 'try', '02', 'try')");
+        for (String time : List.of("'2020-01-01'", "now()", "null")) {
+            db.update("update barrier set create_time = " + time);
+            assertThat(checkOnly("viewer", "--fence", pool.getJdbcUrl(), "--barrier-table=barrier").getFirst().findings())
+                    .singleElement().asString().contains("barrier 02");
+        }
     }
 
     @Test
@@ -372,13 +449,18 @@ class ReconciliationIT {
     }
 
     @Test
-    void doctorPrintsTheFindingWithoutPasswords() throws Exception {
+    void doctorPrintsTheFindingWithoutPasswords(@TempDir Path directory) throws Exception {
         settle(order("paid").and(ledger()::book, 1).hold(), "confirm");
         Cli.Outcome doctor = server.run("viewer", "doctor", "--fence", pool.getJdbcUrl() + "&sslpassword=hunter2",
-                "--fence-grace=0s");
+                "--fence-grace=0s", "--bundle=" + directory.resolve("bundle.zip"),
+                "--fence", pool.getJdbcUrl().replaceFirst("\\?.*", "?user=echoed"));
         runAsPrinted(findings("viewer").getFirst());
 
         assertThat(doctor.exitCode()).as("%s", doctor).isOne();
-        assertThat(doctor.toString()).contains("holdfast tx complete-xa").doesNotContain("hunter2");
+        assertThat(doctor.toString()).contains("holdfast tx complete-xa", "echoed").doesNotContain("hunter2");
+        try (FileSystem zip = FileSystems.newFileSystem(directory.resolve("bundle.zip"))) {
+            assertThat(Files.readString(zip.getPath("report.json")) + Files.readString(zip.getPath("report.txt")))
+                    .contains(prefix + "paid").doesNotContain("echoed", "jdbc:");
+        }
     }
 }

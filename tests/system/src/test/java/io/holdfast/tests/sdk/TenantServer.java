@@ -28,7 +28,7 @@ final class TenantServer implements AutoCloseable {
             "acme-shop", "role: service, tenant: acme, branches: [invoice]");
 
     private final Path directory;
-    private final ServerProcess server;
+    private ServerProcess server;
     private final ApiWire api;
     private final Cli cli;
 
@@ -43,6 +43,19 @@ final class TenantServer implements AutoCloseable {
         server.awaitListening();
         api = new ApiWire(server.url());
         cli = new Cli(directory);
+    }
+
+    /** Replaces the server with a paused one that runs on a backup of its data. */
+    void restorePaused() throws Exception {
+        server.sigterm();
+        server.awaitEnd();
+        server.close();
+        Path restored = directory.resolve("restored");
+        cli.run("store", "backup", "--data=" + directory.resolve("data"), "--to=" + directory.resolve("backup"));
+        cli.run("store", "restore", "--from=" + directory.resolve("backup"), "--data=" + restored);
+        server = ServerProcess.start(restored, URI.create(server.url()).getPort(), "--paused",
+                "--settings", directory.resolve("settings.yaml").toString(), "--token-file", tokenFile("root"));
+        server.awaitListening();
     }
 
     ClientRuntime connect(String name) {

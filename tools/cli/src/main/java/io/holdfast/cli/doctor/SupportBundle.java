@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.Json;
 import io.holdfast.cli.client.ServerClient;
+import io.holdfast.server.health.CheckResult;
+import io.holdfast.server.health.Finding;
 import io.holdfast.server.health.HealthReport;
 import io.holdfast.server.process.Version;
 import java.io.ByteArrayOutputStream;
@@ -35,10 +37,10 @@ final class SupportBundle {
     private final Map<String, String> files = new LinkedHashMap<>();
     private final List<String> missing = new ArrayList<>();
 
-    /** @param report without the user's server options */
     SupportBundle(HealthReport report, ServerClient client) throws InterruptedException {
-        files.put("report.json", report.toJson().toPrettyString());
-        files.put("report.txt", String.join("\n", ReportText.lines(report)));
+        HealthReport shared = new HealthReport(report.checkedAt(), report.checks().stream().map(SupportBundle::shareable).toList());
+        files.put("report.json", shared.toJson().toPrettyString());
+        files.put("report.txt", String.join("\n", ReportText.lines(shared)));
         for (String resource : RESOURCES) {
             try {
                 files.put(resource + ".json", redact("", client.get("/api/v1/" + resource)).toPrettyString());
@@ -71,6 +73,13 @@ final class SupportBundle {
             }
         }
         return bytes.toByteArray();
+    }
+
+    /** Notes can quote the errors of drivers and proxies, and commands repeat the user's arguments. Neither is copied. */
+    private static CheckResult shareable(CheckResult check) {
+        return new CheckResult(check.id(), check.name(), check.title(), check.status(),
+                check.findings().stream().map(one -> new Finding(one.subject(), one.message(), one.advice(), null)).toList(),
+                check.omittedFindings(), check.notes().isEmpty() ? List.of() : List.of(REMOVED.asText()));
     }
 
     private static JsonNode redact(String field, JsonNode value) {

@@ -11,7 +11,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast tx complete-xa}. It takes no decision as an argument, so it cannot contradict the coordinator. */
 @Command(name = "complete-xa", mixinStandardHelpOptions = true, description = {
         "Commits or rolls back an XA branch that a finished transaction has left prepared.",
-        "Applies the recorded decision, and refuses if there is none. 'holdfast doctor --fence' finds such branches."})
+        "Applies the recorded decision, and refuses unless it provably belongs to the branch. 'holdfast doctor --fence' finds such branches."})
 public final class CompleteXaCommand implements Callable<Integer> {
 
     @Spec
@@ -71,14 +70,14 @@ public final class CompleteXaCommand implements Callable<Integer> {
     private Decision complete(ParticipantDatabase database, TransactionLookup coordinator)
             throws SQLException, ClientException, InterruptedException {
         PreparedBranch branch = PreparedBranch.listIn(database).stream()
-                .filter(one -> one.isRecognized() && one.name().equals(name))
+                .filter(one -> one.name().equals(name))
                 .findFirst().orElseThrow(() -> new ClientException(
-                        "no Holdfast or dtm branch named " + name + " is prepared at " + database.url()));
+                        "no branch named " + name + " is prepared at " + database.url()));
         String gid = branch.gid(PreparedBranch.gidsByDigest(List.of(branch), coordinator));
-        StoredTransaction.PhaseTwo call = Optional.ofNullable(coordinator.find(gid)).flatMap(branch::missingCall)
-                .orElseThrow(() -> new ClientException("nothing was changed: transaction " + gid
-                        + " is unknown or unfinished, or has no decision that certainly applies to this branch in this database"));
-        branch.complete(gid, call);
-        return call.decision();
+        StoredTransaction transaction = coordinator.find(gid);
+        if (transaction == null) {
+            throw new ClientException("nothing was changed: transaction " + gid + " is unknown");
+        }
+        return branch.complete(transaction);
     }
 }

@@ -17,6 +17,8 @@ final class DatabaseUrl {
     private static final Pattern URL = Pattern
             .compile("jdbc:(postgresql|mariadb|mysql)://([\\w.,:\\[\\]-]+/[^?;@=&\\s]+)(?:\\?(.*))?");
     private static final Pattern SECRET = Pattern.compile("(?i)[^=]*(password|pwd|secret|token)[^=]*=(.*)");
+    /** After a mistyped separator, a password would be part of another value, which drivers and commands repeat. */
+    private static final Pattern PARAMETER = Pattern.compile("(?i)[\\w.]*(password|pwd)\\w*=.*|[\\w.]+=(?!.*(password|pwd)(=|%3d))[^;?]*");
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     /** Longer than the timeout of a query. */
     private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(90);
@@ -35,6 +37,10 @@ final class DatabaseUrl {
         isPostgres = url.group(1).equals("postgresql");
         name = url.group(2);
         parameters = url.group(3) == null ? List.of() : List.of(url.group(3).split("&", -1));
+        if (!parameters.stream().allMatch(PARAMETER.asMatchPredicate())) {
+            throw new IllegalArgumentException("--fence has a malformed parameter; allowed: NAME=VALUE, separated by &."
+                    + " Put the password in " + PASSWORD_VARIABLE);
+        }
     }
 
     Connection connect() throws SQLException {

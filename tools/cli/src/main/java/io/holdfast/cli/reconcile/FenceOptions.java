@@ -26,10 +26,10 @@ public final class FenceOptions {
             + DatabaseUrl.PASSWORD_VARIABLE + ".")
     private List<String> urls = new ArrayList<>();
 
-    @Option(names = "--fence-table", paramLabel = "TABLE", description = "The fence table (default: holdfast_fence, if it exists).")
+    @Option(names = "--fence-table", paramLabel = "TABLE", description = "The fence table, or none (default: holdfast_fence, if it exists).")
     private @Nullable String fenceTable;
 
-    @Option(names = "--barrier-table", paramLabel = "TABLE", description = "dtm's barrier table (default: dtm_barrier.barrier, if it exists).")
+    @Option(names = "--barrier-table", paramLabel = "TABLE", description = "dtm's barrier table, or none (default: dtm_barrier.barrier, if it exists).")
     private @Nullable String barrierTable;
 
     @Option(names = "--fence-grace", paramLabel = "DURATION", description = "Ignores rows and transactions that changed within this time (default: 1m).")

@@ -8,7 +8,9 @@ import io.holdfast.fence.internal.SqlErrors;
 import io.holdfast.fence.internal.routing.RoutingTargets;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +43,25 @@ record ParticipantDatabase(DatabaseUrl url, Connection connection, Dialect diale
     }
 
     /** MariaDB denies access to a table whether it exists or not. */
-    static boolean isInvisible(SQLException e) {
+    private static boolean isInvisible(SQLException e) {
         return SqlErrors.isMissingTable(e) || "42000".equals(e.getSQLState());
+    }
+
+    boolean hasInAnySchema(String table) throws SQLException {
+        try (ResultSet tables = connection.getMetaData().getTables(connection.getCatalog(), null,
+                table.substring(table.indexOf('.') + 1), null)) {
+            return tables.next();
+        }
+    }
+
+    boolean hidesRowsOf(String table) throws SQLException {
+        if (dialect != Dialect.POSTGRESQL) {
+            return false;
+        }
+        try (Statement select = connection.createStatement();
+                ResultSet row = select.executeQuery("select 1 where row_security_active(" + literal(table) + ")")) {
+            return row.next();
+        }
     }
 
     /** A literal that means the same in every SQL mode, and is safe to print. */

@@ -10,9 +10,9 @@ import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.internal.xa.XaDatabase;
 import io.holdfast.fence.internal.xa.XaDecision;
 import io.holdfast.fence.internal.xa.Xid;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +24,6 @@ import java.util.regex.Pattern;
 record PreparedBranch(ParticipantDatabase database, Xid xid) {
 
     private static final Pattern NATIVE_NAME = Pattern.compile("[\\w.:@/~-]+ [\\w.:@/~-]+@([a-z0-9]{16})?");
-    private static final Pattern DTM_NAME = Pattern.compile("[\\w.:@/-]+-(\\d\\d)+");
 
     static List<PreparedBranch> listIn(ParticipantDatabase database) throws SQLException {
         return XaDatabase.listPrepared(database.connection()).stream().map(xid -> new PreparedBranch(database, xid))
@@ -42,22 +41,24 @@ record PreparedBranch(ParticipantDatabase database, Xid xid) {
     }
 
     String name() {
-        return xid.branch().isEmpty() ? xid.gid() : xid.gid() + " " + xid.branch();
-    }
-
-    boolean isRecognized() {
-        return isNative() || DTM_NAME.matcher(name()).matches();
+        String name = xid.branch().isEmpty() ? xid.gid() : xid.gid() + " " + xid.branch();
+        // MariaDB's names are listed byte by byte.
+        return database.dialect() == Dialect.MARIADB
+                ? new String(name.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)
+                : name;
     }
 
     private boolean isNative() {
         return NATIVE_NAME.matcher(name()).matches();
     }
 
-    /** Requires a recognized name. */
+    /** The gid that the name suggests. */
     String gid(Map<String, String> gidsByDigest) {
-        return isNative()
-                ? gidsByDigest.getOrDefault(xid.gid(), xid.gid())
-                : name().substring(0, name().lastIndexOf('-'));
+        if (isNative()) {
+            return gidsByDigest.getOrDefault(xid.gid(), xid.gid());
+        }
+        int separator = name().lastIndexOf('-');
+        return separator > 0 ? name().substring(0, separator) : name();
     }
 
     /** Behind a routing data source, that of the default database. */
@@ -65,51 +66,41 @@ record PreparedBranch(ParticipantDatabase database, Xid xid) {
         return xid.branch().substring(xid.branch().lastIndexOf('@') + 1);
     }
 
-    /** MariaDB also lists the branches of its other databases, which may use another coordinator. */
-    boolean mayBeForeign() {
-        return database.dialect() == Dialect.MARIADB && isNative() && !fenceId().equals(database.fenceId());
-    }
-
-    /** The call that a finished transaction has left undone; empty unless it is certain that the call applies to this branch. */
-    Optional<StoredTransaction.PhaseTwo> missingCall(StoredTransaction transaction) {
-        if (!transaction.isFinishedBy(Instant.MAX) || !transaction.isTcc()) {
-            return Optional.empty();
+    /** Why the branch needs a manual review; empty only if the transaction's decision provably applies to it. */
+    Optional<String> doubt(StoredTransaction transaction) {
+        if (!isNative()) {
+            return Optional.of("A dtm name identifies neither the database nor the coordinator, so the branch may belong to another"
+                    + " transaction. After a restore, the decision may also differ from the original one.");
         }
-        if (isNative()) {
-            return transaction
-                    .phaseTwo(id -> xid.equals(Xid.of(new BranchCall(transaction.gid(), id, Operation.TRY), fenceId())))
-                    .filter(this::ranHere);
+        return transaction.doubt(call(transaction).orElse(null), database.fenceId());
+    }
+
+    private Optional<StoredTransaction.PhaseTwo> call(StoredTransaction transaction) {
+        return transaction
+                .phaseTwo(id -> xid.equals(Xid.of(new BranchCall(transaction.gid(), id, Operation.TRY), fenceId())))
+                .filter(call -> {
+                    BranchAddress address = BranchAddress.tryParse(call.url());
+                    return address == null || address.fence().equals(fenceId());
+                });
+    }
+
+    /** Commits or rolls back, and verifies the result. A rollback also leaves the fence row that rejects a late Try. */
+    Decision complete(StoredTransaction transaction) throws SQLException, ClientException {
+        Optional<String> doubt = doubt(transaction);
+        if (doubt.isPresent()) {
+            throw new ClientException("nothing was changed: " + name() + " needs a manual review. " + doubt.get());
         }
-        // Without a fence, a duplicate request can prepare a branch again after it was committed.
-        return transaction.phaseTwo(id -> transaction.isXa() && name().equals(transaction.gid() + "-" + id))
-                .filter(call -> call.decision() == Decision.CANCEL || !call.isAcknowledged());
-    }
-
-    private boolean ranHere(StoredTransaction.PhaseTwo call) {
-        BranchAddress address = BranchAddress.tryParse(call.url());
-        String expected = address == null || address.route().isEmpty() ? database.fenceId() : address.fence();
-        return call.mayUse(database.fenceId()) && fenceId().equals(expected);
-    }
-
-    /** Commits or rolls back, and verifies the result. A native rollback also leaves the fence row that rejects a late Try. */
-    void complete(String gid, StoredTransaction.PhaseTwo call) throws SQLException {
+        StoredTransaction.PhaseTwo call = call(transaction).orElseThrow();
         Connection connection = database.connection();
-        boolean commits = call.decision() == Decision.CONFIRM;
-        if (isNative()) {
-            FenceResult result = new XaDecision(XaDatabase.of(connection), xid, database.fence(),
-                    new BranchCall(gid, call.branchId(), commits ? Operation.CONFIRM : Operation.CANCEL))
-                    .applyOn(connection);
-            if (!result.isSuccess()) {
-                throw new SQLException("the fence row contradicts the decision: " + result);
-            }
-        } else {
-            String verb = commits ? "commit " : "rollback ";
-            XaDatabase.execute(connection,
-                    (database.dialect() == Dialect.POSTGRESQL ? verb + "prepared " : "xa " + verb)
-                            + database.literal(name()));
+        Operation operation = call.decision() == Decision.CONFIRM ? Operation.CONFIRM : Operation.CANCEL;
+        FenceResult result = new XaDecision(XaDatabase.of(connection), xid, database.fence(),
+                new BranchCall(transaction.gid(), call.branchId(), operation)).applyOn(connection);
+        if (!result.isSuccess()) {
+            throw new SQLException("the fence row contradicts the decision: " + result);
         }
         if (XaDatabase.listPrepared(connection).contains(xid)) {
             throw new SQLException("the branch is still prepared");
         }
+        return call.decision();
     }
 }

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs the checks on each database. Whatever cannot be read makes its result incomplete. */
 final class Reconciliation {
 
+    /** States that a table is not used, which a MariaDB user without access to it cannot find out. */
+    private static final String NONE = "none";
+
     private final ServerClient client;
     private final FenceSettings tables;
     /** The tables that the user has named, which must exist. */
@@ -44,7 +47,7 @@ final class Reconciliation {
                 TransactionLookup coordinator = new TransactionLookup(client);
                 boolean hasFence = check(new ReservationTable.Native(database), coordinator);
                 boolean hasBarrier = check(new ReservationTable.Barrier(database, tables.barrierTable()), coordinator);
-                if (!hasFence && !hasBarrier) {
+                if (!hasFence && !hasBarrier && !required.equals(List.of(NONE, NONE))) {
                     reservations.incomplete(url + ": neither " + tables.table() + " nor " + tables.barrierTable()
                             + " could be read. Check the URL, --fence-table and --barrier-table.");
                 }
@@ -54,20 +57,30 @@ final class Reconciliation {
                 prepared.incomplete(url.describe(e));
             }
         }
+        if (required.equals(List.of(NONE, NONE))) {
+            reservations.skip("Both tables are excluded.");
+        }
         return List.of(reservations.build(), prepared.build());
     }
 
     /** Returns whether the table was read. */
     private boolean check(ReservationTable table, TransactionLookup coordinator)
-            throws ClientException, InterruptedException {
+            throws SQLException, ClientException, InterruptedException {
+        String name = table.layout().table();
+        ParticipantDatabase database = table.database();
+        if (name.equals(NONE)) {
+            return false;
+        }
         try {
             new ReservationCheck(table, coordinator, grace, reservations).run();
+            if (database.hidesRowsOf(name)) {
+                reservations.incomplete(database.url() + ": row security may hide rows of " + name + " from this user.");
+            }
             return true;
         } catch (SQLException e) {
-            if (required.contains(table.layout().table()) || !ParticipantDatabase.isInvisible(e)) {
-                reservations.incomplete(table.database().url().describe(e));
-            } else if (!SqlErrors.isMissingTable(e)) {
-                reservations.skip(table.database().url().describe(e));
+            if (required.contains(name) || !SqlErrors.isMissingTable(e) || database.hasInAnySchema(name)) {
+                reservations.incomplete(database.url().describe(e) + ". Grant access to " + name
+                        + ", or set --fence-table or --barrier-table to its qualified name, or to none if it is not used.");
             }
             return false;
         }

@@ -1,7 +1,6 @@
 package io.holdfast.cli.reconcile;
 
 import io.holdfast.api.Decision;
-import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.fence.internal.BranchState;
 import io.holdfast.fence.internal.FenceIds;
@@ -12,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 record ReservationCheck(ReservationTable table, TransactionLookup coordinator, Duration grace,
         CheckResult.Builder result) {
 
-    /** A row that precedes its transaction by more belongs to an earlier use of the gid. */
-    private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
-
     private record Suspect(OpenRow row, Instant changedAt, @Nullable StoredTransaction transaction) {}
 
     void run() throws SQLException, ClientException, InterruptedException {
@@ -37,13 +34,12 @@ record ReservationCheck(ReservationTable table, TransactionLookup coordinator, D
         }
         Set<OpenRow> stillOpen = table.openRows().stream().map(OpenRow::withoutAge).collect(Collectors.toSet());
         String fenceId = FenceIds.find(table.layout(), table.database().connection());
-        Instant historyStart = isBarrier() && coordinator.seesAllTenants() ? coordinator.historyStart() : Instant.MIN;
         for (Suspect suspect : suspects) {
             if (!stillOpen.contains(suspect.row().withoutAge())) {
                 continue;
             }
             if (suspect.transaction() == null) {
-                reportUnknown(suspect, historyStart);
+                reportUnknown(suspect);
             } else {
                 reportFinished(suspect, suspect.transaction(), fenceId);
             }
@@ -58,8 +54,8 @@ record ReservationCheck(ReservationTable table, TransactionLookup coordinator, D
         }
         List<Suspect> suspects = new ArrayList<>();
         for (OpenRow row : rows) {
-            // A row from another time zone can have a negative age.
-            if (row.age().abs().compareTo(grace) >= 0) {
+            // A barrier's timestamp is in the unknown time zone of its writer, so it never excuses a row.
+            if (table instanceof ReservationTable.Barrier || row.age().abs().compareTo(grace) >= 0) {
                 StoredTransaction transaction = coordinator.find(row.gid());
                 if (transaction == null || transaction.isFinishedBy(now.minus(grace))) {
                     suspects.add(new Suspect(row, now.minus(row.age()), transaction));
@@ -69,13 +65,10 @@ record ReservationCheck(ReservationTable table, TransactionLookup coordinator, D
         return suspects;
     }
 
-    private void reportUnknown(Suspect suspect, Instant historyStart) {
+    private void reportUnknown(Suspect suspect) {
         if (!coordinator.seesAllTenants()) {
             result.incomplete(location()
                     + ": this token cannot see the transactions of some open rows. Use a viewer token without a tenant.");
-        } else if (suspect.changedAt().isBefore(historyStart)) {
-            result.skip(location()
-                    + ": some Trys without a Confirm or Cancel row predate the coordinator's history, and cannot be verified.");
         } else {
             report(suspect.row(), "is unknown to this coordinator",
                     "If another coordinator uses this database, look it up there. Otherwise it has expired or was lost in a restore, and"
@@ -86,23 +79,19 @@ record ReservationCheck(ReservationTable table, TransactionLookup coordinator, D
     private void reportFinished(Suspect suspect, StoredTransaction transaction, @Nullable String fenceId) {
         OpenRow row = suspect.row();
         StoredTransaction.PhaseTwo call = transaction.phaseTwo(row.branchId()::equals).orElse(null);
-        if (call != null && call.url().isEmpty() && row.state() == BranchState.TRIED) {
-            // The branch was registered without this operation.
+        if (call != null && call.url().isEmpty() && call.decision() == Decision.CONFIRM && row.state() == BranchState.TRIED) {
+            // The branch was registered without a Confirm, so its Try is final.
             return;
         }
-        if (call != null && call.isAcknowledged() && isBarrier() && !BranchAddress.hasScheme(call.url())) {
-            result.skip(location()
-                    + ": some acknowledged Confirms or Cancels have no row. Their handlers may not use the barrier,"
-                    + " so they cannot be verified.");
-        } else if (row.branchId().equals(MessageMarkers.BRANCH_ID) && !transaction.isTcc()) {
+        Optional<String> doubt = transaction.doubt(call, fenceId);
+        if (row.branchId().equals(MessageMarkers.BRANCH_ID) && !transaction.isTcc()) {
             report(row, transaction.describe(),
                     "The sender of this message has committed. Check whether its receivers have processed it.");
-        } else if (call == null || !call.mayUse(fenceId)
-                || suspect.changedAt().isBefore(transaction.createdAt().minus(CLOCK_TOLERANCE))) {
-            report(row, transaction.describe(),
-                    "No decision is recorded for this row: the transaction has none, or the row comes from"
-                            + " another database or another use of the gid. Determine the outcome from the other participants.");
-        } else if (row.state() != BranchState.TRIED || !transaction.isTcc()) {
+        } else if (call == null || doubt.isPresent() || !transaction.wasOpenAt(suspect.changedAt())
+                || !row.barrierId().equals(OpenRow.FIRST_BARRIER)) {
+            report(row, transaction.describe(), doubt.orElse("The row may come from another use of the gid.")
+                    + " Determine the outcome from the business data of all participants; see docs/operations/reconciliation.md.");
+        } else if (row.state() != BranchState.TRIED) {
             report(row, transaction.describe(),
                     "An operation was interrupted, and may be partly applied. Review the business data.");
         } else {
@@ -117,13 +106,9 @@ record ReservationCheck(ReservationTable table, TransactionLookup coordinator, D
     }
 
     private void report(OpenRow row, String outcome, String advice) {
-        result.find(row.gid(), "Branch " + row.branchId() + " is still " + row.state().column() + " in " + location()
+        String barrier = row.barrierId().equals(OpenRow.FIRST_BARRIER) ? "" : " (barrier " + row.barrierId() + ")";
+        result.find(row.gid(), "Branch " + row.branchId() + barrier + " is still " + row.state().column() + " in " + location()
                 + ", but the transaction " + outcome + ".", advice);
-    }
-
-    /** A dtm participant may use the barrier in its Try only, so there a missing row does not prove an open reservation. */
-    private boolean isBarrier() {
-        return table instanceof ReservationTable.Barrier;
     }
 
     private String location() {

@@ -25,7 +25,7 @@ sealed interface ReservationTable {
 
     OwnTable layout();
 
-    /** Selects gid, branch id, state and age in milliseconds, oldest first. */
+    /** Selects gid, branch id, state, age in milliseconds and barrier id, oldest first. */
     String openRowsSql();
 
     /** Records phase 2 of a tried branch. It changes one row, or none if phase 2 is already recorded. */
@@ -41,7 +41,7 @@ sealed interface ReservationTable {
                 while (rows.next()) {
                     open.add(new OpenRow(ids.id(rows.getString(1)), ids.id(rows.getString(2)),
                             BranchState.valueOf(rows.getString(3).toUpperCase(Locale.ROOT)),
-                            Duration.ofMillis(rows.getLong(4))));
+                            Duration.ofMillis(rows.getLong(4)), String.valueOf(rows.getString(5))));
                 }
             }
         }
@@ -58,7 +58,7 @@ sealed interface ReservationTable {
 
         @Override
         public String openRowsSql() {
-            return "select gid, branch_id, state, " + database.nowMillisSql() + " - changed_at_millis from "
+            return "select gid, branch_id, state, " + database.nowMillisSql() + " - changed_at_millis, '" + OpenRow.FIRST_BARRIER + "' from "
                     + layout().table()
                     + " where state in ('tried', 'trying', 'cancelling', 'running') order by changed_at_millis";
         }
@@ -88,7 +88,7 @@ sealed interface ReservationTable {
                     ? "floor(extract(epoch from now() - t.create_time))"
                     : "timestampdiff(second, t.create_time, now())";
             return "select t.gid, t.branch_id, case t.reason when 'try' then 'tried' else t.reason end, " + seconds
-                    + " * 1000"
+                    + " * 1000, t.barrier_id"
                     + withoutPhaseTwo()
                     + " and t.op in ('try', 'action') and t.reason in ('try', 'trying', 'cancelling', 'running')"
                     + " order by t.create_time";
@@ -102,12 +102,14 @@ sealed interface ReservationTable {
                     + " select t.trans_type, t.gid, t.branch_id, t.barrier_id, " + operation + ", " + operation
                     + ", now(), now()"
                     + withoutPhaseTwo() + " and t.reason = 'try' and t.gid = " + database.literal(row.gid())
-                    + " and t.branch_id = " + database.literal(row.branchId());
+                    + " and t.branch_id = " + database.literal(row.branchId())
+ + " and t.barrier_id = " + database.literal(row.barrierId());
         }
 
         private String withoutPhaseTwo() {
-            return " from " + table + " t where t.barrier_id = '01' and not exists (select 1 from " + table
-                    + " e where e.gid = t.gid and e.branch_id = t.branch_id and e.op in ('confirm', 'cancel', 'compensate'))";
+            return " from " + table + " t where not exists (select 1 from " + table
+                    + " e where e.gid = t.gid and e.branch_id = t.branch_id and e.barrier_id = t.barrier_id"
+ + " and e.reason <> 'running' and e.op in ('confirm', 'cancel', 'compensate'))";
         }
     }
 }

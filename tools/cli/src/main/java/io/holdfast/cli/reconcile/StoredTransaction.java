@@ -4,28 +4,35 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
-import io.holdfast.api.TransactionKind;
 import io.holdfast.api.internal.BranchAddress;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction as the coordinator reports it. */
-record StoredTransaction(JsonNode json) {
+/**
+ * A transaction as the coordinator reports it.
+ *
+ * @param intactSince a transaction that began before this time may have lost its original decision in a restore
+ */
+record StoredTransaction(JsonNode json, Instant intactSince) {
+
+    /** Between the clocks of different hosts. */
+    private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
 
     /** The call that carries out the decision for one branch. */
     record PhaseTwo(String branchId, Decision decision, String url, boolean isAcknowledged) {
 
-        /** False if the branch ran in another database, of which this one may be a copy. A URL does not identify a database. */
-        boolean mayUse(@Nullable String fenceId) {
+        /** Whether the address names this fence. An HTTP or gRPC URL does not identify a database. */
+        private boolean names(@Nullable String fenceId) {
             BranchAddress address = BranchAddress.tryParse(url);
-            if (address == null) {
-                return true;
+            if (address == null || fenceId == null) {
+                return false;
             }
             return address.route().isEmpty()
-                    ? address.fence().isEmpty() || address.fence().equals(fenceId)
+                    ? address.fence().equals(fenceId)
                     : address.route().startsWith(fenceId + "-");
         }
     }
@@ -34,15 +41,33 @@ record StoredTransaction(JsonNode json) {
         return json.path("gid").asText();
     }
 
-    boolean isXa() {
-        return json.path("kind").asText().equals(TransactionKind.XA.wireName());
-    }
-
     boolean isTcc() {
         return json.path("mode").asText().equalsIgnoreCase(Mode.TCC.name());
     }
 
-    Instant createdAt() {
+    /** False for the time of a row that another use of the gid has written. */
+    boolean wasOpenAt(Instant time) {
+        return !time.isBefore(createdAt().minus(CLOCK_TOLERANCE)) && !isFinishedBy(time.minus(CLOCK_TOLERANCE));
+    }
+
+    /** Why a call must not be applied to the database of this fence without a review. Every repair requires an empty result. */
+    Optional<String> doubt(@Nullable PhaseTwo call, @Nullable String fenceId) {
+        if (call == null || !isTcc() || !isFinishedBy(Instant.MAX)) {
+            return Optional.of("The transaction has no final Confirm or Cancel for this branch.");
+        }
+        if (createdAt().minus(CLOCK_TOLERANCE).isBefore(intactSince)) {
+            return Optional.of("The transaction may predate a restore, so its original decision may have been the opposite.");
+        }
+        if (call.isAcknowledged()) {
+            return Optional.of("The participant acknowledged the call, so this may be a duplicate, a lost write, another use of"
+                    + " the gid, or a handler that does not use the fence.");
+        }
+        return call.names(fenceId)
+                ? Optional.empty()
+                : Optional.of("The branch's address does not name this database, which another coordinator may use with the same gid.");
+    }
+
+    private Instant createdAt() {
         return Instant.parse(json.path("createdAt").asText());
     }
 

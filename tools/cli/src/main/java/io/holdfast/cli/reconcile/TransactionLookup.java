@@ -6,6 +6,7 @@ import io.holdfast.api.Ids;
 import io.holdfast.api.State;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
+import io.holdfast.server.health.NodeChecks;
 import io.holdfast.server.worker.WorkerEndpoints;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,10 +25,22 @@ final class TransactionLookup {
 
     private final ServerClient client;
     private final boolean seesAllTenants;
+    private final Instant intactSince;
 
     TransactionLookup(ServerClient client) throws ClientException, InterruptedException {
         this.client = client;
         seesAllTenants = isServerWide(client);
+        intactSince = seesAllTenants ? intactSince(client.get("/api/v1/nodes")) : Instant.MAX;
+    }
+
+    /** The time of a restore is not stored, but it precedes the start of every node that runs on its data. */
+    private static Instant intactSince(JsonNode cluster) {
+        if (!NodeChecks.mayBeRestored(cluster)) {
+            return Instant.MIN;
+        }
+        return cluster.path("nodes").valueStream().filter(node -> node.path("leader").asBoolean() && node.has("time"))
+                .map(node -> Instant.parse(node.path("time").asText()).minusSeconds(node.path("uptimeSeconds").asLong()))
+                .findAny().orElse(Instant.MAX);
     }
 
     private static boolean isServerWide(ServerClient client) throws ClientException, InterruptedException {
@@ -54,7 +67,7 @@ final class TransactionLookup {
     @Nullable
     StoredTransaction find(String gid) throws ClientException, InterruptedException {
         try {
-            return new StoredTransaction(client.get(TRANSACTIONS + "/~?gid=" + ServerClient.encoded(gid)));
+            return new StoredTransaction(client.get(TRANSACTIONS + "/~?gid=" + ServerClient.encoded(gid)), intactSince);
         } catch (ClientException e) {
             if (e.code().equals(ErrorCode.NOT_FOUND.wireName())
                     || e.code().equals(ErrorCode.INVALID.wireName()) && !Ids.gidProblem(gid).isEmpty()) {
@@ -62,12 +75,6 @@ final class TransactionLookup {
             }
             throw e;
         }
-    }
-
-    /** A time after which no confirmed transaction has expired, because one that finished then is still stored. */
-    Instant historyStart() throws ClientException, InterruptedException {
-        JsonNode oldest = client.get(TRANSACTIONS + "?state=CONFIRMED&limit=1").at("/transactions/0/finishedAt");
-        return oldest.isTextual() ? Instant.parse(oldest.asText()) : Instant.MAX;
     }
 
     /** The gids of the unfinished and the manually settled transactions. */

@@ -29,7 +29,7 @@ record XaCheck(ParticipantDatabase database, TransactionLookup coordinator, Dura
         Map<String, String> gids = PreparedBranch.gidsByDigest(prepared, coordinator);
         List<Suspect> suspects = new ArrayList<>();
         for (PreparedBranch branch : prepared) {
-            StoredTransaction transaction = branch.isRecognized() ? coordinator.find(branch.gid(gids)) : null;
+            StoredTransaction transaction = coordinator.find(branch.gid(gids));
             if (transaction == null || transaction.isFinishedBy(finishedBy)) {
                 suspects.add(new Suspect(branch, transaction));
             }
@@ -44,24 +44,20 @@ record XaCheck(ParticipantDatabase database, TransactionLookup coordinator, Dura
     private void report(Suspect suspect) {
         PreparedBranch branch = suspect.branch();
         StoredTransaction transaction = suspect.transaction();
-        StoredTransaction.PhaseTwo call = transaction == null ? null : branch.missingCall(transaction).orElse(null);
+        String doubt = transaction == null ? null : branch.doubt(transaction).orElse(null);
         String problem = "The branch is prepared at " + database.url() + " and holds its locks, but the transaction ";
-        if (!branch.isRecognized() || call == null && branch.mayBeForeign()) {
-            result.skip(
-                    database.url() + ": prepared transactions of other databases or other software were not checked.");
-        } else if (transaction == null && !coordinator.seesAllTenants()) {
+        if (transaction == null && !coordinator.seesAllTenants()) {
             result.incomplete(database.url() + ": this token cannot see the transactions of some prepared branches."
                     + " Use a viewer token without a tenant.");
         } else if (transaction == null) {
             result.find(branch.name(),
                     problem + (branch.xid().hasGidDigest() ? "has finished or " : "")
                             + "is unknown to this coordinator.",
-                    "If another coordinator uses this database, look it up there. Otherwise determine the outcome from the other"
+                    "If another coordinator or other software uses this database server, look it up there. Otherwise determine the outcome from the other"
                             + " participants before you commit or roll back: they may have committed.");
-        } else if (call == null) {
+        } else if (doubt != null) {
             result.find(branch.name(), problem + transaction.describe() + ".",
-                    "No recorded decision certainly applies to this branch, which may be a duplicate or belong to another database."
-                            + " Compare the business data of all participants before you commit or roll back.");
+                    doubt + " Compare the business data of all participants before you commit or roll back.");
         } else {
             result.find(branch.name(), problem + transaction.describe() + ".",
                     "Apply the decision, unless its effect was already corrected manually. If the database requires a password, set "

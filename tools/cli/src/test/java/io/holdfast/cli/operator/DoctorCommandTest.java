@@ -34,6 +34,8 @@ class DoctorCommandTest {
             "--settings=s --move=m | --move cannot be combined",
             "--ignore=R2 | names no risk", "--unused-for=0s | allowed: 1s to 365d",
             "--rejecting-for=soon | not a duration",
+            "--fence=jdbc:mariadb://127.0.0.1:0/d?user=a;password=X | malformed parameter",
+            "--fence=jdbc:postgresql://127.0.0.1:0/d?user=a?password=X | malformed parameter",
             "--prometheus=. | a regular file", "--bundle=absent/b.zip | an existing directory"})
     void rejectsInvalidOptions(String options, String message) throws IOException {
         assertThat(runWithoutServer(options.split(" ", -1))).isEqualTo(2);
