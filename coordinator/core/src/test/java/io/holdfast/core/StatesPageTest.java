@@ -60,7 +60,9 @@ class StatesPageTest {
 
             - `needsAttention` is set after two minutes of logical time without progress, or after a call has failed ten times. Retries
               continue, and any progress clears the flag. It is not set for an undecided TCC whose caller has sent a heartbeat in the last
-              30 seconds, for a message that is waiting for its delay, or before a callback is due.
+              30 seconds, for a message that is waiting for its delay, or before a callback is due. A planned wait clears the flag, and the two
+              minutes start at its end. A wait is planned if every pending call is an action that requested a delay of more than one minute, unless
+              waits and failed attempts alternate.
             - `paused` means that an operator has suspended the calls. Responses to calls in flight still count, and the deadline can still
               expire. Pending calls wait for `resume`. A paused transaction is not reported as needing attention.
 

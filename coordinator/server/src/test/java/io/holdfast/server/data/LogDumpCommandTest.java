@@ -54,7 +54,8 @@ class LogDumpCommandTest {
                 "two: attention needed: ten attempts failed", "-: tick", "two: operator ann: settle: as agreed",
                 "two: action of branch 0: failed: sold out", "-: heartbeat of three", "-: activate version 1",
                 "-: store topics/paid: 3 characters", "three: bind branch 01 to branch:stock@a",
-                "three: prepare, callback http://a/check", "three: owner decides cancel: rolled back",
+                "three: prepare, callback http://a/check", "three: wait planned: 61000 ms",
+                "three: owner decides cancel: rolled back",
                 "four: record action of step 01: succeeded");
         assertThat(lines.get(1)).startsWith("2", "20", "2023-11-14T22:13:20.002Z");
         assertThat(err.toString()).isEmpty();

@@ -31,7 +31,7 @@ final class SampleLog {
     static final byte[] PAYLOAD = {0, -1, 'x'};
     static final int ENTRIES = 12;
     /** One entry holds two commands, one holds three. */
-    static final int LINES = ENTRIES + 7;
+    static final int LINES = ENTRIES + 8;
     private static final long FIRST_WALL_MILLIS = 1_700_000_000_000L;
     private static final FileLogOptions SMALL = new FileLogOptions(64 << 10, 4, 1 << 20);
 
@@ -58,6 +58,7 @@ final class SampleLog {
         append(log, ENTRIES, new Command.Heartbeat(List.of("three")), new Command.Activate(1),
                 new Command.PutValue("topics", "paid", "[1]", 0), new Command.Bind("three", "01", "branch:stock@a"),
                 new Command.Prepare("three", new Callback("http://a/check", 1), List.of()),
+                new Command.WaitPlanned("three", List.of(0), 61_000),
                 Command.Resolve.cancel("three", TransactionKind.TCC, "rolled back"),
                 new Command.RecordStep("four", new WorkflowStep("01", WorkflowStep.Phase.ACTION, true), Payload.EMPTY));
         return log;

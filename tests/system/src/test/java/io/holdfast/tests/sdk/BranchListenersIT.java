@@ -1,5 +1,6 @@
 package io.holdfast.tests.sdk;
 
+import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,7 +58,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Timeout(300)
 class BranchListenersIT {
 
-    private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable String> TENANT = new ThreadLocal<>();
     private static final Map<String, Runnable> JOBS = new ConcurrentHashMap<>();
     private static final List<String> DONE = new CopyOnWriteArrayList<>();
     private static final Deque<Runnable> CLEAN_UP = new ArrayDeque<>();
@@ -137,12 +138,12 @@ class BranchListenersIT {
     static class ThreadTenants implements TenantSource {
 
         @Override
-        public String tenant() {
+        public @Nullable String tenant() {
             return TENANT.get();
         }
 
         @Override
-        public <T> T callAs(String tenant, Callable<T> work) throws Exception {
+        public <T extends @Nullable Object> T callAs(@Nullable String tenant, Callable<T> work) throws Exception {
             String before = TENANT.get();
             TENANT.set(tenant);
             try {
@@ -162,7 +163,7 @@ class BranchListenersIT {
         DataSource router() {
             AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
                 @Override
-                protected Object determineCurrentLookupKey() {
+                protected @Nullable Object determineCurrentLookupKey() {
                     return TENANT.get();
                 }
             };
@@ -304,7 +305,7 @@ class BranchListenersIT {
         assertThat(DONE).containsOnlyOnce(jobs);
     }
 
-    private static void inBranch(String tenant, Runnable action) {
+    private static void inBranch(@Nullable String tenant, Runnable action) {
         String name = UUID.randomUUID().toString();
         JOBS.put(name, action);
         as(tenant, () -> saga(name)).run();
@@ -315,7 +316,7 @@ class BranchListenersIT {
         holdfast.saga().then(holdfast.branch(Job.class)::run, job).start();
     }
 
-    private static Runnable as(String tenant, Runnable work) {
+    private static Runnable as(@Nullable String tenant, Runnable work) {
         return () -> {
             try {
                 new ThreadTenants().callAs(tenant, Executors.callable(work));
