@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("extended")
 class RouteServerIT {
 
     enum Client {
@@ -137,7 +138,6 @@ class RouteServerIT {
     }
 
     @Test
-    @Tag("extended")
     void theIndexStandsInForAHangingOrDeadEngineAcrossRestarts() throws Exception {
         old.gids.add(gid);
         proxy.start();
@@ -225,7 +225,6 @@ class RouteServerIT {
     }
 
     @Test
-    @Tag("extended")
     void aSubmitThatMayStillArriveBlocksOtherInstances() throws Exception {
         old.gids.add(gid);
         old.respondWith(504, "");
@@ -372,7 +371,6 @@ class RouteServerIT {
     }
 
     @Test
-    @Tag("extended")
     void drainingCompletesARequestInProgress() throws Exception {
         proxy.start();
         CompletableFuture<Void> received = new CompletableFuture<>();
@@ -478,7 +476,6 @@ class RouteServerIT {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("extended")
     void aFailureAfterAWaitNeedsConfirmationByTheStoredTransaction(Client client) throws Exception {
         proxy.rules("{}");
         proxy.start();
@@ -497,7 +494,6 @@ class RouteServerIT {
     }
 
     @Test
-    @Tag("extended")
     void aTakeoverDuringTheFirstWaitIsNotAFailure() throws Exception {
         proxy.rules("{}");
         proxy.start();
@@ -513,7 +509,6 @@ class RouteServerIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"dtm", "holdfast"})
-    @Tag("extended")
     void theIndexProvesNothingIfTheEngineFailedDuringAShortOutageOfTheProxy(String fallback) throws Exception {
         createTables();
         old.close();

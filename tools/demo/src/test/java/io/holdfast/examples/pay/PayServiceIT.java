@@ -1,5 +1,6 @@
 package io.holdfast.examples.pay;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.examples.fault.PlantedBug;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class PayServiceIT {
     private static final AtomicLong USERS = new AtomicLong();
 
