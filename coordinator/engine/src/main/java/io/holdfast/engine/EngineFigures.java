@@ -39,7 +39,8 @@ public record EngineFigures(Transactions transactions, Storage storage, Calls ca
      * @param restored           whether the data descends from a restored backup
      */
     public record Storage(long sequence, int waiting, long logFreeBytes, long logReservedBytes, long bytesSinceSnapshot,
-            long storeFreeBytes, long storeReservedBytes, long snapshots, long expired, long expiryAgeMillis, boolean restored) {}
+            long storeFreeBytes, long storeReservedBytes, long snapshots, long expired, long expiryAgeMillis,
+            boolean restored) {}
 
     /**
      * @param inFlight         calls to participants under way

@@ -207,7 +207,8 @@ public final class HttpServer implements AutoCloseable {
         workers.follow(settings);
         new WorkerService(workers).bind(builder);
         TokenUsage tokens = new TokenUsage(settings);
-        monitoring = new Monitoring(lifecycle, metrics.registry(), settings, tokens, config.token(), config.workers().isPaused());
+        monitoring = new Monitoring(lifecycle, metrics.registry(), settings, tokens, config.token(),
+                config.workers().isPaused());
         new MonitoringEndpoints(entrance, api, monitoring).bind(builder);
         health = new HealthReporter(config, settings, monitoring, workers, tracing, metrics.registry());
         new HealthReportEndpoint(entrance, health).bind(builder);

@@ -88,7 +88,8 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
             Bounds.timeRange("filter.", createdFromWallMillis, createdToWallMillis);
             if (states.isEmpty() && mode == null && kind == null && createdFromWallMillis == 0
                     && createdToWallMillis == 0
-                    && needsAttention == null && paused == null && errorContains.isEmpty() && target.isEmpty() && cause.isEmpty()) {
+                    && needsAttention == null && paused == null && errorContains.isEmpty() && target.isEmpty()
+                    && cause.isEmpty()) {
                 throw ApiProblem.field("filter", "empty", "at least one condition");
             }
             for (State state : states) {

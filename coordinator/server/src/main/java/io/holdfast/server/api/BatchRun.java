@@ -91,21 +91,25 @@ final class BatchRun {
         } else if (transaction.state().isFinished()) {
             exclude(gid, ErrorCode.WRONG_STATE, "the transaction is finished: state " + transaction.state());
             if (transaction.state() != State.CONFIRMED) {
-                notices.add(transaction.state() == State.CANCELLED ? Notice.Type.ENDED_CANCELLED : Notice.Type.ENDED_SETTLED, gid);
+                notices.add(transaction.state() == State.CANCELLED
+                        ? Notice.Type.ENDED_CANCELLED
+                        : Notice.Type.ENDED_SETTLED, gid);
             }
         } else if (!isEligible(transaction)) {
             exclude(gid, ErrorCode.WRONG_STATE,
                     "a decided or prepared transaction or a message cannot be cancelled: state " + transaction.state());
         } else {
             consequences.refusal(batch.order().action(), transaction)
-                    .ifPresentOrElse(message -> exclude(gid, ErrorCode.WRONG_STATE, message), () -> include(transaction));
+                    .ifPresentOrElse(message -> exclude(gid, ErrorCode.WRONG_STATE, message),
+                            () -> include(transaction));
         }
     }
 
     private void include(Transaction transaction) {
         OperatorAction action = batch.order().action();
         gids.add(transaction.gid());
-        boolean selectsPaused = batch.selection() instanceof BatchOrder.Filter filter && Boolean.TRUE.equals(filter.paused());
+        boolean selectsPaused = batch.selection() instanceof BatchOrder.Filter filter
+                && Boolean.TRUE.equals(filter.paused());
         if (action == OperatorAction.PAUSE && transaction.isPaused() && !selectsPaused) {
             alreadyPaused.add(transaction.gid());
             notices.add(Notice.Type.KEEPS_PAUSE, transaction.gid());
@@ -163,8 +167,10 @@ final class BatchRun {
             }
             if (filter.matches(transaction, page.calls().get(i))) {
                 consequences.refusal(batch.order().action(), transaction)
-                        .ifPresentOrElse(message -> notices.add(Notice.Type.SKIPPED_UNSAFE, transaction.gid()), () -> include(transaction));
-            } else if (!filter.errorContains().isEmpty() && transaction.isPaused() && filter.matchesTarget(transaction)) {
+                        .ifPresentOrElse(message -> notices.add(Notice.Type.SKIPPED_UNSAFE, transaction.gid()),
+                                () -> include(transaction));
+            } else if (!filter.errorContains().isEmpty() && transaction.isPaused()
+                    && filter.matchesTarget(transaction)) {
                 skippedPaused = true;
                 skippedPausedWithoutError |= transaction.branches().stream()
                         .allMatch(branch -> branch.lastError().isEmpty());
@@ -183,7 +189,8 @@ final class BatchRun {
                     + " transactions match now; nothing was changed, repeat the dry run", null, null);
         }
         List<String> submitted = gids.stream().filter(gid -> !alreadyPaused.contains(gid)).toList();
-        List<CompletableFuture<Reply>> replies = session.submitAll(submitted.stream().map(batch.order()::forGid).toList());
+        List<CompletableFuture<Reply>> replies = session
+                .submitAll(submitted.stream().map(batch.order()::forGid).toList());
         return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new)).thenApply(all -> {
             List<BatchOrder.Refusal> refused = new ArrayList<>();
             for (int i = 0; i < submitted.size(); i++) {

@@ -22,7 +22,8 @@ record CauseKey(Overview.Party waitsFor, String target, String errorPattern) {
 
     /** @param patterns {@link #pattern}, or a cache of it */
     static CauseKey of(Transaction transaction, Diagnosis diagnosis, UnaryOperator<String> patterns) {
-        return new CauseKey(partyOf(transaction), diagnosis.owedTarget(), patterns.apply(error(transaction, diagnosis)));
+        return new CauseKey(partyOf(transaction), diagnosis.owedTarget(),
+                patterns.apply(error(transaction, diagnosis)));
     }
 
     static String error(Transaction transaction, Diagnosis diagnosis) {
@@ -42,7 +43,8 @@ record CauseKey(Overview.Party waitsFor, String target, String errorPattern) {
 
     /** An empty id matches every transaction. */
     static boolean matches(String id, Transaction transaction, List<PendingCall> calls) {
-        return id.isEmpty() || of(transaction, Diagnosis.ofListed(transaction, calls), CauseKey::pattern).id().equals(id);
+        return id.isEmpty()
+                || of(transaction, Diagnosis.ofListed(transaction, calls), CauseKey::pattern).id().equals(id);
     }
 
     private static Overview.Party partyOf(Transaction transaction) {

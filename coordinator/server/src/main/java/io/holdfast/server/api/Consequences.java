@@ -46,11 +46,13 @@ public final class Consequences {
         if (action != OperatorAction.CANCEL) {
             return Optional.empty();
         }
-        List<String> risks = of(action, transaction).stream().filter(notice -> notice.severity() == Notice.Severity.UNSAFE)
+        List<String> risks = of(action, transaction).stream()
+                .filter(notice -> notice.severity() == Notice.Severity.UNSAFE)
                 .map(Notice::text).toList();
         return risks.isEmpty()
                 ? Optional.empty()
-                : Optional.of(String.join(" ", risks) + " To accept this and repair the data yourself, cancel this transaction"
+                : Optional.of(String.join(" ", risks)
+                        + " To accept this and repair the data yourself, cancel this transaction"
                         + " alone with --force (REST: \"force\": true)");
     }
 
@@ -105,7 +107,8 @@ public final class Consequences {
 
     private static void limitsOfCalls(Transaction transaction, Notices notices) {
         notices.addIf(transaction.terms().dueWallMillis() != 0, Type.DELAY_APPLIES);
-        notices.addIf(transaction.state() == State.RUNNING && transaction.terms().policy().retryLimit() > 0, Type.RETRY_LIMIT);
+        notices.addIf(transaction.state() == State.RUNNING && transaction.terms().policy().retryLimit() > 0,
+                Type.RETRY_LIMIT);
     }
 
     private static void pause(Transaction transaction, Notices notices) {
@@ -118,7 +121,8 @@ public final class Consequences {
         } else {
             notices.add(transaction.state() == State.TRYING ? Type.CALLER_CONTINUES : Type.CALLS_IN_PROGRESS);
         }
-        notices.addIf(transaction.state().isUndecided() && transaction.terms().deadlineAtMillis() != 0, Type.DEADLINE_APPLIES);
+        notices.addIf(transaction.state().isUndecided() && transaction.terms().deadlineAtMillis() != 0,
+                Type.DEADLINE_APPLIES);
         notices.add(Type.CHILDREN_CONTINUE);
     }
 
@@ -151,7 +155,9 @@ public final class Consequences {
     private void settle(Transaction transaction, Notices notices) {
         notices.add(Type.CALLS_STOP);
         Decision decision = Decisions.of(transaction);
-        notices.add(decision == null ? Type.STAYS_UNDECIDED : decision == Decision.CONFIRM ? Type.STAYS_CONFIRMED : Type.STAYS_CANCELLED);
+        notices.add(decision == null
+                ? Type.STAYS_UNDECIDED
+                : decision == Decision.CONFIRM ? Type.STAYS_CONFIRMED : Type.STAYS_CANCELLED);
         ManualRepair.describe(transaction, notices);
         unreversed(transaction, notices);
         boolean keepsPayloads = PayloadsAtEnd.areKept(transaction);

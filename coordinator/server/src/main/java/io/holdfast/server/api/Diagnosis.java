@@ -98,7 +98,8 @@ public final class Diagnosis {
             case COMPENSATING -> "decided to compensate; " + branchesDone(transaction) + " of "
                     + counted(started(), "action that may have run is", "actions that may have run are")
                     + (transaction.branches().stream().anyMatch(Reversibility::lacksReversal)
-                            ? " compensated or without a compensation" : " compensated");
+                            ? " compensated or without a compensation"
+                            : " compensated");
             case CONFIRMED -> "confirmed: all branches took effect";
             case CANCELLED -> cancelledText();
             case SETTLED_BY_HAND -> "settled by hand: an operator took over, and participants are no longer called";
@@ -106,11 +107,14 @@ public final class Diagnosis {
     }
 
     private String cancelledText() {
-        long remaining = transaction.branches().stream().filter(branch -> Reversibility.staysInEffect(transaction, branch)).count();
+        long remaining = transaction.branches().stream()
+                .filter(branch -> Reversibility.staysInEffect(transaction, branch)).count();
         if (remaining > 0) {
             return "cancelled, but " + counted((int) remaining, "branch", "branches") + " could not be reversed";
         }
-        return transaction.mode() == Mode.SAGA ? "cancelled: all compensations have run" : "cancelled: all branches were rolled back";
+        return transaction.mode() == Mode.SAGA
+                ? "cancelled: all compensations have run"
+                : "cancelled: all branches were rolled back";
     }
 
     private String doneOf(int all) {
@@ -372,8 +376,8 @@ public final class Diagnosis {
             case FAILED, ABANDONED -> throw new IllegalStateException("only an action can fail or be abandoned");
             case IDLE -> transaction.state() == State.COMPENSATING && branch.forward() != Progress.IDLE
                     && !Reversibility.lacksReversal(branch)
-                    ? "compensation is waiting for later steps to be compensated"
-                    : forwardText(branch, branchIndex, tcc);
+                            ? "compensation is waiting for later steps to be compensated"
+                            : forwardText(branch, branchIndex, tcc);
         };
     }
 
@@ -386,7 +390,9 @@ public final class Diagnosis {
             };
         }
         // The compensation of a Java workflow reverses only the steps that have an undo.
-        return tcc ? "cancelled" : BranchAddress.tryParse(branch.backwardUrl()) == null ? "compensated" : "compensation has run";
+        return tcc
+                ? "cancelled"
+                : BranchAddress.tryParse(branch.backwardUrl()) == null ? "compensated" : "compensation has run";
     }
 
     private String forwardText(Branch branch, int branchIndex, boolean tcc) {

@@ -28,9 +28,12 @@ final class ManualRepair {
             describeGoal(transaction, notices);
         }
         for (Branch branch : transaction.branches()) {
-            boolean isEmptyStep = transaction.mode() == Mode.SAGA && branch.forwardUrl().isEmpty() && branch.backwardUrl().isEmpty();
-            if (!isEmptyStep && !Reversibility.isCommitCheck(branch) && !(cancelled && Reversibility.staysInEffect(transaction, branch))) {
-                notices.add(cancelled ? backward(transaction, branch) : forward(transaction, branch), branch.branchId());
+            boolean isEmptyStep = transaction.mode() == Mode.SAGA && branch.forwardUrl().isEmpty()
+                    && branch.backwardUrl().isEmpty();
+            if (!isEmptyStep && !Reversibility.isCommitCheck(branch)
+                    && !(cancelled && Reversibility.staysInEffect(transaction, branch))) {
+                notices.add(cancelled ? backward(transaction, branch) : forward(transaction, branch),
+                        branch.branchId());
             }
         }
         notices.addIf(transaction.kind() == TransactionKind.XA, Type.XA_LOCKS);
@@ -41,7 +44,8 @@ final class ManualRepair {
         boolean isMessage = transaction.kind() == TransactionKind.MESSAGE || check.isPresent();
         notices.addIf(isMessage, Type.UNDELIVERED);
         if (Decisions.of(transaction) == null) {
-            boolean ownerKnows = transaction.callback() != null || check.filter(step -> step.forward() != Progress.DONE).isPresent();
+            boolean ownerKnows = transaction.callback() != null
+                    || check.filter(step -> step.forward() != Progress.DONE).isPresent();
             notices.addIf(ownerKnows, Type.ASK_OWNER);
             notices.addIf(!ownerKnows && !isMessage, Type.ALL_OR_NOTHING);
             notices.addIf(Reversibility.followsOtherWork(transaction), Type.COMPLETE_FOR_PARENT);

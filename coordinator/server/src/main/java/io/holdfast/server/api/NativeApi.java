@@ -76,7 +76,8 @@ public final class NativeApi {
         });
     }
 
-    private CompletableFuture<Reply.Done> execute(Coordinator coordinator, String gid, OperatorCommand command, String confirmGid) {
+    private CompletableFuture<Reply.Done> execute(Coordinator coordinator, String gid, OperatorCommand command,
+            String confirmGid) {
         return operations.operate(coordinator, gid, command, confirmGid)
                 .thenApply(done -> OrderLog.done(command.forGid(gid), done));
     }

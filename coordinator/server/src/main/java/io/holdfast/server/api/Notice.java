@@ -11,7 +11,8 @@ public record Notice(Type type, List<String> subjects) {
 
     /** How much attention a notice needs. */
     public enum Severity {
-        INFO, WARNING,
+        INFO,
+        WARNING,
         /** The command is refused unless it is forced. */
         UNSAFE
     }
@@ -30,86 +31,116 @@ public record Notice(Type type, List<String> subjects) {
         CALLS_NOW(Severity.INFO, "Pending calls are sent without waiting for their backoff"),
         NOTHING_TO_CALL(Severity.INFO, "No call is pending, so nothing is retried"),
         DELAY_APPLIES(Severity.INFO, "A delayed message is not delivered before its due time"),
-        RETRY_LIMIT(Severity.WARNING, "A failed call counts towards the retry limit, and exceeding the limit cancels the Saga"),
-        EARLY_CALLBACK(Severity.WARNING, "The caller is queried now, even before its timeout. If it has not committed yet, this "
-                + "can cancel the transaction or discard the message"),
+        RETRY_LIMIT(Severity.WARNING,
+                "A failed call counts towards the retry limit, and exceeding the limit cancels the Saga"),
+        EARLY_CALLBACK(Severity.WARNING,
+                "The caller is queried now, even before its timeout. If it has not committed yet, this "
+                        + "can cancel the transaction or discard the message"),
         RUNS_AGAIN(Severity.WARNING, "The client is told to run the workflow again, even if it is still running"),
         CALLS_CONTINUE(Severity.INFO, "The coordinator continues its calls"),
         NOT_PAUSED(Severity.INFO, "The transaction is not paused, so nothing changes"),
 
         // Pause
-        CALLS_IN_PROGRESS(Severity.INFO, "Calls in progress can still take effect, including the remaining steps of a running Java"
-                + " workflow"),
+        CALLS_IN_PROGRESS(Severity.INFO,
+                "Calls in progress can still take effect, including the remaining steps of a running Java"
+                        + " workflow"),
         CALLER_CONTINUES(Severity.INFO, "The caller is not stopped. It can still do its own work and decide"),
-        WORKFLOW_CONTINUES(Severity.WARNING, "Pausing does not stop a dtm workflow. Its client can still call participants and finish "
-                + "it"),
+        WORKFLOW_CONTINUES(Severity.WARNING,
+                "Pausing does not stop a dtm workflow. Its client can still call participants and finish "
+                        + "it"),
         DEADLINE_APPLIES(Severity.INFO, "The deadline still applies, and cancels the transaction when it expires"),
         REPLACES_PAUSE(Severity.WARNING, "This replaces the reason of the current pause"),
         KEEPS_PAUSE(Severity.INFO, "These transactions are already paused, and keep their reason"),
 
         // Cancel
         NOT_CANCELLABLE(Severity.INFO, "The transaction is decided, prepared or a message, so the command is rejected"),
-        CALLS_CANCEL(Severity.INFO, "The transaction can no longer be confirmed, and the Cancel or rollback of each branch is"
-                + " called"),
-        CALLS_COMPENSATION(Severity.INFO, "No further action starts. Each action that may have run has its compensation called, if "
-                + "it has one. An empty compensation reverses nothing"),
-        NO_COMPENSATION(Severity.UNSAFE, "These branches have no compensation, so whatever they have done stays in effect while "
-                + "the others are reversed"),
-        MAY_LACK_UNDO(Severity.UNSAFE, "Steps of a Java workflow that have no undo stay in effect. These branches are workflows,"
-                + " or no connected service can rule that out"),
-        FOLLOWS_OTHER_WORK(Severity.UNSAFE, "Other work that may have committed relies on this transaction, for example as its "
-                + "refund. That work is not reversed, and may never start it again"),
-        SKIPPED_UNSAFE(Severity.WARNING, "These transactions are skipped, because cancelling them can leave data inconsistent. "
-                + "Review each one separately"),
+        CALLS_CANCEL(Severity.INFO,
+                "The transaction can no longer be confirmed, and the Cancel or rollback of each branch is"
+                        + " called"),
+        CALLS_COMPENSATION(Severity.INFO,
+                "No further action starts. Each action that may have run has its compensation called, if "
+                        + "it has one. An empty compensation reverses nothing"),
+        NO_COMPENSATION(Severity.UNSAFE,
+                "These branches have no compensation, so whatever they have done stays in effect while "
+                        + "the others are reversed"),
+        MAY_LACK_UNDO(Severity.UNSAFE,
+                "Steps of a Java workflow that have no undo stay in effect. These branches are workflows,"
+                        + " or no connected service can rule that out"),
+        FOLLOWS_OTHER_WORK(Severity.UNSAFE,
+                "Other work that may have committed relies on this transaction, for example as its "
+                        + "refund. That work is not reversed, and may never start it again"),
+        SKIPPED_UNSAFE(Severity.WARNING,
+                "These transactions are skipped, because cancelling them can leave data inconsistent. "
+                        + "Review each one separately"),
 
         // Settle, and the work that remains afterwards
-        CALLS_STOP(Severity.INFO, "The coordinator never calls a participant again. Settle only if the transaction cannot "
-                + "finish otherwise"),
+        CALLS_STOP(Severity.INFO,
+                "The coordinator never calls a participant again. Settle only if the transaction cannot "
+                        + "finish otherwise"),
         STAYS_CONFIRMED(Severity.INFO, "Its decision, confirm, does not change"),
         STAYS_CANCELLED(Severity.INFO, "Its decision, cancel, does not change"),
         STAYS_UNDECIDED(Severity.INFO, "It remains permanently undecided"),
-        PAYLOADS_DELETED(Severity.WARNING, "Settling deletes the payloads and results of these branches. First save what the "
-                + "repair needs, for example with tx payload"),
+        PAYLOADS_DELETED(Severity.WARNING,
+                "Settling deletes the payloads and results of these branches. First save what the "
+                        + "repair needs, for example with tx payload"),
         ALL_OR_NOTHING(Severity.WARNING, "Either complete every branch or reverse every branch that took effect"),
-        ASK_OWNER(Severity.WARNING, "The caller or sender may have committed. Check its database, and complete the branches "
-                + "only if it has"),
-        COMPLETE_FOR_PARENT(Severity.WARNING, "Other work may rely on this transaction, for example as its refund. Check that work "
-                + "before you reverse or omit a branch"),
-        UNDELIVERED(Severity.WARNING, "The remaining actions of the message are never delivered. If the sender committed, apply"
-                + " them yourself"),
-        NEVER_RESUMED(Severity.WARNING, "The workflow is never resumed. Its client may have run, or may still complete, a step "
-                + "that is not recorded"),
-        XA_LOCKS(Severity.WARNING, "Prepared XA branches keep their database locks until you resolve them in the database"),
+        ASK_OWNER(Severity.WARNING,
+                "The caller or sender may have committed. Check its database, and complete the branches "
+                        + "only if it has"),
+        COMPLETE_FOR_PARENT(Severity.WARNING,
+                "Other work may rely on this transaction, for example as its refund. Check that work "
+                        + "before you reverse or omit a branch"),
+        UNDELIVERED(Severity.WARNING,
+                "The remaining actions of the message are never delivered. If the sender committed, apply"
+                        + " them yourself"),
+        NEVER_RESUMED(Severity.WARNING,
+                "The workflow is never resumed. Its client may have run, or may still complete, a step "
+                        + "that is not recorded"),
+        XA_LOCKS(Severity.WARNING,
+                "Prepared XA branches keep their database locks until you resolve them in the database"),
         APPLIED(Severity.WARNING, "These branches took effect; do not apply them again"),
-        OUTCOME_UNKNOWN(Severity.WARNING, "These branches may have taken effect, even if their calls failed. Check at the "
-                + "participant before you apply or reverse them"),
+        OUTCOME_UNKNOWN(Severity.WARNING,
+                "These branches may have taken effect, even if their calls failed. Check at the "
+                        + "participant before you apply or reverse them"),
         NOT_STARTED(Severity.WARNING, "These branches have not started"),
-        MAY_BE_RESERVED(Severity.WARNING, "These branches may hold reservations. Check at the participant whether they succeeded"),
-        CHECK_THEN_CONFIRM(Severity.WARNING, "A call may have taken effect even if it failed. Check at the participant, and confirm "
-                + "these branches only if they are still unconfirmed"),
-        CHECK_THEN_REVERSE(Severity.WARNING, "These branches may never have run, or may already be reversed. Check at the participant,"
-                + " and reverse only what is still in effect"),
-        MUST_REVERSE(Severity.WARNING, "These branches took effect and their compensation has not started, so reverse them "
-                + "yourself"),
-        REJECTED(Severity.WARNING, "These actions were rejected. Do not reverse them, except for partial work that you find "
-                + "at the participant"),
+        MAY_BE_RESERVED(Severity.WARNING,
+                "These branches may hold reservations. Check at the participant whether they succeeded"),
+        CHECK_THEN_CONFIRM(Severity.WARNING,
+                "A call may have taken effect even if it failed. Check at the participant, and confirm "
+                        + "these branches only if they are still unconfirmed"),
+        CHECK_THEN_REVERSE(Severity.WARNING,
+                "These branches may never have run, or may already be reversed. Check at the participant,"
+                        + " and reverse only what is still in effect"),
+        MUST_REVERSE(Severity.WARNING,
+                "These branches took effect and their compensation has not started, so reverse them "
+                        + "yourself"),
+        REJECTED(Severity.WARNING,
+                "These actions were rejected. Do not reverse them, except for partial work that you find "
+                        + "at the participant"),
         REVERSED(Severity.INFO, "The Cancel or compensation of these branches has completed; do not repeat it"),
 
         // Work that a cancellation leaves in effect
-        NOT_REVERSED(Severity.WARNING, "These branches have no Cancel or compensation, so whatever they have done stays in "
-                + "effect"),
-        CHECK_STEPS(Severity.WARNING, "If these branches are Java workflows, their steps without an undo stay in effect"),
-        SENDER_COMMITTED(Severity.WARNING, "The sender committed and is not rolled back, but the message was cancelled. Send it "
-                + "again, or reverse the sender's change"),
-        PARENT_NOT_REVERSED(Severity.WARNING, "Cancelling this transaction does not reverse the work that started it. Check that this "
-                + "work handled the cancellation"),
+        NOT_REVERSED(Severity.WARNING,
+                "These branches have no Cancel or compensation, so whatever they have done stays in "
+                        + "effect"),
+        CHECK_STEPS(Severity.WARNING,
+                "If these branches are Java workflows, their steps without an undo stay in effect"),
+        SENDER_COMMITTED(Severity.WARNING,
+                "The sender committed and is not rolled back, but the message was cancelled. Send it "
+                        + "again, or reverse the sender's change"),
+        PARENT_NOT_REVERSED(Severity.WARNING,
+                "Cancelling this transaction does not reverse the work that started it. Check that this "
+                        + "work handled the cancellation"),
 
         // Limits of a search
-        ERRORS_NOT_RETAINED(Severity.INFO, "A search by error can miss transactions: error details are discarded by a pause, a "
-                + "restart, a leader change or a later response"),
-        ONLY_UNFINISHED(Severity.INFO, "Finished transactions are omitted, because the filter applies to pending calls"),
-        ONLY_DTM_WORKFLOWS(Severity.INFO, "This kind covers only dtm workflows. A Java workflow is a branch of a Saga or message; "
-                + "find it by its participant");
+        ERRORS_NOT_RETAINED(Severity.INFO,
+                "A search by error can miss transactions: error details are discarded by a pause, a "
+                        + "restart, a leader change or a later response"),
+        ONLY_UNFINISHED(Severity.INFO,
+                "Finished transactions are omitted, because the filter applies to pending calls"),
+        ONLY_DTM_WORKFLOWS(Severity.INFO,
+                "This kind covers only dtm workflows. A Java workflow is a branch of a Saga or message; "
+                        + "find it by its participant");
 
         private final Severity severity;
         private final String text;

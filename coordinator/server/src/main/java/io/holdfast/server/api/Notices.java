@@ -35,6 +35,7 @@ final class Notices {
     private static List<String> clip(List<String> all) {
         return all.size() <= MAX_SUBJECTS
                 ? List.copyOf(all)
-                : Stream.concat(all.stream().limit(MAX_SUBJECTS), Stream.of("+" + (all.size() - MAX_SUBJECTS))).toList();
+                : Stream.concat(all.stream().limit(MAX_SUBJECTS), Stream.of("+" + (all.size() - MAX_SUBJECTS)))
+                        .toList();
     }
 }

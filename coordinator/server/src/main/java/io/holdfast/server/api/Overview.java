@@ -22,7 +22,8 @@ public record Overview(long asOfWallMillis, boolean complete, int unfinished, in
      * @param target empty if no call is pending
      * @param error  the text with which all their last errors start; empty if no call has failed
      */
-    public record Cause(String id, Party waitsFor, String target, String error, int count, int needAttention, Oldest oldest,
+    public record Cause(String id, Party waitsFor, String target, String error, int count, int needAttention,
+            Oldest oldest,
             long newestWallMillis) {}
 
     /** The first transaction of a cause. */

@@ -64,9 +64,12 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
     /** Explains which transactions this search cannot find. */
     public List<Notice> limits(ListQuery query) {
         Notices notices = new Notices();
-        notices.addIf(requiresUnfinished() && (query.states().isEmpty() || query.states().stream().anyMatch(State::isFinished)),
+        notices.addIf(
+                requiresUnfinished()
+                        && (query.states().isEmpty() || query.states().stream().anyMatch(State::isFinished)),
                 Notice.Type.ONLY_UNFINISHED);
-        notices.addIf(!text.isEmpty() || (!errorContains.isEmpty() && cause.isEmpty()), Notice.Type.ERRORS_NOT_RETAINED);
+        notices.addIf(!text.isEmpty() || (!errorContains.isEmpty() && cause.isEmpty()),
+                Notice.Type.ERRORS_NOT_RETAINED);
         notices.addIf(query.kind() == TransactionKind.WORKFLOW, Notice.Type.ONLY_DTM_WORKFLOWS);
         return notices.toList();
     }
@@ -74,7 +77,8 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
     private boolean involvesParticipant(Transaction transaction) {
         return Stream.concat(Stream.ofNullable(transaction.callback()).map(Callback::url),
                 transaction.branches().stream().flatMap(branch -> Stream.of(branch.forwardUrl(), branch.backwardUrl())))
-                .anyMatch(url -> !url.isEmpty() && (TargetFilter.matches(participant, url) || TargetFilter.isIncomplete(participant, url)));
+                .anyMatch(url -> !url.isEmpty()
+                        && (TargetFilter.matches(participant, url) || TargetFilter.isIncomplete(participant, url)));
     }
 
     boolean matches(Transaction transaction, List<PendingCall> calls) {

@@ -94,9 +94,9 @@ public final class NodeChecks {
             result.find(id(node), "The clock is " + Durations.describe(Math.abs(offset))
                     + (offset > 0 ? " ahead of " : " behind ") + reference + ".",
                     "Enable time synchronization on both nodes.", onHost(node, "timedatectl", "set-ntp", "true"));
- } else if (Math.abs(offset) > MAX_CLOCK_OFFSET_MILLIS) {
- result.incomplete("Node " + id(node) + " responded too slowly to compare its clock.");
- }
+        } else if (Math.abs(offset) > MAX_CLOCK_OFFSET_MILLIS) {
+            result.incomplete("Node " + id(node) + " responded too slowly to compare its clock.");
+        }
     }
 
     private static void space(JsonNode node, String part, int reserves, CheckResult.Builder result) {

@@ -52,7 +52,8 @@ record Observations(Instant now, Settings settings, boolean hasToken, long maxUn
                 instances.unfenced(result);
                 recent.join().findIrreversible(result);
             };
-            case IDEMPOTENCY -> result -> result.skip("Test each HTTP participant on a test instance: holdfast check-participant --url URL --watch URL.");
+            case IDEMPOTENCY -> result -> result.skip(
+                    "Test each HTTP participant on a test instance: holdfast check-participant --url URL --watch URL.");
             case STUCK_TRANSACTIONS -> result -> {
                 if (!NodeChecks.findPaused(nodes.join(), result)) {
                     TrafficChecks.stuck(overview.join(), NodeChecks.mayBeRestored(nodes.join()), result);

@@ -67,7 +67,8 @@ final class SettingsChecks {
     /** Rules for single tokens limit a tenant only if they cover every enabled token that can begin its transactions. */
     private static boolean isLimited(String tenant, Settings settings, boolean hasToken) {
         List<NamedToken> callers = settings.tokens().values().stream()
-                .filter(token -> !token.sha256().isEmpty() && token.role() != Role.VIEWER && token.role() != Role.WORKER)
+                .filter(token -> !token.sha256().isEmpty() && token.role() != Role.VIEWER
+                        && token.role() != Role.WORKER)
                 .filter(token -> token.tenant() == null || tenant.equals(token.tenant())).toList();
         return hasRule(settings, FlowRule.ANY_RESOURCE, tenant, FlowRule.OTHER_APP) || hasToken && !callers.isEmpty()
                 && callers.stream().allMatch(token -> hasRule(settings, token.name(), tenant, FlowRule.OTHER_APP)

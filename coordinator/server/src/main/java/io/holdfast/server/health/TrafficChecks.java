@@ -44,7 +44,9 @@ final class TrafficChecks {
         }
         if (overview.paused() > 0) {
             result.find("paused", "Paused transactions: " + overview.paused() + ".",
-                    mayBeRestored ? REVIEW_RESTORED : "See why with holdfast tx list --paused. Resume them when the reason no longer applies.",
+                    mayBeRestored
+                            ? REVIEW_RESTORED
+                            : "See why with holdfast tx list --paused. Resume them when the reason no longer applies.",
                     ShellCommand.holdfast("tx", mayBeRestored ? "list" : "resume", "--paused"));
         }
     }
@@ -52,9 +54,13 @@ final class TrafficChecks {
     private static void needAttention(String target, long count, boolean mayBeRestored, CheckResult.Builder result) {
         if (target.isEmpty()) {
             result.find("callers", "Transactions that need attention and wait for their caller: " + count + ".",
-                    mayBeRestored ? REVIEW_RESTORED : "Unless the callers keep them open on purpose, cancel them. The command lists them and asks first.",
- mayBeRestored ? ShellCommand.holdfast("tx", "list", "--needs-attention", "--state=TRYING")
- : ShellCommand.holdfast("tx", "cancel", "--needs-attention", "--state=TRYING", "--reason=abandoned by the caller"));
+                    mayBeRestored
+                            ? REVIEW_RESTORED
+                            : "Unless the callers keep them open on purpose, cancel them. The command lists them and asks first.",
+                    mayBeRestored
+                            ? ShellCommand.holdfast("tx", "list", "--needs-attention", "--state=TRYING")
+                            : ShellCommand.holdfast("tx", "cancel", "--needs-attention", "--state=TRYING",
+                                    "--reason=abandoned by the caller"));
         } else {
             result.find(target, "Transactions that need attention and wait for this participant: " + count + ".",
                     "See the error with holdfast tx overview. Repair the participant, then retry.", retry(target));

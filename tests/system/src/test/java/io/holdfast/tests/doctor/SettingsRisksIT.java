@@ -25,7 +25,7 @@ class SettingsRisksIT {
         try (Doctor doctor = Doctor.start(directory, Place.HERE,
                 Doctor.entry("old.job", "service") + Doctor.entry("billing", "admin, branches: [invoice]")
                         + Doctor.entry("acme-viewer", "viewer, tenant: acme") + "tenants: [acme]\n"
- + "flow-rules:\n  - {resource: old.job, limitApp: other, grade: THREAD, count: 1}\n")) {
+                        + "flow-rules:\n  - {resource: old.job, limitApp: other, grade: THREAD, count: 1}\n")) {
             assertThat(doctor.get("acme-viewer", "health-report").path("code").asText()).isEqualTo("forbidden");
             assertThat(doctor.get("viewer", "health-report?unusedSeconds=0").toString()).contains("from 1 to");
             assertThat(doctor.get("viewer", "health-report").toString()).contains("Unused so far")

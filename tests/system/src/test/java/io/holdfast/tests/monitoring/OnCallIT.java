@@ -188,7 +188,8 @@ class OnCallIT {
             assertThat(refused.exitCode()).as("%s", refused).isEqualTo(USAGE);
             assertUntouched(GID);
         }
-        assertThat(run("settle")).contains("Its decision, confirm, does not change", "only if they are still unconfirmed",
+        assertThat(run("settle")).contains("Its decision, confirm, does not change",
+                "only if they are still unconfirmed",
                 "money",
                 "No changes were made.", "settled by hand");
         JsonNode settled = api.transaction(GID);

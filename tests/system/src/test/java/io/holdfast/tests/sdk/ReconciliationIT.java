@@ -165,7 +165,8 @@ class ReconciliationIT {
 
     private List<CheckResult> check(String token, String... more) throws Exception {
         return checkOnly(token, Stream.concat(Stream.of(more),
-                Stream.of("--fence", pool.getJdbcUrl(), "--barrier-table=barrier", "--fence-grace=0s")).toArray(String[]::new));
+                Stream.of("--fence", pool.getJdbcUrl(), "--barrier-table=barrier", "--fence-grace=0s"))
+                .toArray(String[]::new));
     }
 
     private static List<CheckResult> checkOnly(String token, String... arguments) throws Exception {
@@ -367,8 +368,10 @@ class ReconciliationIT {
         String url = "--fence=" + pool.getJdbcUrl().replaceFirst("\\?.*", "?user=sre");
 
         assertThat(checkOnly("viewer", url).getFirst().status()).isEqualTo(CheckResult.Status.INCOMPLETE);
-        assertThat(checkOnly("viewer", url, "--barrier-table=none").getFirst().status()).isEqualTo(CheckResult.Status.CLEAN);
-        assertThat(checkOnly("viewer", url, "--barrier-table=none", "--fence-table=none")).extracting(CheckResult::status)
+        assertThat(checkOnly("viewer", url, "--barrier-table=none").getFirst().status())
+                .isEqualTo(CheckResult.Status.CLEAN);
+        assertThat(checkOnly("viewer", url, "--barrier-table=none", "--fence-table=none"))
+                .extracting(CheckResult::status)
                 .containsExactly(CheckResult.Status.SKIPPED, CheckResult.Status.CLEAN);
         if (dialect == Dialect.POSTGRESQL) {
             db.execute("alter table holdfast_fence enable row level security");
@@ -403,10 +406,12 @@ class ReconciliationIT {
         }
         assertClean();
 
-        db.update("insert into barrier (gid, branch_id, op, barrier_id, reason) values ('expired', '01', 'try', '02', 'try')");
+        db.update(
+                "insert into barrier (gid, branch_id, op, barrier_id, reason) values ('expired', '01', 'try', '02', 'try')");
         for (String time : List.of("'2020-01-01'", "now()", "null")) {
             db.update("update barrier set create_time = " + time);
-            assertThat(checkOnly("viewer", "--fence", pool.getJdbcUrl(), "--barrier-table=barrier").getFirst().findings())
+            assertThat(
+                    checkOnly("viewer", "--fence", pool.getJdbcUrl(), "--barrier-table=barrier").getFirst().findings())
                     .singleElement().asString().contains("barrier 02");
         }
     }

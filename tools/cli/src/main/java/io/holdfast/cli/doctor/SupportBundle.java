@@ -38,7 +38,8 @@ final class SupportBundle {
     private final List<String> missing = new ArrayList<>();
 
     SupportBundle(HealthReport report, ServerClient client) throws InterruptedException {
-        HealthReport shared = new HealthReport(report.checkedAt(), report.checks().stream().map(SupportBundle::shareable).toList());
+        HealthReport shared = new HealthReport(report.checkedAt(),
+                report.checks().stream().map(SupportBundle::shareable).toList());
         files.put("report.json", shared.toJson().toPrettyString());
         files.put("report.txt", String.join("\n", ReportText.lines(shared)));
         for (String resource : RESOURCES) {
@@ -78,7 +79,8 @@ final class SupportBundle {
     /** Notes can quote the errors of drivers and proxies, and commands repeat the user's arguments. Neither is copied. */
     private static CheckResult shareable(CheckResult check) {
         return new CheckResult(check.id(), check.name(), check.title(), check.status(),
-                check.findings().stream().map(one -> new Finding(one.subject(), one.message(), one.advice(), null)).toList(),
+                check.findings().stream().map(one -> new Finding(one.subject(), one.message(), one.advice(), null))
+                        .toList(),
                 check.omittedFindings(), check.notes().isEmpty() ? List.of() : List.of(REMOVED.asText()));
     }
 

@@ -194,7 +194,8 @@ final class CaseText {
 
     private String lastAnswer(JsonNode branch) {
         if (branch.has("lastError")) {
-            boolean isRepeated = text("kind").equals(TransactionKind.XA.wireName()) && Words.text(branch, "callStatus").equals("ongoing");
+            boolean isRepeated = text("kind").equals(TransactionKind.XA.wireName())
+                    && Words.text(branch, "callStatus").equals("ongoing");
             return isRepeated ? "responded; the call is repeated" : Words.text(branch, "lastError");
         }
         String done = Words.ago(owed(branch), "doneAt", now);
@@ -208,8 +209,9 @@ final class CaseText {
         if (children.mayExist()) {
             lines.add("");
             lines.add("Child transactions" + (children.complete() ? "" : " (incomplete; use tx list --parent)"));
-            children.found().forEach(child -> lines.add("  " + Words.text(child, "gid") + ": " + Words.text(child, "stateText")
-                    + (child.has("lastError") ? "; last error: " + Words.text(child, "lastError") : "")));
+            children.found()
+                    .forEach(child -> lines.add("  " + Words.text(child, "gid") + ": " + Words.text(child, "stateText")
+                            + (child.has("lastError") ? "; last error: " + Words.text(child, "lastError") : "")));
         }
     }
 

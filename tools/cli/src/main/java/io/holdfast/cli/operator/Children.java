@@ -29,9 +29,12 @@ record Children(List<JsonNode> found, boolean complete) {
             return new Children(List.of(), true);
         }
         StringBuilder unfinished = new StringBuilder();
-        Stream.of(State.values()).filter(state -> !state.isFinished()).forEach(state -> unfinished.append("&state=").append(state));
+        Stream.of(State.values()).filter(state -> !state.isFinished())
+                .forEach(state -> unfinished.append("&state=").append(state));
         String lifetime = "&from=" + Instant.parse(parent.path("createdAt").asText()).minus(MARGIN)
-                + (parent.has("finishedAt") ? "&to=" + Instant.parse(parent.path("finishedAt").asText()).plus(MARGIN) : "");
+                + (parent.has("finishedAt")
+                        ? "&to=" + Instant.parse(parent.path("finishedAt").asText()).plus(MARGIN)
+                        : "");
         Map<String, JsonNode> found = new LinkedHashMap<>();
         boolean complete = true;
         for (String condition : List.of(unfinished.toString(), lifetime)) {

@@ -24,6 +24,7 @@ final class Notices {
     static List<String> warnings(JsonNode transaction, String action) {
         return transaction.path("consequences").path(action).valueStream()
                 .filter(notice -> !notice.path("severity").asText().equals("info"))
-                .map(notice -> "Warning for " + Words.text(transaction, "gid") + ": " + Words.text(notice, "text")).toList();
+                .map(notice -> "Warning for " + Words.text(transaction, "gid") + ": " + Words.text(notice, "text"))
+                .toList();
     }
 }

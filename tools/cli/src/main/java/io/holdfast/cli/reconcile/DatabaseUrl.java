@@ -18,7 +18,8 @@ final class DatabaseUrl {
             .compile("jdbc:(postgresql|mariadb|mysql)://([\\w.,:\\[\\]-]+/[^?;@=&\\s]+)(?:\\?(.*))?");
     private static final Pattern SECRET = Pattern.compile("(?i)[^=]*(password|pwd|secret|token)[^=]*=(.*)");
     /** After a mistyped separator, a password would be part of another value, which drivers and commands repeat. */
-    private static final Pattern PARAMETER = Pattern.compile("(?i)[\\w.]*(password|pwd)\\w*=.*|[\\w.]+=(?!.*(password|pwd)(=|%3d))[^;?]*");
+    private static final Pattern PARAMETER = Pattern
+            .compile("(?i)[\\w.]*(password|pwd)\\w*=.*|[\\w.]+=(?!.*(password|pwd)(=|%3d))[^;?]*");
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     /** Longer than the timeout of a query. */
     private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(90);

@@ -69,8 +69,9 @@ record PreparedBranch(ParticipantDatabase database, Xid xid) {
     /** Why the branch needs a manual review; empty only if the transaction's decision provably applies to it. */
     Optional<String> doubt(StoredTransaction transaction) {
         if (!isNative()) {
-            return Optional.of("A dtm name identifies neither the database nor the coordinator, so the branch may belong to another"
-                    + " transaction. After a restore, the decision may also differ from the original one.");
+            return Optional.of(
+                    "A dtm name identifies neither the database nor the coordinator, so the branch may belong to another"
+                            + " transaction. After a restore, the decision may also differ from the original one.");
         }
         return transaction.doubt(call(transaction).orElse(null), database.fenceId());
     }

@@ -74,7 +74,8 @@ final class Reconciliation {
         try {
             new ReservationCheck(table, coordinator, grace, reservations).run();
             if (database.hidesRowsOf(name)) {
-                reservations.incomplete(database.url() + ": row security may hide rows of " + name + " from this user.");
+                reservations
+                        .incomplete(database.url() + ": row security may hide rows of " + name + " from this user.");
             }
             return true;
         } catch (SQLException e) {

@@ -79,7 +79,8 @@ record ReservationCheck(ReservationTable table, TransactionLookup coordinator, D
     private void reportFinished(Suspect suspect, StoredTransaction transaction, @Nullable String fenceId) {
         OpenRow row = suspect.row();
         StoredTransaction.PhaseTwo call = transaction.phaseTwo(row.branchId()::equals).orElse(null);
-        if (call != null && call.url().isEmpty() && call.decision() == Decision.CONFIRM && row.state() == BranchState.TRIED) {
+        if (call != null && call.url().isEmpty() && call.decision() == Decision.CONFIRM
+                && row.state() == BranchState.TRIED) {
             // The branch was registered without a Confirm, so its Try is final.
             return;
         }
@@ -107,8 +108,10 @@ record ReservationCheck(ReservationTable table, TransactionLookup coordinator, D
 
     private void report(OpenRow row, String outcome, String advice) {
         String barrier = row.barrierId().equals(OpenRow.FIRST_BARRIER) ? "" : " (barrier " + row.barrierId() + ")";
-        result.find(row.gid(), "Branch " + row.branchId() + barrier + " is still " + row.state().column() + " in " + location()
-                + ", but the transaction " + outcome + ".", advice);
+        result.find(row.gid(),
+                "Branch " + row.branchId() + barrier + " is still " + row.state().column() + " in " + location()
+                        + ", but the transaction " + outcome + ".",
+                advice);
     }
 
     private String location() {

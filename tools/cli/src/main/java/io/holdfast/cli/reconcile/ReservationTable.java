@@ -58,7 +58,8 @@ sealed interface ReservationTable {
 
         @Override
         public String openRowsSql() {
-            return "select gid, branch_id, state, " + database.nowMillisSql() + " - changed_at_millis, '" + OpenRow.FIRST_BARRIER + "' from "
+            return "select gid, branch_id, state, " + database.nowMillisSql() + " - changed_at_millis, '"
+                    + OpenRow.FIRST_BARRIER + "' from "
                     + layout().table()
                     + " where state in ('tried', 'trying', 'cancelling', 'running') order by changed_at_millis";
         }
@@ -103,13 +104,13 @@ sealed interface ReservationTable {
                     + ", now(), now()"
                     + withoutPhaseTwo() + " and t.reason = 'try' and t.gid = " + database.literal(row.gid())
                     + " and t.branch_id = " + database.literal(row.branchId())
- + " and t.barrier_id = " + database.literal(row.barrierId());
+                    + " and t.barrier_id = " + database.literal(row.barrierId());
         }
 
         private String withoutPhaseTwo() {
             return " from " + table + " t where not exists (select 1 from " + table
                     + " e where e.gid = t.gid and e.branch_id = t.branch_id and e.barrier_id = t.barrier_id"
- + " and e.reason <> 'running' and e.op in ('confirm', 'cancel', 'compensate'))";
+                    + " and e.reason <> 'running' and e.op in ('confirm', 'cancel', 'compensate'))";
         }
     }
 }

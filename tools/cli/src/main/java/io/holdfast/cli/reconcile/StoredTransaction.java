@@ -56,15 +56,18 @@ record StoredTransaction(JsonNode json, Instant intactSince) {
             return Optional.of("The transaction has no final Confirm or Cancel for this branch.");
         }
         if (createdAt().minus(CLOCK_TOLERANCE).isBefore(intactSince)) {
-            return Optional.of("The transaction may predate a restore, so its original decision may have been the opposite.");
+            return Optional
+                    .of("The transaction may predate a restore, so its original decision may have been the opposite.");
         }
         if (call.isAcknowledged()) {
-            return Optional.of("The participant acknowledged the call, so this may be a duplicate, a lost write, another use of"
-                    + " the gid, or a handler that does not use the fence.");
+            return Optional.of(
+                    "The participant acknowledged the call, so this may be a duplicate, a lost write, another use of"
+                            + " the gid, or a handler that does not use the fence.");
         }
         return call.names(fenceId)
                 ? Optional.empty()
-                : Optional.of("The branch's address does not name this database, which another coordinator may use with the same gid.");
+                : Optional.of(
+                        "The branch's address does not name this database, which another coordinator may use with the same gid.");
     }
 
     private Instant createdAt() {

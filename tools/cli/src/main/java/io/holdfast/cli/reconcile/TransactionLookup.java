@@ -39,7 +39,8 @@ final class TransactionLookup {
             return Instant.MIN;
         }
         return cluster.path("nodes").valueStream().filter(node -> node.path("leader").asBoolean() && node.has("time"))
-                .map(node -> Instant.parse(node.path("time").asText()).minusSeconds(node.path("uptimeSeconds").asLong()))
+                .map(node -> Instant.parse(node.path("time").asText())
+                        .minusSeconds(node.path("uptimeSeconds").asLong()))
                 .findAny().orElse(Instant.MAX);
     }
 

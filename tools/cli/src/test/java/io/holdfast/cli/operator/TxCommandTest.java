@@ -89,7 +89,8 @@ class TxCommandTest {
             assertThat(tx.run(action, "g1", "--reason", "why", "--dry-run")).as(tx.err()).isZero();
             assertThat(tx.out()).contains("g1 is decided to confirm", "would", "No changes were made.");
         }
-        assertThat(tx.out()).contains("Its decision, confirm, does not change", "only if they are still unconfirmed", "money");
+        assertThat(tx.out()).contains("Its decision, confirm, does not change", "only if they are still unconfirmed",
+                "money");
         assertThat(server.coordinator.commands()).isEmpty();
     }
 

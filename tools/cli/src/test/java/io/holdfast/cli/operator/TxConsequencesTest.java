@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.engine.Participants.Result;
-import io.holdfast.server.api.Notice;
 import io.holdfast.server.RunningEngine;
+import io.holdfast.server.api.Notice;
 import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.Setting;
 import io.holdfast.server.node.Nodes;
@@ -36,15 +36,16 @@ class TxConsequencesTest {
 
     @BeforeEach
     void start(@TempDir Path data) throws Exception {
-        engine = Nodes.start(ConfigLoader.load(null, Map.of(Setting.DATA, List.of(data.toString()))), (call, whenDone) -> {
-            if (call.url().endsWith("reject")) {
-                whenDone.accept(new Result.Failure("no"));
-            } else if (call.url().endsWith("hang")) {
-                whenDone.accept(new Result.Ongoing("", 3_600_000));
-            } else {
-                whenDone.accept(new Result.Success(false));
-            }
-        });
+        engine = Nodes.start(ConfigLoader.load(null, Map.of(Setting.DATA, List.of(data.toString()))),
+                (call, whenDone) -> {
+                    if (call.url().endsWith("reject")) {
+                        whenDone.accept(new Result.Failure("no"));
+                    } else if (call.url().endsWith("hang")) {
+                        whenDone.accept(new Result.Ongoing("", 3_600_000));
+                    } else {
+                        whenDone.accept(new Result.Success(false));
+                    }
+                });
         server = TestServer.starting(null);
         server.server.serve(engine.coordinator(), registry -> {
         });
@@ -66,7 +67,8 @@ class TxConsequencesTest {
         assertThat(run(1, "cancel pivot --reason r")).contains("no compensation", "credit", "--force");
         assertThat(run(1, "cancel --gid workflow --reason r --yes")).contains("no undo");
         run(2, "cancel --mode saga --reason r --yes --force");
-        assertThat(run(0, "cancel --mode saga --reason r --yes")).contains("separately: pivot, workflow.", "for 1 of them");
+        assertThat(run(0, "cancel --mode saga --reason r --yes")).contains("separately: pivot, workflow.",
+                "for 1 of them");
         run(0, "cancel pivot --reason r --force");
         await("pivot", "/state", "CANCELLED");
         assertThat(run(0, "show pivot")).contains("1 branch could not be reversed", "stays in effect: credit.")
@@ -104,7 +106,8 @@ class TxConsequencesTest {
         assertThat(run(0, "settle forward --reason r --dry-run")).contains("do not apply them again: debit.",
                 "before you apply or reverse them: risk.", "not started: credit.", "deletes the payloads");
         run(0, "settle back --reason ticket --confirm back");
-        assertThat(run(0, "show back")).contains("reverse them yourself: credit.").containsPattern("Do not reverse them.*: debit")
+        assertThat(run(0, "show back")).contains("reverse them yourself: credit.")
+                .containsPattern("Do not reverse them.*: debit")
                 .containsPattern("Settled because +ticket").doesNotContainPattern("Decision.*ticket");
     }
 
@@ -119,7 +122,8 @@ class TxConsequencesTest {
             assertThat(run(0, "list --total --cause " + cause.path("id").asText()).strip()).isEqualTo("1");
         }
         run(0, "pause --mode saga --reason other --yes");
-        assertThat(server.get("/api/v1/transactions").json().findValuesAsText("pausedReason")).containsExactly("keep", "other");
+        assertThat(server.get("/api/v1/transactions").json().findValuesAsText("pausedReason")).containsExactly("keep",
+                "other");
     }
 
     @Test
@@ -136,7 +140,8 @@ class TxConsequencesTest {
     void consoleTranslatesEveryNotice() throws Exception {
         try (InputStream file = Notice.class.getResourceAsStream("/io/holdfast/console/js/locales/zh-CN-notices.js")) {
             assertThat(new String(file.readAllBytes(), StandardCharsets.UTF_8))
-                    .contains(Stream.of(Notice.Type.values()).map(type -> " " + type.name().toLowerCase(Locale.ROOT) + ":").toList());
+                    .contains(Stream.of(Notice.Type.values())
+                            .map(type -> " " + type.name().toLowerCase(Locale.ROOT) + ":").toList());
         }
     }
 
@@ -146,13 +151,16 @@ class TxConsequencesTest {
     }
 
     private void await(String gid, String pointer, String value) {
-        TestServer.eventually(() -> server.get("/api/v1/transactions/" + gid).json().at(pointer).asText().equals(value));
+        TestServer
+                .eventually(() -> server.get("/api/v1/transactions/" + gid).json().at(pointer).asText().equals(value));
     }
 
     /** @param steps each with its id, the behavior of its action, and that of its compensation or "-" for none */
     private void saga(String gid, String fields, String... steps) {
-        String branches = Stream.of(steps).map(step -> step.split(" ")).map(step -> """
-                {"branchId":"%s","action":"%s","compensate":"%s","payload":[7]}""".formatted(step[0], url(step[1]), url(step[2])))
+        String branches = Stream.of(steps).map(step -> step.split(" "))
+                .map(step -> """
+                        {"branchId":"%s","action":"%s","compensate":"%s","payload":[7]}""".formatted(step[0],
+                        url(step[1]), url(step[2])))
                 .collect(Collectors.joining(","));
         var reply = server.post("/api/v1/sagas", """
                 {"gid":"%s","deadlineMillis":0,%s"branches":[%s]}""".formatted(gid, fields, branches));
@@ -160,6 +168,8 @@ class TxConsequencesTest {
     }
 
     private String url(String behavior) {
-        return behavior.equals("-") ? "" : behavior.startsWith("branch:") ? behavior : server.server.url() + "/" + behavior;
+        return behavior.equals("-")
+                ? ""
+                : behavior.startsWith("branch:") ? behavior : server.server.url() + "/" + behavior;
     }
 }

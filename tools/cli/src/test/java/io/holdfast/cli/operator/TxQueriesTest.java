@@ -86,7 +86,8 @@ class TxQueriesTest {
 
         assertThat(tx.run("show", "g1")).as(tx.err()).isZero();
         assertThat(tx.out()).contains("(message, mode tcc)", "http://127.0.0.1:1/committed", "retry the callback")
-                .containsPattern("Attempts +3").containsPattern("Still reserved +nothing").contains("discard the message").doesNotContain("cancels");
+                .containsPattern("Attempts +3").containsPattern("Still reserved +nothing")
+                .contains("discard the message").doesNotContain("cancels");
 
         assertThat(tx.run("settle", "g1", "--reason", "lost", "--dry-run")).as(tx.err()).isZero();
         assertThat(tx.out()).contains("never delivered");
@@ -254,7 +255,9 @@ class TxQueriesTest {
                     .knows(Transactions.in(state, mode, "g1", Transactions.branch("01", Progress.IDLE, Progress.DONE)));
             assertThat(tx.run("show", "g1")).as(tx.err()).isZero();
             assertThat(tx.out()).contains(state.isFinished() ? "Summary" : "Why it is stuck",
-                    state == State.SETTLED_BY_HAND ? "Remaining work" : state.isFinished() ? "No action is required." : "Next");
+                    state == State.SETTLED_BY_HAND
+                            ? "Remaining work"
+                            : state.isFinished() ? "No action is required." : "Next");
         }
     }
 

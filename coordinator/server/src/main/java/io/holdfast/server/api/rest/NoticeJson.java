@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Transaction;
-import io.holdfast.server.api.rest.JsonBody.Names;
 import io.holdfast.server.api.Consequences;
 import io.holdfast.server.api.Notice;
+import io.holdfast.server.api.rest.JsonBody.Names;
 import java.util.List;
 
 /** Notices in the JSON of this interface. */

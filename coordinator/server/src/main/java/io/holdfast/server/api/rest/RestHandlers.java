@@ -92,7 +92,8 @@ final class RestHandlers {
         request.requireNoQuery();
         RequestJson.OperatorRequest order = RequestJson.operator(request.body(),
                 RequestJson.action(request.path("action")));
-        return answer(request, api.operate(request.coordinator(), request.gid(), order.order(), order.confirmGid(), order.force()),
+        return answer(request,
+                api.operate(request.coordinator(), request.gid(), order.order(), order.confirmGid(), order.force()),
                 done -> RestAnswers.ok(status(done)));
     }
 
