@@ -1,5 +1,9 @@
 package io.holdfast.tests.sdk;
 
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import java.util.concurrent.Executor;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -293,6 +297,46 @@ class BranchListenersIT {
                 .isInstanceOf(AfterCommitRejectedException.class);
     }
 
+    @Test
+    void skippedListenerOfAnotherTenantDoesNotRepeatALaterSaga() throws Exception {
+        AtomicInteger attempts = new AtomicInteger();
+        Set<String> charges = ConcurrentHashMap.newKeySet();
+        as("acme", () -> withoutTransaction(() -> {
+            if (attempts.get() == 0) {
+                afterCommit(as("closed", () -> saga("item")));
+            }
+            charges.add(saga("charge"));
+            if (attempts.incrementAndGet() == 1) {
+                throw new IllegalStateException("transient");
+            }
+        })).run();
+
+        Eventually.holds("it was retried", Duration.ofMinutes(1), () -> attempts.get() >= 2);
+        assertThat(charges).hasSize(1);
+    }
+
+    @Test
+    void taskOfASynchronizationIsPartOfIt() throws Exception {
+        Runnable task = () -> CompletableFuture
+                .runAsync(as("closed", () -> saga("pooled")), shop.getBean("applicationTaskExecutor", Executor.class))
+                .join();
+        assertThatThrownBy(() -> afterCommit(task)).isInstanceOf(AfterCommitRejectedException.class);
+
+        as("acme", () -> withoutTransaction(() -> afterCommit(task))).run();
+
+        awaitOnce("pooled as closed");
+    }
+
+    private static void afterCommit(Runnable work) {
+        new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class)).executeWithoutResult(
+                status -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCompletion(int outcome) {
+                        work.run();
+                    }
+                }));
+    }
+
     private static void withoutTransaction(Runnable action) {
         String name = UUID.randomUUID().toString();
         JOBS.put(name, action);
@@ -311,9 +355,9 @@ class BranchListenersIT {
         as(tenant, () -> saga(name)).run();
     }
 
-    private static void saga(String job) {
+    private static String saga(String job) {
         Holdfast holdfast = shop.getBean(Holdfast.class);
-        holdfast.saga().then(holdfast.branch(Job.class)::run, job).start();
+        return holdfast.saga().then(holdfast.branch(Job.class)::run, job).start();
     }
 
     private static Runnable as(@Nullable String tenant, Runnable work) {

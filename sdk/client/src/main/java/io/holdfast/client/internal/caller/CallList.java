@@ -114,10 +114,12 @@ public abstract class CallList<P> implements Calls<P> {
             RetriedCall.began(generated, client);
             return generated;
         }
-        if (client.surroundings().listenerPhase() == ListenerPhase.AFTER_ROLLBACK) {
-            return gidByContent(branch);
+        ListenerPhase phase = client.surroundings().listenerPhase();
+        if (phase == ListenerPhase.AFTER_ROLLBACK
+                || phase != ListenerPhase.NONE && (branch.hasReturned() || listenersTenant(branch) != null)) {
+            return gidByContent(branch, phase);
         }
-        DerivedGid derived = inListenersTenant(branch, branch.nextGid());
+        DerivedGid derived = branch.nextGid();
         LegacyTransactions.distinguish(labels, fingerprint());
         String own = derived.ofTransaction();
         String legacy = own.equals(derived.legacy(0))
@@ -126,22 +128,36 @@ public abstract class CallList<P> implements Calls<P> {
         return legacy == null ? own : legacy;
     }
 
-    /** A retry that succeeds skips this transaction. Like a message, it must therefore not take a position. */
-    private String gidByContent(BranchScope branch) {
-        String content = BranchScope.keyOf(digest(), withTenants(branch, fingerprint())).substring(0, 2 * DIGEST_BYTES);
-        return inListenersTenant(branch, branch.nextMessageGid(content).derived()).qualified() + "-" + content;
+    /**
+     * Identifies a listener's transaction like a message. A position is safe only if a retry that shifts it is refused, which is wrong after
+     * a rollback, too late after the fence's commit, and undetectable across tenants.
+     */
+    private String gidByContent(BranchScope branch, ListenerPhase phase) {
+        String content = BranchScope.keyOf(phase + digest(), withTenants(branch, fingerprint())).substring(0,
+                2 * DIGEST_BYTES);
+        DerivedGid derived = branch.nextMessageGid(content).derived();
+        String legacy = new LegacyTransactions(client).find(branch, derived, this instanceof Saga, stages);
+        if (legacy != null) {
+            branch.foundLegacyMessage();
+            return legacy;
+        }
+        return inListenersTenant(branch, derived).qualified() + "-" + content;
     }
 
     /** The coordinator rejects a switch between declared tenants, and nobody would learn of that after the branch has committed. */
     protected final DerivedGid inListenersTenant(BranchScope branch, DerivedGid derived) {
+        String tenant = listenersTenant(branch);
+        return tenant == null ? derived : derived.inTenant(tenant);
+    }
+
+    /** Null unless a listener has switched away from the tenant of its branch. */
+    private @Nullable String listenersTenant(BranchScope branch) {
         String selected = client.tenants().ofApplication();
         if (selected == null || branch.tenant() == null || selected.equals(branch.tenant())
                 || client.surroundings().listenerPhase() == ListenerPhase.NONE) {
-            return derived;
+            return null;
         }
-        return client.tenants().areRestorable() && client.tenants().areDeclared()
-                ? derived.inTenant(selected)
-                : derived;
+        return client.tenants().areRestorable() && client.tenants().areDeclared() ? selected : null;
     }
 
     /** As {@link #gidFor}, for a caller that waits for the outcome. A Try is not retried, so its transactions have one attempt. */

@@ -328,6 +328,11 @@ public final class BranchScope extends Scope {
         sagas.starting(gid, outcome);
     }
 
+    /** Whether it is too late for {@link #checkAtEnd}. */
+    public boolean hasReturned() {
+        return progress.get() == Progress.RETURNED;
+    }
+
     public void checkAtEnd(Runnable check) {
         finalChecks.add(check);
     }

@@ -1,6 +1,6 @@
 package io.holdfast.client.internal.participant;
 
-/** Whether code runs as the listener of a transaction that has ended. */
+/** Whether code runs as the listener of a transaction that has ended. The names are part of stored gids. */
 public enum ListenerPhase {
 
     NONE,

@@ -1,5 +1,8 @@
 package io.holdfast.spring.internal.propagation;
 
+import io.holdfast.spring.internal.transaction.RunningListeners;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.Tenants;
@@ -82,12 +85,15 @@ public final class JoinedTasks implements BeanPostProcessor {
         }
     }
 
-    /** Outside a transaction it stays the same object, which a priority queue or a rejection handler may rely on. */
+    /** Outside a transaction, an application's task stays the same object, which a priority queue or a rejection handler may rely on. */
     static Runnable inTransaction(Runnable task) {
         // A coroutine of a transaction may be resumed from any thread.
-        return CurrentScope.isActive() || task.getClass().getName().startsWith("kotlinx.coroutines.")
+        Runnable joined = CurrentScope.isActive() || task.getClass().getName().startsWith("kotlinx.coroutines.")
                 ? TransactionContext.propagating(task)
                 : Tenants.carryCurrent(task);
+        boolean isOpaque = !joined.equals(task) || task.getClass() == FutureTask.class
+                || task instanceof CompletableFuture.AsynchronousCompletionTask;
+        return isOpaque ? RunningListeners.carry(joined) : task;
     }
 
     private static TaskDecorator around(@Nullable TaskDecorator own) {

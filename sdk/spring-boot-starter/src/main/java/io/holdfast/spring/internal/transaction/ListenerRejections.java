@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import java.util.concurrent.atomic.AtomicReference;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.AfterCommitRejectedException;
 import io.holdfast.client.internal.caller.EnclosedRejectionException;
@@ -9,7 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** Carries the rejection of a listener's message or transaction to the caller of the committed transaction. Spring would only log it. */
 public final class ListenerRejections {
 
-    private static final ThreadLocal<@Nullable UnavailableException> PENDING = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable AtomicReference<@Nullable UnavailableException>> PENDING = new ThreadLocal<>();
+    /** In a task: the pending rejection of the listener that has submitted it. */
+    private static final ThreadLocal<@Nullable AtomicReference<@Nullable UnavailableException>> OF_SUBMITTER = new ThreadLocal<>();
 
     private ListenerRejections() {
     }
@@ -21,9 +24,34 @@ public final class ListenerRejections {
     }
 
     public static void add(UnavailableException rejection) {
-        if (isInListener()) {
-            PENDING.set(rejection);
+        AtomicReference<@Nullable UnavailableException> pending = ofListener();
+        if (pending != null) {
+            pending.set(rejection);
         }
+    }
+
+    private static @Nullable AtomicReference<@Nullable UnavailableException> ofListener() {
+        if (!isInListener()) {
+            return OF_SUBMITTER.get();
+        }
+        if (PENDING.get() == null) {
+            PENDING.set(new AtomicReference<>());
+        }
+        return PENDING.get();
+    }
+
+    /** Reports the rejections of a task like those of this thread's listener, for as long as the listeners run. */
+    static Runnable carry(Runnable task) {
+        AtomicReference<@Nullable UnavailableException> pending = ofListener();
+        return () -> {
+            AtomicReference<@Nullable UnavailableException> outer = OF_SUBMITTER.get();
+            OF_SUBMITTER.set(pending);
+            try {
+                task.run();
+            } finally {
+                OF_SUBMITTER.set(outer);
+            }
+        };
     }
 
     /** Discards what the listeners of an earlier transaction have left, such as one that was rolled back. */
@@ -47,11 +75,11 @@ public final class ListenerRejections {
 
     /** A listener may run transactions of its own. Only the outermost one has a caller that sees exceptions. */
     private static @Nullable UnavailableException take() {
-        UnavailableException rejection = PENDING.get();
-        if (rejection == null || isInListener()) {
+        AtomicReference<@Nullable UnavailableException> pending = PENDING.get();
+        if (pending == null || isInListener()) {
             return null;
         }
         PENDING.remove();
-        return rejection;
+        return pending.get();
     }
 }

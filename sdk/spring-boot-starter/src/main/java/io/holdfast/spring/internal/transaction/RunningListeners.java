@@ -41,6 +41,20 @@ public final class RunningListeners {
         }
     }
 
+    /** Makes a task part of the listener that submits it. Returns the same object outside a listener. */
+    public static Runnable carry(Runnable task) {
+        ListenerPhase phase = phase();
+        return phase == ListenerPhase.NONE ? task : ListenerRejections.carry(() -> {
+            ListenerPhase outer = DECLARED.get();
+            DECLARED.set(phase);
+            try {
+                task.run();
+            } finally {
+                DECLARED.set(outer);
+            }
+        });
+    }
+
     public static ListenerPhase phase() {
         if (DECLARED.get() != ListenerPhase.NONE) {
             return DECLARED.get();
