@@ -4,6 +4,7 @@ import io.holdfast.config.Caller;
 import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.settings.NamedToken;
 import io.holdfast.server.settings.Settings;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 public final class TokenUsage {
 
     private final Map<String, Long> unusedSinceNanos = new ConcurrentHashMap<>();
-    private Set<String> enabled = Set.of();
+    private Map<String, Set<String>> hashes = Map.of();
 
     /** Must be created before the credential store, so that it knows a new token before its first use. */
     public TokenUsage(LiveSettings settings) {
@@ -23,12 +24,19 @@ public final class TokenUsage {
     }
 
     private synchronized void update(Settings settings) {
-        Set<String> next = settings.tokens().values().stream().filter(token -> !token.sha256().isEmpty())
-                .map(NamedToken::name).collect(Collectors.toSet());
-        unusedSinceNanos.keySet().retainAll(next);
-        next.stream().filter(name -> !enabled.contains(name))
-                .forEach(name -> unusedSinceNanos.put(name, System.nanoTime()));
-        enabled = next;
+        Map<String, Set<String>> next = settings.tokens().values().stream().filter(token -> !token.sha256().isEmpty())
+                .collect(Collectors.toMap(NamedToken::name, NamedToken::sha256));
+        unusedSinceNanos.keySet().retainAll(next.keySet());
+        next.forEach((name, current) -> {
+            Set<String> previous = hashes.getOrDefault(name, Set.of());
+            if (Collections.disjoint(previous, current)) {
+                unusedSinceNanos.put(name, System.nanoTime());
+            } else if (!previous.containsAll(current)) {
+                // A token in use stays so: a stream may still be open with the hash that remains.
+                unusedSinceNanos.replace(name, System.nanoTime());
+            }
+        });
+        hashes = next;
     }
 
     void record(Caller caller) {
