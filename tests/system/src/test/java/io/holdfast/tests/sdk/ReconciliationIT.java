@@ -35,6 +35,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,8 +62,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
-import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine;
 
 /** Orphaned reservations and XA branches on real databases: found, repaired as printed, and gone. */
 @Tag("nightly")
@@ -211,10 +212,21 @@ class ReconciliationIT {
         return fence.pass(new Delivery(new BranchCall(gid, branchId, operation), LIMIT, null), () -> true).result();
     }
 
-    private static void runAsPrinted(Finding finding) throws Exception {
+    /** A branch that is prepared within a round trip of the settlement does not provably predate it. */
+    private void awaitProvableAge() throws Exception {
+        Eventually.holds("the branches have aged", LIMIT, () -> dialect != Dialect.POSTGRESQL || db
+                .queryForList("select 1 from pg_prepared_xacts where prepared > now() - interval '3 seconds'").isEmpty());
+    }
+
+    private void runAsPrinted(Finding finding, String gid) throws Exception {
         Process shell = new ProcessBuilder("bash", "-c", "holdfast() { printf '%s\\n' \"$@\"; }; "
                 + Objects.requireNonNull(finding.command(), finding::toString).text()).start();
-        assertThat(completeXa(shell.inputReader().lines().skip(2).toArray(String[]::new))).isZero();
+        List<String> arguments = new ArrayList<>(shell.inputReader().lines().skip(2).toList());
+        if (dialect == Dialect.MARIADB) {
+            assertThat(completeXa(arguments.toArray(String[]::new))).as("without the assertion").isOne();
+            arguments.add("--unique-gid=" + gid);
+        }
+        assertThat(completeXa(arguments.toArray(String[]::new))).isZero();
     }
 
     private static int completeXa(String... arguments) throws IOException {
@@ -231,7 +243,8 @@ class ReconciliationIT {
         settle(paid, "confirm");
         settle(dropped, "cancel");
 
-        List<Finding> found = findings("viewer");
+        assertManualReview(2);
+        List<Finding> found = check("viewer", "--unique-gid", paid, "--unique-gid", dropped).getFirst().findings();
         assertThat(found).extracting(Finding::subject).containsExactlyInAnyOrder(paid, dropped);
         JdbcTemplate operator = new JdbcTemplate(pool);
         for (Finding finding : Stream.concat(found.stream(), found.stream()).toList()) {
@@ -258,12 +271,13 @@ class ReconciliationIT {
         Ledger ledger = ledger();
         String paid = order("x".repeat(70)).and(ledger::book, 100).hold();
         String dropped = order("dropped").and(ledger::book, 30).hold();
+        awaitProvableAge();
         assertClean();
         settle(paid, "confirm");
         settle(dropped, "cancel");
 
         for (Finding finding : findings("viewer")) {
-            runAsPrinted(finding);
+            runAsPrinted(finding, finding.subject().startsWith(dropped) ? dropped : paid);
         }
 
         assertClean();
@@ -357,6 +371,8 @@ class ReconciliationIT {
 
         Eventually.holds("both have finished", LIMIT, () -> findings("viewer").size() == 2);
         assertManualReview(2);
+        assertThat(check("viewer", "--unique-gid", prefix + "http", "--unique-gid", prefix + "acknowledged").toString())
+                .doesNotContain("SQL");
     }
 
     @Test
@@ -364,8 +380,12 @@ class ReconciliationIT {
         fence(false).id();
         String user = dialect == Dialect.POSTGRESQL ? "sre" : "sre@'127.0.0.1'";
         db.execute("create user " + user);
-        db.execute("grant select on holdfast_fence to " + user);
+        db.execute("grant select on journal to " + user);
         String url = "--fence=" + pool.getJdbcUrl().replaceFirst("\\?.*", "?user=sre");
+        List<CheckResult> denied = checkOnly("viewer", url, "--barrier-table=none");
+        assertThat(denied.getFirst().toString()).contains("Grant access");
+        assertThat(denied.getLast().status()).isEqualTo(CheckResult.Status.CLEAN);
+        db.execute("grant select on holdfast_fence to " + user);
 
         assertThat(checkOnly("viewer", url).getFirst().status()).isEqualTo(CheckResult.Status.INCOMPLETE);
         assertThat(checkOnly("viewer", url, "--barrier-table=none").getFirst().status())
@@ -376,6 +396,50 @@ class ReconciliationIT {
         if (dialect == Dialect.POSTGRESQL) {
             db.execute("alter table holdfast_fence enable row level security");
             assertThat(checkOnly("viewer", url, "--barrier-table=none").toString()).contains("row security");
+        }
+    }
+
+    @Test
+    void aBranchPreparedAfterTheTransactionIsLeftAlone() throws Exception {
+        Fence xa = Fence.xa(pool, TABLES);
+        String gid = order("reused").and(ledger()::book, 5).hold();
+        settle(gid, "cancel");
+        deliver(xa, gid, "ledger.1", Operation.CANCEL);
+        db.update("delete from holdfast_fence where state = 'cancelled'");
+        deliver(xa, gid, "ledger.1", Operation.TRY);
+
+        int exitCode = completeXa("--fence", pool.getJdbcUrl(), "--xid", findings("viewer").getFirst().subject());
+
+        assertThat(deliver(xa, gid, "ledger.1", Operation.CONFIRM)).isEqualTo(FenceResult.RAN);
+        assertThat(exitCode).isOne();
+    }
+
+    @Test
+    void anEmptyDefaultTableHidesNoOther() throws Exception {
+        fence(false).id();
+        Fence.dtm(pool, TABLES.withBarrierTable("dtm_barrier.barrier")).id();
+        deliver(fence(true), "lost", "01", Operation.TRY);
+        assertThat(checkOnly("viewer", "--fence", pool.getJdbcUrl()).getFirst().findings()).hasSize(1);
+        assertThat(checkOnly("viewer", "--fence", DATABASES.create(dialect, "empty")).getFirst().status())
+                .isEqualTo(CheckResult.Status.INCOMPLETE);
+        if (dialect == Dialect.POSTGRESQL) {
+            db.execute("create schema tenant");
+            deliver(Fence.local(pool, TABLES.withTable("tenant.holdfast_fence")), "lost", "02", Operation.TRY);
+            db.execute("alter schema tenant rename to \"Tenant-2\"");
+            assertThat(findings("viewer").toString()).contains("\"Tenant-2\".holdfast_fence");
+        }
+    }
+
+    @Test
+    void aBranchInAnotherDatabaseIsNotClean() throws Exception {
+        String other = DATABASES.create(dialect, "other");
+        prepare("elsewhere");
+        try {
+            assertThat(checkOnly("viewer", "--fence", other, "--fence-grace=0s").getLast().status())
+                    .isIn(CheckResult.Status.INCOMPLETE, CheckResult.Status.FOUND);
+            assertThat(check("viewer", "--fence", other).getLast().notes()).isEmpty();
+        } finally {
+            db.execute((dialect == Dialect.POSTGRESQL ? "rollback prepared" : "xa rollback") + " 'elsewhere'");
         }
     }
 
@@ -455,11 +519,13 @@ class ReconciliationIT {
 
     @Test
     void doctorPrintsTheFindingWithoutPasswords(@TempDir Path directory) throws Exception {
-        settle(order("paid").and(ledger()::book, 1).hold(), "confirm");
+        String paid = order("paid").and(ledger()::book, 1).hold();
+        awaitProvableAge();
+        settle(paid, "confirm");
         Cli.Outcome doctor = server.run("viewer", "doctor", "--fence", pool.getJdbcUrl() + "&sslpassword=hunter2",
                 "--fence-grace=0s", "--bundle=" + directory.resolve("bundle.zip"),
                 "--fence", pool.getJdbcUrl().replaceFirst("\\?.*", "?user=echoed"));
-        runAsPrinted(findings("viewer").getFirst());
+        runAsPrinted(findings("viewer").getFirst(), paid);
 
         assertThat(doctor.exitCode()).as("%s", doctor).isOne();
         assertThat(doctor.toString()).contains("holdfast tx complete-xa", "echoed").doesNotContain("hunter2");

@@ -43,6 +43,10 @@ public final class CompleteXaCommand implements Callable<Integer> {
     @Option(names = "--xid", paramLabel = "NAME", required = true, description = "The name of the prepared branch, as doctor prints it.")
     private String name = "";
 
+    @Option(names = "--unique-gid", paramLabel = "GID", description = "Asserts that no other coordinator has used this gid."
+            + " Required on MariaDB and MySQL, which do not record when a branch was prepared.")
+    private @Nullable String uniqueGid;
+
     @Override
     public Integer call() throws ClientException, InterruptedException {
         CommandLine commandLine = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
@@ -78,6 +82,6 @@ public final class CompleteXaCommand implements Callable<Integer> {
         if (transaction == null) {
             throw new ClientException("nothing was changed: transaction " + gid + " is unknown");
         }
-        return branch.complete(transaction);
+        return branch.complete(transaction, coordinator, gid.equals(uniqueGid));
     }
 }

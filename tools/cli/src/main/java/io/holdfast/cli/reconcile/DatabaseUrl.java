@@ -56,6 +56,11 @@ final class DatabaseUrl {
         return DriverManager.getConnection(with(parameters), properties);
     }
 
+    /** Whether this URL names the given database on the server of another URL. */
+    boolean names(String database, DatabaseUrl server) {
+        return name.equals(server.name.substring(0, server.name.indexOf('/') + 1) + database);
+    }
+
     String withoutSecrets() {
         return with(parameters.stream().filter(SECRET.asMatchPredicate().negate()).toList());
     }

@@ -11,19 +11,24 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A connection to the primary of a participant's database.
  *
- * @param fenceId null if the fence table does not exist or has no id
+ * @param fenceId null if the fence table does not exist, is denied or has no id
  */
 record ParticipantDatabase(DatabaseUrl url, Connection connection, Dialect dialect, FenceTable fence,
         @Nullable String fenceId) {
 
     private static final Pattern PLAIN = Pattern.compile("[\\w.:@/~-]+");
+    private static final String PREPARED_MILLIS = "floor(extract(epoch from now() - prepared) * 1000)::bigint";
 
     static ParticipantDatabase on(Connection connection, DatabaseUrl url, String table) throws SQLException {
         connection.setAutoCommit(true);
@@ -44,24 +49,51 @@ record ParticipantDatabase(DatabaseUrl url, Connection connection, Dialect diale
 
     /** MariaDB denies access to a table whether it exists or not. */
     private static boolean isInvisible(SQLException e) {
-        return SqlErrors.isMissingTable(e) || "42000".equals(e.getSQLState());
+        return SqlErrors.isMissingTable(e) || "42000".equals(e.getSQLState()) || "42501".equals(e.getSQLState());
     }
 
-    boolean hasInAnySchema(String table) throws SQLException {
-        try (ResultSet tables = connection.getMetaData().getTables(connection.getCatalog(), null,
-                table.substring(table.indexOf('.') + 1), null)) {
-            return tables.next();
+    /** The qualified names that a table may have in this database, including those that the user may not read. */
+    List<String> inEverySchema(String table) throws SQLException {
+        String name = table.substring(table.indexOf('.') + 1);
+        if (dialect != Dialect.POSTGRESQL) {
+            String schema = column("select database()").getFirst();
+            return List.of("`" + schema.replace("`", "``") + "`." + name);
         }
+        return column("select format('%I.%I', nspname, relname) from pg_class c join pg_namespace n on n.oid = relnamespace"
+                + " where relkind in ('r', 'p', 'v', 'f') and relpersistence <> 't' and relname = lower("
+                + literal(name) + ") order by 1");
+    }
+
+    /** Empty on MariaDB and MySQL, which do not record it, and if the branch has ended. */
+    Optional<Duration> preparedAge(String name) throws SQLException {
+        if (dialect != Dialect.POSTGRESQL) {
+            return Optional.empty();
+        }
+        return column("select " + PREPARED_MILLIS + " from pg_prepared_xacts where gid = " + literal(name)).stream()
+                .map(millis -> Duration.ofMillis(Long.parseLong(millis))).findAny();
+    }
+
+    /** The other databases of the server with branches of at least this age, which this connection does not list. */
+    List<String> othersWithPreparedBranches(Duration age) throws SQLException {
+        return dialect == Dialect.POSTGRESQL
+                ? column("select distinct database from pg_prepared_xacts where database <> current_database() and abs("
+                        + PREPARED_MILLIS + ") >= " + age.toMillis())
+                : List.of();
+    }
+
+    private List<String> column(String query) throws SQLException {
+        List<String> values = new ArrayList<>();
+        try (Statement select = connection.createStatement(); ResultSet rows = select.executeQuery(query)) {
+            while (rows.next()) {
+                values.add(rows.getString(1));
+            }
+        }
+        return values;
     }
 
     boolean hidesRowsOf(String table) throws SQLException {
-        if (dialect != Dialect.POSTGRESQL) {
-            return false;
-        }
-        try (Statement select = connection.createStatement();
-                ResultSet row = select.executeQuery("select 1 where row_security_active(" + literal(table) + ")")) {
-            return row.next();
-        }
+        return dialect == Dialect.POSTGRESQL
+                && !column("select 1 where row_security_active(" + literal(table) + ")").isEmpty();
     }
 
     /** A literal that means the same in every SQL mode, and is safe to print. */

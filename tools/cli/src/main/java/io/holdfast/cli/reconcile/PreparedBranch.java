@@ -13,6 +13,7 @@ import io.holdfast.fence.internal.xa.Xid;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -66,14 +67,28 @@ record PreparedBranch(ParticipantDatabase database, Xid xid) {
         return xid.branch().substring(xid.branch().lastIndexOf('@') + 1);
     }
 
-    /** Why the branch needs a manual review; empty only if the transaction's decision provably applies to it. */
-    Optional<String> doubt(StoredTransaction transaction) {
+    boolean hasAge() {
+        return database.dialect() == Dialect.POSTGRESQL;
+    }
+
+    /** Why the branch needs a manual review. Without {@link #hasAge}, an empty result does not exclude another use of the gid. */
+    Optional<String> doubt(StoredTransaction transaction, TransactionLookup coordinator)
+            throws SQLException, ClientException, InterruptedException {
         if (!isNative()) {
             return Optional.of(
                     "A dtm name identifies neither the database nor the coordinator, so the branch may belong to another"
                             + " transaction. After a restore, the decision may also differ from the original one.");
         }
-        return transaction.doubt(call(transaction).orElse(null), database.fenceId());
+        Optional<String> doubt = transaction.doubt(call(transaction).orElse(null), database.fenceId());
+        if (doubt.isPresent() || !hasAge()) {
+            return doubt;
+        }
+        // The age is read before the clock, so that a delay makes the branch appear later, never earlier.
+        Optional<Duration> age = database.preparedAge(name());
+        return age.isPresent() && transaction.spans(coordinator.latestNow().minus(age.get()))
+                ? Optional.empty()
+                : Optional.of("The branch was not provably prepared while the transaction was open, so it may be a live"
+                        + " branch of another coordinator that uses the same gid.");
     }
 
     private Optional<StoredTransaction.PhaseTwo> call(StoredTransaction transaction) {
@@ -86,10 +101,14 @@ record PreparedBranch(ParticipantDatabase database, Xid xid) {
     }
 
     /** Commits or rolls back, and verifies the result. A rollback also leaves the fence row that rejects a late Try. */
-    Decision complete(StoredTransaction transaction) throws SQLException, ClientException {
-        Optional<String> doubt = doubt(transaction);
+    Decision complete(StoredTransaction transaction, TransactionLookup coordinator, boolean isGidUnique)
+            throws SQLException, ClientException, InterruptedException {
+        Optional<String> doubt = doubt(transaction, coordinator);
         if (doubt.isPresent()) {
             throw new ClientException("nothing was changed: " + name() + " needs a manual review. " + doubt.get());
+        }
+        if (!hasAge() && !isGidUnique) {
+            throw new ClientException("nothing was changed for gid " + transaction.gid() + ". " + StoredTransaction.UNPROVEN_OWNER);
         }
         StoredTransaction.PhaseTwo call = call(transaction).orElseThrow();
         Connection connection = database.connection();

@@ -2,6 +2,7 @@ package io.holdfast.cli.reconcile;
 
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
+import io.holdfast.fence.Dialect;
 import io.holdfast.fence.FenceSettings;
 import io.holdfast.fence.internal.SqlErrors;
 import io.holdfast.server.health.CheckResult;
@@ -12,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +29,14 @@ final class Reconciliation {
     /** The tables that the user has named, which must exist. */
     private final List<String> required;
     private final Duration grace;
+    private final Set<String> uniqueGids;
     private final CheckResult.Builder reservations = CheckResult.of(Risk.ORPHANED_RESERVATIONS);
     private final CheckResult.Builder prepared = CheckResult.of(Risk.ORPHANED_XA);
 
     /** @throws IllegalArgumentException if a table name is malformed */
-    Reconciliation(ServerClient client, @Nullable String fenceTable, @Nullable String barrierTable, Duration grace) {
+    Reconciliation(ServerClient client, @Nullable String fenceTable, @Nullable String barrierTable, Duration grace,
+            Set<String> uniqueGids) {
+        this.uniqueGids = uniqueGids;
         this.client = client;
         this.grace = grace;
         FenceSettings defaults = FenceSettings.defaults();
@@ -45,13 +51,14 @@ final class Reconciliation {
             try (Connection connection = url.connect()) {
                 ParticipantDatabase database = ParticipantDatabase.on(connection, url, tables.table());
                 TransactionLookup coordinator = new TransactionLookup(client);
-                boolean hasFence = check(new ReservationTable.Native(database), coordinator);
-                boolean hasBarrier = check(new ReservationTable.Barrier(database, tables.barrierTable()), coordinator);
+                boolean hasFence = checkAll(database, tables.table(), ReservationTable.Native::new, coordinator);
+                boolean hasBarrier = checkAll(database, tables.barrierTable(), ReservationTable.Barrier::new, coordinator);
                 if (!hasFence && !hasBarrier && !required.equals(List.of(NONE, NONE))) {
                     reservations.incomplete(url + ": neither " + tables.table() + " nor " + tables.barrierTable()
-                            + " could be read. Check the URL, --fence-table and --barrier-table.");
+                            + " could be read in this database. Check the URL, or name the table with --fence-table or --barrier-table.");
                 }
                 new XaCheck(database, coordinator, grace, prepared).run();
+                reportUnexamined(database, urls);
             } catch (SQLException | ClientException | IllegalStateException | IllegalArgumentException e) {
                 reservations.incomplete(url.describe(e));
                 prepared.incomplete(url.describe(e));
@@ -63,23 +70,53 @@ final class Reconciliation {
         return List.of(reservations.build(), prepared.build());
     }
 
+    private void reportUnexamined(ParticipantDatabase database, List<DatabaseUrl> urls) throws SQLException {
+        for (String other : database.othersWithPreparedBranches(grace)) {
+            if (urls.stream().noneMatch(url -> url.names(other, database.url()))) {
+                prepared.incomplete(database.url() + ": database " + other
+                        + " on the same server has prepared branches that were not checked. Add a --fence for it.");
+            }
+        }
+    }
+
+    /** Checks every table of this name. Returns whether one was read that is in this database, or that the user has named. */
+    private boolean checkAll(ParticipantDatabase database, String name,
+            BiFunction<ParticipantDatabase, String, ReservationTable> layout, TransactionLookup coordinator)
+            throws SQLException, ClientException, InterruptedException {
+        if (name.equals(NONE)) {
+            return false;
+        }
+        boolean isQualified = name.contains(".");
+        boolean wasRead = false;
+        for (String table : isQualified && required.contains(name) ? List.of(name) : database.inEverySchema(name)) {
+            wasRead |= check(layout.apply(database, table), coordinator);
+        }
+        if (required.contains(name)) {
+            if (!wasRead) {
+                reservations.incomplete(database.url() + ": " + name + " does not exist or could not be read.");
+            }
+        } else if (isQualified && database.dialect() == Dialect.MARIADB
+                && !name.startsWith(database.connection().getCatalog() + ".")) {
+            // The whole server shares this table, so it does not show that the URL names a participant's database.
+            check(layout.apply(database, name), coordinator);
+        }
+        return wasRead;
+    }
+
     /** Returns whether the table was read. */
     private boolean check(ReservationTable table, TransactionLookup coordinator)
             throws SQLException, ClientException, InterruptedException {
         String name = table.layout().table();
         ParticipantDatabase database = table.database();
-        if (name.equals(NONE)) {
-            return false;
-        }
         try {
-            new ReservationCheck(table, coordinator, grace, reservations).run();
+            new ReservationCheck(table, coordinator, grace, uniqueGids, reservations).run();
             if (database.hidesRowsOf(name)) {
                 reservations
                         .incomplete(database.url() + ": row security may hide rows of " + name + " from this user.");
             }
             return true;
         } catch (SQLException e) {
-            if (required.contains(name) || !SqlErrors.isMissingTable(e) || database.hasInAnySchema(name)) {
+            if (!SqlErrors.isMissingTable(e)) {
                 reservations.incomplete(database.url().describe(e) + ". Grant access to " + name
                         + ", or set --fence-table or --barrier-table to its qualified name, or to none if it is not used.");
             }

@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * is reported only if it is still open after the coordinator has responded.
  *
  * @param grace how long a row or transaction is left alone after a change
+ * @param uniqueGids the gids that, according to the operator, no other coordinator has used
  */
 record ReservationCheck(ReservationTable table, TransactionLookup coordinator, Duration grace,
-        CheckResult.Builder result) {
+        Set<String> uniqueGids, CheckResult.Builder result) {
 
     private record Suspect(OpenRow row, Instant changedAt, @Nullable StoredTransaction transaction) {}
 
@@ -95,6 +96,9 @@ record ReservationCheck(ReservationTable table, TransactionLookup coordinator, D
         } else if (row.state() != BranchState.TRIED) {
             report(row, transaction.describe(),
                     "An operation was interrupted, and may be partly applied. Review the business data.");
+        } else if (!uniqueGids.contains(row.gid())) {
+            // A row carries the clock or the time zone of its writer, so its age proves nothing.
+            report(row, transaction.describe(), StoredTransaction.UNPROVEN_OWNER + " Doctor then prints the repair.");
         } else {
             // Not offered as a command: alone, the statement would hide the reservation without completing it.
             report(row, transaction.describe(),

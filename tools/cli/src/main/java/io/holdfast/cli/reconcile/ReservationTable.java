@@ -49,11 +49,11 @@ sealed interface ReservationTable {
     }
 
     /** Holdfast's table: one row for each branch. */
-    record Native(ParticipantDatabase database) implements ReservationTable {
+    record Native(ParticipantDatabase database, String table) implements ReservationTable {
 
         @Override
         public FenceTable layout() {
-            return database.fence();
+            return FenceTable.of(database.dialect(), table);
         }
 
         @Override

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 record StoredTransaction(JsonNode json, Instant intactSince) {
 
+    static final String UNPROVEN_OWNER = "The database cannot prove that the branch predates the end of the transaction, so it may be"
+            + " a live branch of another coordinator. Verify that no other coordinator has used the gid, and only then add --unique-gid GID.";
+
     /** Between the clocks of different hosts. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(5);
 
@@ -50,6 +53,11 @@ record StoredTransaction(JsonNode json, Instant intactSince) {
         return !time.isBefore(createdAt().minus(CLOCK_TOLERANCE)) && !isFinishedBy(time.minus(CLOCK_TOLERANCE));
     }
 
+    /** Like {@link #wasOpenAt}, without tolerance, for a time on the coordinator's own clock. */
+    boolean spans(Instant time) {
+        return !time.isBefore(createdAt()) && !isFinishedBy(time);
+    }
+
     /** Why a call must not be applied to the database of this fence without a review. Every repair requires an empty result. */
     Optional<String> doubt(@Nullable PhaseTwo call, @Nullable String fenceId) {
         if (call == null || !isTcc() || !isFinishedBy(Instant.MAX)) {
@@ -67,7 +75,8 @@ record StoredTransaction(JsonNode json, Instant intactSince) {
         return call.names(fenceId)
                 ? Optional.empty()
                 : Optional.of(
-                        "The branch's address does not name this database, which another coordinator may use with the same gid.");
+                        "The branch's address does not name this fence table, which another coordinator may use with the same gid."
+                                + " If the table is denied or in another schema, grant access or set --fence-table.");
     }
 
     private Instant createdAt() {

@@ -65,6 +65,13 @@ final class TransactionLookup {
         return client.now();
     }
 
+    /** A time that no node's clock had passed when this method was called. {@link #now} can be seconds off in either direction. */
+    Instant latestNow() throws ClientException, InterruptedException {
+        return client.get("/api/v1/nodes").path("nodes").valueStream().filter(node -> node.has("time"))
+                .map(node -> Instant.parse(node.path("time").asText()).plusMillis(1)).max(Instant::compareTo)
+                .orElseThrow(() -> new ClientException("no node of the coordinator reports its time"));
+    }
+
     @Nullable
     StoredTransaction find(String gid) throws ClientException, InterruptedException {
         try {

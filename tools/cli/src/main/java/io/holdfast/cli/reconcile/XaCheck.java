@@ -38,13 +38,17 @@ record XaCheck(ParticipantDatabase database, TransactionLookup coordinator, Dura
             Thread.sleep(Math.min(OBSERVATION.toMillis(), grace.toMillis()));
         }
         Set<Xid> remaining = XaDatabase.listPrepared(database.connection());
-        suspects.stream().filter(suspect -> remaining.contains(suspect.branch().xid())).forEach(this::report);
+        for (Suspect suspect : suspects) {
+            if (remaining.contains(suspect.branch().xid())) {
+                report(suspect);
+            }
+        }
     }
 
-    private void report(Suspect suspect) {
+    private void report(Suspect suspect) throws SQLException, ClientException, InterruptedException {
         PreparedBranch branch = suspect.branch();
         StoredTransaction transaction = suspect.transaction();
-        String doubt = transaction == null ? null : branch.doubt(transaction).orElse(null);
+        String doubt = transaction == null ? null : branch.doubt(transaction, coordinator).orElse(null);
         String problem = "The branch is prepared at " + database.url() + " and holds its locks, but the transaction ";
         if (transaction == null && !coordinator.seesAllTenants()) {
             result.incomplete(database.url() + ": this token cannot see the transactions of some prepared branches."
@@ -61,7 +65,8 @@ record XaCheck(ParticipantDatabase database, TransactionLookup coordinator, Dura
         } else {
             result.find(branch.name(), problem + transaction.describe() + ".",
                     "Apply the decision, unless its effect was already corrected manually. If the database requires a password, set "
-                            + DatabaseUrl.PASSWORD_VARIABLE + ".",
+                            + DatabaseUrl.PASSWORD_VARIABLE + "."
+                            + (branch.hasAge() ? "" : " " + StoredTransaction.UNPROVEN_OWNER),
                     ShellCommand.holdfast("tx", "complete-xa", "--fence=" + database.url().withoutSecrets(),
                             "--fence-table=" + database.fence().table(), "--xid=" + branch.name()));
         }
