@@ -54,7 +54,7 @@ check('a batch retry reports a Saga that exceeded its limit, which the participa
   await stuckSaga('last-retry', 1);
   const page = await open(listPage({ target: target('payouts') }));
   await button(page, 'Retry all').click();
-  await shows(page.getByRole('dialog'), 'cancels the Saga: last-retry', '--gid=last-retry');
+  await shows(page.getByRole('dialog'), 'cancels the Saga: last-retry', 'in effect: last-retry (payout)', '--gid=last-retry');
   await submitDialog(page, {});
   await shows(page.getByRole('dialog'), 'ended as cancelled: last-retry');
   await button(page, 'Close').click();

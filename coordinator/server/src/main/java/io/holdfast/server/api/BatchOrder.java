@@ -7,13 +7,11 @@ import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.PendingCall;
-import io.holdfast.engine.dispatch.Address;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.engine.operations.OperatorCommand;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,14 +111,6 @@ public record BatchOrder(OperatorCommand order, Selection selection, boolean dry
 
         boolean matchesTarget(Transaction transaction) {
             return target.isEmpty() || OwedCall.urls(transaction).anyMatch(url -> TargetFilter.matches(target, url));
-        }
-
-        /** The targets of the transaction that this filter names only in part. */
-        Stream<String> completionsOfTarget(Transaction transaction) {
-            return target.isEmpty()
-                    ? Stream.empty()
-                    : OwedCall.urls(transaction).filter(url -> TargetFilter.isIncomplete(target, url))
-                            .map(Address::authority);
         }
     }
 

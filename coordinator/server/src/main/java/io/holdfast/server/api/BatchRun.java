@@ -29,8 +29,6 @@ final class BatchRun {
 
     /** Limits the pages of one run: each page looks at a limited number of transactions, and a run must end. */
     private static final int MAX_PAGES = 100;
-    /** Keeps an error message short. */
-    private static final int MAX_SUGGESTIONS = 5;
 
     private final Session session;
     private final Coordinator coordinator;
@@ -58,6 +56,8 @@ final class BatchRun {
             case BatchOrder.Filter filter -> collect(filter, batch.cursor()).thenApply(nextCursor -> {
                 rejectIncompleteTarget(nextCursor);
                 rejectUnknownErrors(filter);
+                FilterLimits.describe(filter.target(), filter.errorContains(), filter.cause(),
+                        gids.isEmpty() && batch.cursor().isEmpty(), notices);
                 notices.addIf(filter.kind() == TransactionKind.WORKFLOW, Notice.Type.ONLY_DTM_WORKFLOWS);
                 return nextCursor;
             });
@@ -113,10 +113,27 @@ final class BatchRun {
         if (action == OperatorAction.PAUSE && transaction.isPaused() && !selectsPaused) {
             alreadyPaused.add(transaction.gid());
             notices.add(Notice.Type.KEEPS_PAUSE, transaction.gid());
-        } else if (!OperatorCommand.isIrreversible(action)) {
-            // The warnings of cancel and settle name branches, so clients read them from each transaction.
-            consequences.of(action, transaction).stream().filter(notice -> notice.severity() != Notice.Severity.INFO)
-                    .forEach(notice -> notices.add(notice.type(), transaction.gid()));
+        } else {
+            // The warnings of cancel and settle list every branch, so clients read them from each transaction.
+            consequences.of(action, transaction).stream()
+                    .filter(notice -> !OperatorCommand.isIrreversible(action)
+                            || notice.severity() == Notice.Severity.INFO)
+                    .forEach(notice -> report(notice, transaction.gid()));
+        }
+    }
+
+    private void report(Notice notice, String gid) {
+        boolean describesCommand = switch (notice.type()) {
+            case CALLS_NOW, CALLS_CONTINUE, CALLS_IN_PROGRESS, CALLS_STOP, CHILDREN_CONTINUE, IRREVERSIBLE -> true;
+            case STAYS_PAUSED -> batch.order().action() == OperatorAction.PAUSE;
+            default -> false;
+        };
+        if (describesCommand) {
+            notices.add(notice.type());
+        } else if (notice.subjects().isEmpty()) {
+            notices.add(notice.type(), gid);
+        } else {
+            notices.add(notice.type(), gid + " (" + Notices.excerpt(notice.subjects()) + ")");
         }
     }
 
@@ -175,7 +192,8 @@ final class BatchRun {
                 skippedPausedWithoutError |= transaction.branches().stream()
                         .allMatch(branch -> branch.lastError().isEmpty());
             } else {
-                filter.completionsOfTarget(transaction).limit(MAX_SUGGESTIONS - suggestedTargets.size())
+                TargetFilter.completions(filter.target(), transaction)
+                        .limit(TargetFilter.MAX_SUGGESTIONS - suggestedTargets.size())
                         .forEach(suggestedTargets::add);
             }
         }

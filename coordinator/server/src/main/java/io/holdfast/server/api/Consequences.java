@@ -83,7 +83,7 @@ public final class Consequences {
         }
     }
 
-    private static void retry(Transaction transaction, Notices notices) {
+    private void retry(Transaction transaction, Notices notices) {
         if (transaction.isPaused()) {
             notices.add(Type.STAYS_PAUSED);
         } else if (OwedCall.urls(transaction).findAny().isEmpty()) {
@@ -96,22 +96,55 @@ public final class Consequences {
         }
     }
 
-    private static void resume(Transaction transaction, Notices notices) {
-        if (transaction.isPaused()) {
-            notices.add(Type.CALLS_CONTINUE);
-            limitsOfCalls(transaction, notices);
-        } else {
+    private void resume(Transaction transaction, Notices notices) {
+        if (!transaction.isPaused()) {
             notices.add(Type.NOT_PAUSED);
+        } else if (Decisions.of(transaction) == Decision.CANCEL) {
+            notices.add(Type.RESUMES_CANCELLATION);
+            unreversed(transaction, notices);
+        } else {
+            notices.add(Type.CALLS_CONTINUE);
+            // The pause may have used up most of the time.
+            deadline(transaction, notices);
+            limitsOfCalls(transaction, notices);
         }
     }
 
-    private static void limitsOfCalls(Transaction transaction, Notices notices) {
+    private void limitsOfCalls(Transaction transaction, Notices notices) {
         notices.addIf(transaction.terms().dueWallMillis() != 0, Type.DELAY_APPLIES);
-        notices.addIf(transaction.state() == State.RUNNING && transaction.terms().policy().retryLimit() > 0,
-                Type.RETRY_LIMIT);
+        if (transaction.state() == State.RUNNING && transaction.terms().policy().retryLimit() > 0) {
+            notices.add(Type.RETRY_LIMIT);
+            risksOfCancellation(transaction, notices);
+        }
     }
 
-    private static void pause(Transaction transaction, Notices notices) {
+    private void deadline(Transaction transaction, Notices notices) {
+        if (transaction.state().isUndecided() && transaction.terms().deadlineAtMillis() != 0) {
+            notices.add(Type.DEADLINE_APPLIES);
+            if (transaction.mode() == Mode.SAGA) {
+                risksOfCancellation(transaction, notices);
+            }
+        }
+    }
+
+    /** A deadline or retry limit cancels a Saga even where an operator would be refused. Any action may have started by then. */
+    private void risksOfCancellation(Transaction saga, Notices notices) {
+        notices.addIf(isReliedOn(saga), Type.RISKS_OTHER_WORK);
+        for (Branch branch : saga.branches()) {
+            if (Reversibility.lacksReversal(branch)) {
+                notices.add(Type.RISKS_NO_COMPENSATION, branch.branchId());
+            } else if (mayBeWorkflow.test(saga, branch)) {
+                notices.add(Type.RISKS_NO_UNDO, branch.branchId());
+            }
+        }
+    }
+
+    private static boolean isReliedOn(Transaction transaction) {
+        // Earlier releases stored Java messages as Sagas.
+        return Reversibility.followsOtherWork(transaction) || Reversibility.commitCheck(transaction).isPresent();
+    }
+
+    private void pause(Transaction transaction, Notices notices) {
         if (transaction.isPaused()) {
             notices.add(Type.REPLACES_PAUSE, transaction.paused());
         }
@@ -121,8 +154,8 @@ public final class Consequences {
         } else {
             notices.add(transaction.state() == State.TRYING ? Type.CALLER_CONTINUES : Type.CALLS_IN_PROGRESS);
         }
-        notices.addIf(transaction.state().isUndecided() && transaction.terms().deadlineAtMillis() != 0,
-                Type.DEADLINE_APPLIES);
+        deadline(transaction, notices);
+        notices.addIf(Reversibility.followsOtherWork(transaction), Type.PARENT_CONTINUES);
         notices.add(Type.CHILDREN_CONTINUE);
     }
 
@@ -133,9 +166,7 @@ public final class Consequences {
         }
         boolean isSaga = transaction.mode() == Mode.SAGA;
         notices.add(isSaga ? Type.CALLS_COMPENSATION : Type.CALLS_CANCEL);
-        // Earlier releases stored Java messages as Sagas.
-        notices.addIf(Reversibility.followsOtherWork(transaction) || Reversibility.commitCheck(transaction).isPresent(),
-                Type.FOLLOWS_OTHER_WORK);
+        notices.addIf(isReliedOn(transaction), Type.FOLLOWS_OTHER_WORK);
         for (Branch branch : transaction.branches()) {
             // Unless the Saga is paused, a later action can start before the command is applied.
             if (isSaga && transaction.isPaused() && branch.forward() == Progress.IDLE) {

@@ -6,6 +6,8 @@ import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.WorkflowStep;
+import io.holdfast.core.WorkflowSteps;
 import io.holdfast.engine.operations.Decisions;
 import io.holdfast.server.api.Notice.Type;
 import java.util.List;
@@ -19,8 +21,7 @@ final class ManualRepair {
 
     static void describe(Transaction transaction, Notices notices) {
         if (transaction.kind() == TransactionKind.WORKFLOW) {
-            notices.add(Type.NEVER_RESUMED);
-            Diagnosis.ofListed(transaction, List.of()).held().forEach(id -> notices.add(Type.OUTCOME_UNKNOWN, id));
+            describeWorkflow(transaction, notices);
             return;
         }
         boolean cancelled = Decisions.of(transaction) == Decision.CANCEL;
@@ -37,6 +38,33 @@ final class ManualRepair {
             }
         }
         notices.addIf(transaction.kind() == TransactionKind.XA, Type.XA_LOCKS);
+    }
+
+    /** A recorded commit or rollback shows the client's decision, which the remaining steps must follow. */
+    private static void describeWorkflow(Transaction workflow, Notices notices) {
+        notices.add(Type.NEVER_RESUMED);
+        boolean commits = false;
+        boolean rollsBack = false;
+        for (Branch branch : workflow.branches()) {
+            WorkflowStep step = branch.step();
+            if (step != null && step.phase().isPhaseTwo()) {
+                boolean isCommit = step.phase() == WorkflowStep.Phase.COMMIT;
+                commits |= isCommit;
+                rollsBack |= !isCommit;
+                if (step.succeeded()) {
+                    // The commit of a failed XA step may have found nothing to commit.
+                    Type committed = WorkflowSteps.commitsFailedXaStep(step, workflow)
+                            ? Type.OUTCOME_UNKNOWN
+                            : Type.APPLIED;
+                    notices.add(isCommit ? committed : Type.REVERSED, branch.branchId());
+                }
+            }
+        }
+        notices.addIf(commits == rollsBack, Type.ALL_OR_NOTHING);
+        Type remaining = commits == rollsBack
+                ? Type.OUTCOME_UNKNOWN
+                : commits ? Type.CHECK_THEN_CONFIRM : Type.CHECK_THEN_REVERSE;
+        Diagnosis.ofListed(workflow, List.of()).held().forEach(id -> notices.add(remaining, id));
     }
 
     private static void describeGoal(Transaction transaction, Notices notices) {

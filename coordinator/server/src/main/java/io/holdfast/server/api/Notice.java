@@ -38,6 +38,9 @@ public record Notice(Type type, List<String> subjects) {
                         + "can cancel the transaction or discard the message"),
         RUNS_AGAIN(Severity.WARNING, "The client is told to run the workflow again, even if it is still running"),
         CALLS_CONTINUE(Severity.INFO, "The coordinator continues its calls"),
+        RESUMES_CANCELLATION(Severity.WARNING,
+                "The transaction has been cancelled, so resuming calls its compensations or Cancels "
+                        + "instead of completing it"),
         NOT_PAUSED(Severity.INFO, "The transaction is not paused, so nothing changes"),
 
         // Pause
@@ -48,9 +51,23 @@ public record Notice(Type type, List<String> subjects) {
         WORKFLOW_CONTINUES(Severity.WARNING,
                 "Pausing does not stop a dtm workflow. Its client can still call participants and finish "
                         + "it"),
-        DEADLINE_APPLIES(Severity.INFO, "The deadline still applies, and cancels the transaction when it expires"),
+        DEADLINE_APPLIES(Severity.WARNING, "The deadline still applies, and cancels the transaction when it expires"),
+        PARENT_CONTINUES(Severity.WARNING,
+                "The work that started this transaction is not paused. If it waits for the result, its "
+                        + "own deadline or retry limit can cancel it"),
         REPLACES_PAUSE(Severity.WARNING, "This replaces the reason of the current pause"),
         KEEPS_PAUSE(Severity.INFO, "These transactions are already paused, and keep their reason"),
+
+        // A cancellation by the deadline or the retry limit
+        RISKS_NO_COMPENSATION(Severity.WARNING,
+                "If the Saga is cancelled, these branches have no compensation, so whatever they have "
+                        + "done stays in effect"),
+        RISKS_NO_UNDO(Severity.WARNING,
+                "If the Saga is cancelled and these branches are Java workflows, their steps without an "
+                        + "undo stay in effect"),
+        RISKS_OTHER_WORK(Severity.WARNING,
+                "If the Saga is cancelled, other work that relies on it, for example as its refund, is "
+                        + "not reversed and may never start it again"),
 
         // Cancel
         NOT_CANCELLABLE(Severity.INFO, "The transaction is decided, prepared or a message, so the command is rejected"),
@@ -126,8 +143,10 @@ public record Notice(Type type, List<String> subjects) {
         CHECK_STEPS(Severity.WARNING,
                 "If these branches are Java workflows, their steps without an undo stay in effect"),
         SENDER_COMMITTED(Severity.WARNING,
-                "The sender committed and is not rolled back, but the message was cancelled. Send it "
-                        + "again, or reverse the sender's change"),
+                "The sender committed and is not rolled back, but the message was cancelled. Its actions may "
+                        + "still be in effect, because an empty compensation reverses nothing. Check each at its "
+                        + "participant. Then send again only the missing ones, or reverse the others and the "
+                        + "sender's change"),
         PARENT_NOT_REVERSED(Severity.WARNING,
                 "Cancelling this transaction does not reverse the work that started it. Check that this "
                         + "work handled the cancellation"),
@@ -136,6 +155,24 @@ public record Notice(Type type, List<String> subjects) {
         ERRORS_NOT_RETAINED(Severity.INFO,
                 "A search by error can miss transactions: error details are discarded by a pause, a "
                         + "restart, a leader change or a later response"),
+        CAUSE_CHANGES(Severity.INFO,
+                "A transaction moves to another overview row when its error changes, or after a pause, a "
+                        + "restart or a leader change"),
+        CAUSE_EMPTY(Severity.WARNING,
+                "The transactions of this overview row may still be unfinished. Check the overview again, "
+                        + "or remove the row from the filter"),
+        INCOMPLETE_TARGET(Severity.WARNING,
+                "Calls are pending for targets that the filter names only in part. Use a full target"),
+        ADDRESS_SPELLING(Severity.INFO,
+                "A participant matches only as it is spelled in its URL, not by an alias or a part of its "
+                        + "name"),
+        ERROR_SPELLING(Severity.INFO,
+                "The error filter is case-sensitive, and has no wildcards"),
+        TEXT_SPELLING(Severity.INFO,
+                "The text is matched as one phrase, including its spaces, and has no wildcards"),
+        WHOLE_VALUES(Severity.INFO,
+                "A business key, label, parent gid or tenant matches only by its whole, case-sensitive "
+                        + "value"),
         ONLY_UNFINISHED(Severity.INFO,
                 "Finished transactions are omitted, because the filter applies to pending calls"),
         ONLY_DTM_WORKFLOWS(Severity.INFO,

@@ -1,9 +1,11 @@
 package io.holdfast.server.api;
 
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Collects notices in order, merging the subjects of each type. */
@@ -11,15 +13,16 @@ final class Notices {
 
     /** The limit of one batch, and the default limit of branches. */
     private static final int MAX_SUBJECTS = 1_000;
+    private static final int MAX_IN_EXCERPT = 10;
 
-    private final Map<Notice.Type, List<String>> subjects = new LinkedHashMap<>();
+    private final Map<Notice.Type, Set<String>> subjects = new LinkedHashMap<>();
 
     void add(Notice.Type type) {
-        subjects.putIfAbsent(type, new ArrayList<>());
+        subjects.putIfAbsent(type, new LinkedHashSet<>());
     }
 
     void add(Notice.Type type, String subject) {
-        subjects.computeIfAbsent(type, absent -> new ArrayList<>()).add(subject);
+        subjects.computeIfAbsent(type, absent -> new LinkedHashSet<>()).add(subject);
     }
 
     void addIf(boolean applies, Notice.Type type) {
@@ -29,13 +32,18 @@ final class Notices {
     }
 
     List<Notice> toList() {
-        return subjects.entrySet().stream().map(entry -> new Notice(entry.getKey(), clip(entry.getValue()))).toList();
+        return subjects.entrySet().stream().map(entry -> new Notice(entry.getKey(), clip(entry.getValue(), MAX_SUBJECTS))).toList();
     }
 
-    private static List<String> clip(List<String> all) {
-        return all.size() <= MAX_SUBJECTS
+    /** The first subjects and the number of the others. */
+    static String excerpt(List<String> all) {
+        return String.join(", ", clip(all, MAX_IN_EXCERPT));
+    }
+
+    private static List<String> clip(Collection<String> all, int limit) {
+        return all.size() <= limit
                 ? List.copyOf(all)
-                : Stream.concat(all.stream().limit(MAX_SUBJECTS), Stream.of("+" + (all.size() - MAX_SUBJECTS)))
+                : Stream.concat(all.stream().limit(limit), Stream.of("+" + (all.size() - limit)))
                         .toList();
     }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ public final class Search {
     private static final String AFTER_EXACT_MATCH = "start";
 
     private final Coordinator coordinator;
+    private final ListQuery requested;
     private final ListQuery query;
     private final SearchFilter filter;
     private final boolean countsTotal;
@@ -35,6 +37,7 @@ public final class Search {
     private final List<Match> matches = new ArrayList<>();
     /** A transaction is read twice if it is an exact match, or moves to the archive meanwhile. */
     private final Set<String> seen = new HashSet<>();
+    private final Set<String> suggestedTargets = new TreeSet<>();
     private @Nullable String nextCursor;
     private int total;
     private int finishedTotal;
@@ -49,15 +52,17 @@ public final class Search {
      * @param total             the matches among the examined transactions
      * @param complete          whether the search reached the end of the list
      * @param reachedWallMillis see {@link Coordinator.Scan}
+     * @param notices           what the search may have missed
      */
     public record Result(List<Match> matches, String nextCursor, int total, long examined, boolean complete,
-            long reachedWallMillis) {}
+            long reachedWallMillis, List<Notice> notices) {}
 
     /** @param countsTotal whether to keep counting once the page is full */
     public Search(Coordinator coordinator, ListQuery query, SearchFilter filter, boolean countsTotal, Executor executor,
             TimeBudget budget) {
         NativeOperations.check(query);
         this.coordinator = coordinator;
+        this.requested = query;
         this.query = filter.requiresUnfinished() ? query.unfinishedByDefault() : query;
         this.filter = filter;
         this.countsTotal = countsTotal;
@@ -107,7 +112,8 @@ public final class Search {
             }
             return CompletableFuture
                     .completedFuture(new Result(matches, Objects.requireNonNullElse(nextCursor, page.nextCursor()),
-                            total, examined, page.nextCursor().isEmpty(), reachedWallMillis));
+                            total, examined, page.nextCursor().isEmpty(), reachedWallMillis,
+                            filter.limits(requested, total == 0 && query.cursor().isEmpty(), suggestedTargets)));
         }, executor);
     }
 
@@ -125,6 +131,9 @@ public final class Search {
                 } else if (nextCursor == null) {
                     nextCursor = i == 0 ? startCursor : page.scan().cursors().get(i);
                 }
+            } else {
+                TargetFilter.completions(filter.target(), transaction)
+                        .limit(TargetFilter.MAX_SUGGESTIONS - suggestedTargets.size()).forEach(suggestedTargets::add);
             }
         }
     }

@@ -14,6 +14,7 @@ import io.holdfast.engine.operations.Bounds;
 import io.holdfast.server.participant.ParentGid;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -62,14 +63,20 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
     }
 
     /** Explains which transactions this search cannot find. */
-    public List<Notice> limits(ListQuery query) {
+    List<Notice> limits(ListQuery query, boolean foundNothing, Set<String> suggestedTargets) {
         Notices notices = new Notices();
         notices.addIf(
                 requiresUnfinished()
                         && (query.states().isEmpty() || query.states().stream().anyMatch(State::isFinished)),
                 Notice.Type.ONLY_UNFINISHED);
-        notices.addIf(!text.isEmpty() || (!errorContains.isEmpty() && cause.isEmpty()),
-                Notice.Type.ERRORS_NOT_RETAINED);
+        if (cause.isEmpty()) {
+            suggestedTargets.forEach(suggestion -> notices.add(Notice.Type.INCOMPLETE_TARGET, suggestion));
+        }
+        FilterLimits.describe(target.isEmpty() ? participant : target, errorContains, cause, foundNothing, notices);
+        notices.addIf(!text.isEmpty(), Notice.Type.ERRORS_NOT_RETAINED);
+        notices.addIf(foundNothing && !text.isEmpty(), Notice.Type.TEXT_SPELLING);
+        notices.addIf(foundNothing && !(labels.isEmpty() && parent.isEmpty() && query.businessKey().isEmpty()
+                && query.gidPrefix().isEmpty()), Notice.Type.WHOLE_VALUES);
         notices.addIf(query.kind() == TransactionKind.WORKFLOW, Notice.Type.ONLY_DTM_WORKFLOWS);
         return notices.toList();
     }

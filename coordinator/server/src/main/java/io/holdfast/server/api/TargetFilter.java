@@ -2,14 +2,19 @@ package io.holdfast.server.api;
 
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.api.internal.ServiceAddress;
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.dispatch.Address;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.ParsedUrl;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The syntax and matching rules of the {@code target} in a search or batch filter. */
 final class TargetFilter {
+
+    /** Keeps a message short. */
+    static final int MAX_SUGGESTIONS = 5;
 
     private TargetFilter() {
     }
@@ -42,6 +47,13 @@ final class TargetFilter {
         return branch == null
                 ? authority.startsWith(target + ":") || authority.equals("service:" + target)
                 : authority.startsWith(target + "@") || branch.name().equals(target);
+    }
+
+    /** The targets of pending calls that this target names only in part. */
+    static Stream<String> completions(String target, Transaction transaction) {
+        return target.isEmpty()
+                ? Stream.empty()
+                : OwedCall.urls(transaction).filter(url -> isIncomplete(target, url)).map(Address::authority);
     }
 
     private static Optional<ParsedUrl> tryParse(String url) {

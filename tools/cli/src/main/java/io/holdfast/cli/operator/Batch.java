@@ -13,6 +13,9 @@ import java.util.List;
 /** One order for all transactions that match a filter: first a dry run, then the order for the transactions that it found. */
 final class Batch {
 
+    /** The limit of one request. */
+    static final int MAX_AT_ONCE = 1_000;
+
     private final ServerClient client;
     private final String path;
     private final ObjectNode order;
@@ -24,17 +27,8 @@ final class Batch {
         this.order = order;
     }
 
-    /** One request to the server: its cursor, and the number of its matches. */
-    private record Page(String cursor, int matched) {}
-
     /** The result of a dry run. */
-    record Found(List<Page> pages, List<String> gids, List<String> notices) {
-
-        /** For a command that names the gids. */
-        Found asOnePage() {
-            return new Found(List.of(new Page("", gids.size())), gids, notices);
-        }
-    }
+    record Found(List<String> gids, List<String> notices) {}
 
     /**
      * The result of an order. {@code refused} has gid, code and message of the transactions for which it was not carried out, or may not
@@ -55,7 +49,6 @@ final class Batch {
     }
 
     Found look() throws ClientException, InterruptedException {
-        List<Page> pages = new ArrayList<>();
         List<String> gids = new ArrayList<>();
         List<String> notices = new ArrayList<>();
         String cursor = "";
@@ -67,28 +60,28 @@ final class Batch {
                         "no changes were made: " + Words.text(refused, "gid") + ": " + Words.text(refused, "message"));
             }
             answer.path("gids").forEach(gid -> gids.add(gid.asText()));
-            notices.addAll(Notices.texts(answer.path("notices")));
-            pages.add(new Page(cursor, answer.path("matched").asInt()));
+            notices.addAll(Notices.labelled(answer.path("notices")));
             cursor = answer.path("nextCursor").asText("");
         } while (!cursor.isEmpty());
-        return new Found(pages, gids, notices);
+        return new Found(gids, notices.stream().distinct().toList());
     }
 
     /**
-     * Carries out the order for the transactions that match when it arrives.
+     * Carries out the order for exactly the transactions of the dry run.
      *
      * @throws ClientException if the server refuses or does not answer; the message says what was done before
      */
     Done carryOut(Found found) throws ClientException, InterruptedException {
         int applied = 0;
         List<JsonNode> refused = new ArrayList<>();
-        for (Page page : found.pages()) {
-            if (page.matched() == 0) {
-                continue;
-            }
+        // A batch of gids keeps the reason of an earlier pause, which "pause --paused" is meant to replace.
+        boolean replacesPause = path.endsWith("/pause") && order.at("/filter/paused").asBoolean();
+        int size = replacesPause ? 1 : MAX_AT_ONCE;
+        for (int from = 0; from < found.gids().size(); from += size) {
+            List<String> gids = found.gids().subList(from, Math.min(from + size, found.gids().size()));
             JsonNode answer;
             try {
-                answer = client.post(path, request(page.cursor()).put("dryRun", false));
+                answer = replacesPause ? replacePause(gids.getFirst()) : send(gids);
             } catch (ClientException e) {
                 throw new ClientException(
                         (applied == 0 ? "" : applied + " were processed before this error: ") + e.getMessage()
@@ -101,6 +94,30 @@ final class Batch {
             answer.path("refused").forEach(refused::add);
         }
         return new Done(applied, refused);
+    }
+
+    private JsonNode send(List<String> gids) throws ClientException, InterruptedException {
+        ObjectNode request = withoutFilter().put("dryRun", false);
+        gids.forEach(request.putArray("gids")::add);
+        return client.post(path, request);
+    }
+
+    private JsonNode replacePause(String gid) throws ClientException, InterruptedException {
+        ObjectNode result = Json.object();
+        try {
+            client.post(Cases.path(gid, "/operator/pause"), withoutFilter());
+            result.put("applied", 1);
+        } catch (ClientException e) {
+            if (!e.code().equals(Done.FINISHED_MEANWHILE)) {
+                throw e;
+            }
+            result.putArray("refused").addObject().put("gid", gid).put("code", e.code()).put("message", e.getMessage());
+        }
+        return result;
+    }
+
+    private ObjectNode withoutFilter() {
+        return order.deepCopy().without("filter");
     }
 
     private ObjectNode request(String cursor) {

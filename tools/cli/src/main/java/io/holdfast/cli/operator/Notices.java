@@ -13,6 +13,16 @@ final class Notices {
         return notices.valueStream().map(notice -> Words.text(notice, "text")).toList();
     }
 
+    /** The texts, each marked as a note or a warning. */
+    static List<String> labelled(JsonNode notices) {
+        return notices.valueStream()
+                .map(notice -> (isWarning(notice) ? "Warning: " : "Note: ") + Words.text(notice, "text")).toList();
+    }
+
+    private static boolean isWarning(JsonNode notice) {
+        return !notice.path("severity").asText().equals("info");
+    }
+
     /** All consequences of a command, one on each line. */
     static String effect(JsonNode transaction, String action) {
         List<String> texts = texts(transaction.path("consequences").path(action));
@@ -23,7 +33,7 @@ final class Notices {
 
     static List<String> warnings(JsonNode transaction, String action) {
         return transaction.path("consequences").path(action).valueStream()
-                .filter(notice -> !notice.path("severity").asText().equals("info"))
+                .filter(Notices::isWarning)
                 .map(notice -> "Warning for " + Words.text(transaction, "gid") + ": " + Words.text(notice, "text"))
                 .toList();
     }

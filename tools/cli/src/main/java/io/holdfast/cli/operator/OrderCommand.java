@@ -289,7 +289,7 @@ abstract class OrderCommand implements Callable<Integer> {
         Batch batch = new Batch(client, action(), order);
         Batch.Found found = batch.look();
         int count = found.gids().size();
-        found.notices().forEach(notice -> err.println("Warning: " + notice));
+        found.notices().forEach(err::println);
         err.flush();
         Matches matches = Matches.read(client, found.gids(), shown(count));
         list(matches, out, err);

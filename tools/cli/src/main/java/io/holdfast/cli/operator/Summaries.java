@@ -27,7 +27,7 @@ record Summaries(List<JsonNode> found, boolean more, List<String> notices) {
     static Summaries read(ServerClient client, String query, Predicate<JsonNode> wanted, int most)
             throws ClientException, InterruptedException {
         List<JsonNode> found = new ArrayList<>();
-        List<String> notices = List.of();
+        List<String> notices = new ArrayList<>();
         String cursor = "";
         for (int pages = 0; pages < MAX_PAGES; pages++) {
             // One more than wanted shows whether there are further ones. If one page is not enough, large pages need fewer requests.
@@ -39,7 +39,7 @@ record Summaries(List<JsonNode> found, boolean more, List<String> notices) {
                     found.add(summary);
                 }
             }
-            notices = Notices.texts(page.path("notices"));
+            Notices.texts(page.path("notices")).stream().filter(text -> !notices.contains(text)).forEach(notices::add);
             String next = page.path("nextCursor").asText("");
             if (found.size() > most) {
                 return new Summaries(found.subList(0, most), true, notices);

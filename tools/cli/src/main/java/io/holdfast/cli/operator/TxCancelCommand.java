@@ -2,10 +2,7 @@ package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.cli.client.ClientException;
-import io.holdfast.cli.client.ServerClient;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,9 +12,6 @@ import picocli.CommandLine.Option;
         "Cancels an undecided transaction and calls the Cancel or compensation of its branches. This cannot be undone. Messages and prepared transactions cannot be cancelled.",
         "Requires --reason. Several transactions also require confirmation or --yes, and exactly the listed ones are cancelled."}, mixinStandardHelpOptions = true)
 final class TxCancelCommand extends HarmlessOrder.Calling {
-
-    /** The limit of one request. */
-    private static final int MAX_AT_ONCE = 1_000;
 
     @Option(names = "--force", description = "Cancels one transaction although this can leave data inconsistent, for example a refund or a"
             + " Saga with a step that has no compensation. See --dry-run first.")
@@ -58,22 +52,14 @@ final class TxCancelCommand extends HarmlessOrder.Calling {
 
     @Override
     String tooMany(int count) {
-        return count <= MAX_AT_ONCE
+        return count <= Batch.MAX_AT_ONCE
                 ? ""
-                : count + " match, but at most " + MAX_AT_ONCE + " can be cancelled at once; narrow the filter";
+                : count + " match, but at most " + Batch.MAX_AT_ONCE + " can be cancelled at once; narrow the filter";
     }
 
     @Override
     int shown(int count) {
-        return count <= MAX_AT_ONCE ? count : super.shown(count);
-    }
-
-    @Override
-    Batch.Done carryOut(ServerClient client, Batch batch, Batch.Found found, Matches matches, Consumer<String> told)
-            throws ClientException, InterruptedException {
-        ObjectNode command = signed();
-        found.gids().forEach(command.putArray("gids")::add);
-        return new Batch(client, action(), command).carryOut(found.asOnePage());
+        return count <= Batch.MAX_AT_ONCE ? count : super.shown(count);
     }
 
     /** A transaction that was decided in the meantime may have been confirmed. */

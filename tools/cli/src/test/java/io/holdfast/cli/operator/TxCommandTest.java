@@ -132,6 +132,7 @@ class TxCommandTest {
 
     @Test
     void manyAreOrderedOnlyAfterAYes() throws Exception {
+        server.coordinator.knows(confirming("g2"));
         server.coordinator.lists(new Page(List.of(confirming("g1"), confirming("g2")), ""));
         String[] order = {"retry", "--needs-attention", "--target", "127.0.0.1"};
         assertThat(tx.run("retry", "--needs-attention", "--target", "127.0.0.1", "--dry-run")).as(tx.err()).isZero();
@@ -193,7 +194,7 @@ class TxCommandTest {
         assertThat(tx.run(order)).isEqualTo(1);
         assertThat(tx.out()).contains("g1: settled", "g2: already finished",
                 "1 settled, 1 already finished, 1 refused.");
-        assertThat(tx.err()).contains("g3: refused: said no").doesNotContain("g2");
+        assertThat(tx.err()).contains("g3: refused: said no").doesNotContain("holdfast: g2");
         assertThat(tx.run("settle", "--state", "confirming", "--reason", "r", "--confirm-count", "3", "--json"))
                 .isEqualTo(1);
         JsonNode json = Json.MAPPER.readTree(tx.out());

@@ -93,7 +93,7 @@ class TxConsequencesTest {
     void rejectedJavaMessageLeavesItsSenderCommitted() {
         saga("message", "", "commit branch:holdfast-commit branch:holdfast-commit", "credit reject ok");
         await("message", "/state", "CANCELLED");
-        assertThat(run(0, "show message")).contains("Send it again").containsPattern("commit +the sender committed")
+        assertThat(run(0, "show message")).contains("send again only the missing ones").containsPattern("commit +the sender committed")
                 .doesNotContain("No action is required", "were rolled back");
     }
 
@@ -119,7 +119,8 @@ class TxConsequencesTest {
         assertThat(run(0, "show two")).contains("after 3 failed attempts");
         assertThat(run(0, "retry --mode saga --dry-run")).contains("cancels the Saga: two.");
         for (JsonNode cause : server.get("/api/v1/overview").json().path("causes")) {
-            assertThat(run(0, "list --total --cause " + cause.path("id").asText()).strip()).isEqualTo("1");
+            run(0, "list --total --cause " + cause.path("id").asText());
+            assertThat(tx.out().strip()).isEqualTo("1");
         }
         run(0, "pause --mode saga --reason other --yes");
         assertThat(server.get("/api/v1/transactions").json().findValuesAsText("pausedReason")).containsExactly("keep",
@@ -134,6 +135,73 @@ class TxConsequencesTest {
         assertThat(run(0, "list --all --target branch:stock")).contains("Finished transactions are omitted");
         assertThat(run(0, "list --text locked")).contains("discarded by a pause");
         assertThat(run(0, "list --kind workflow")).contains("Java workflow");
+    }
+
+    @Test
+    void commandsThatCanLeadToCancellationNameItsRisks() {
+        saga("timed", "\"deadlineMillis\":3600000,\"labels\":{\"holdfast.parent\":\"order\"},", "credit ok -",
+                "mail hang ok");
+        saga("limited", "\"policy\":{\"retryLimit\":2},", "run branch:hang branch:hang", "pay ok -");
+        await("timed", "/branches/1/forward/progress", "owed");
+        assertThat(run(0, "pause --mode saga --dry-run")).contains("expires: timed.", "in effect: timed (credit).",
+                "as its refund", "child transactions.").doesNotContain("limited (pay)");
+        assertThat(run(0, "pause timed")).contains("deadline still applies", "in effect: credit.", "is not paused");
+        assertThat(run(0, "retry limited --wait 0")).contains("in effect: pay.", "without an undo");
+        run(0, "pause limited");
+        assertThat(run(0, "resume limited --wait 0")).contains("in effect: pay.");
+        run(0, "cancel timed --reason r --force --wait 0");
+        assertThat(run(0, "resume --paused --yes")).contains("resuming calls its", "in effect: timed (credit).");
+    }
+
+    @Test
+    void batchActsOnlyOnTheConfirmedTransactions() {
+        saga("listed", "", "a hang ok");
+        for (String command : List.of("retry", "pause", "resume")) {
+            run(0, "pause listed --reason old");
+            tx.types("yes").meanwhile(() -> {
+                saga(command, "", "a hang ok");
+                server.post("/api/v1/transactions/" + command + "/operator/pause", "{\"actor\":\"a\"}");
+            });
+            run(0, command + " --paused --reason new");
+            assertThat(server.get("/api/v1/transactions/" + command).json().path("audit")).hasSize(1);
+            assertThat(server.get("/api/v1/transactions/listed").json().path("pausedReason").asText())
+                    .isEqualTo(Map.of("retry", "old", "pause", "new", "resume", "").get(command));
+        }
+    }
+
+    @Test
+    void emptyResultsAreExplained() {
+        saga("stuck", "", "a hang ok");
+        JsonNode cause = server.get("/api/v1/overview").json().at("/causes/0");
+        String target = cause.path("target").asText();
+        String host = target.substring(0, target.lastIndexOf(':'));
+        run(0, "pause stuck");
+        for (String command : List.of("list", "retry --yes")) {
+            assertThat(run(0, command + " --cause " + cause.path("id").asText())).contains("may still be unfinished");
+            assertThat(run(0, command + " --error-contains Locked")).contains("can miss", "case-sensitive");
+            assertThat(run(0, command + " --target other:1")).contains("as it is spelled");
+        }
+        assertThat(run(0, "list --target " + host)).contains("full target", target);
+        assertThat(run(0, "list --participant " + host)).contains("stuck");
+        for (String filter : List.of("label=a=B", "parent=Stuck", "businessKey=k", "tenant=acm", "participant=stoc")) {
+            assertThat(server.get("/api/v1/transactions?" + filter).json().path("notices")).as(filter)
+                    .isNotEmpty();
+        }
+    }
+
+    @Test
+    void settleOfAHalfCommittedWorkflowOnlyGoesForward() {
+        var prepared = server.post("/api/dtmsvr/prepareWorkflow", """
+                {"gid":"flow","trans_type":"workflow","query_prepared":"%s",
+                 "custom_data":"{\\"name\\":\\"flow\\",\\"data\\":\\"\\"}"}""".formatted(url("hang")));
+        assertThat(prepared.status()).as("%s", prepared.json()).isEqualTo(200);
+        for (String step : List.of("01 action", "02 action", "02 commit")) {
+            server.post("/api/dtmsvr/registerBranch", """
+                    {"gid":"flow","trans_type":"workflow","branch_id":"%s","op":"%s","status":"succeed","data":"{}"}"""
+                    .formatted((Object[]) step.split(" ")));
+        }
+        assertThat(run(0, "settle flow --reason r --dry-run")).contains("apply them again: 02", "unconfirmed: 01")
+                .doesNotContain("apply or reverse");
     }
 
     @Test
@@ -163,7 +231,8 @@ class TxConsequencesTest {
                         url(step[1]), url(step[2])))
                 .collect(Collectors.joining(","));
         var reply = server.post("/api/v1/sagas", """
-                {"gid":"%s","deadlineMillis":0,%s"branches":[%s]}""".formatted(gid, fields, branches));
+                {"gid":"%s",%s"branches":[%s]}""".formatted(gid,
+                fields.contains("deadlineMillis") ? fields : fields + "\"deadlineMillis\":0,", branches));
         assertThat(reply.status()).as("%s", reply.json()).isEqualTo(201);
     }
 

@@ -37,19 +37,20 @@ const transactionCount = count => plural(count, '{0} transaction', '{0} transact
 async function dryRun(action, criteria) {
   const filter = { ...criteria, paused: action === 'resume' };
   const pages = [];
-  const notices = [];
+  /** @type {Map<string, Schemas['Notice']>} */
+  const notices = new Map();
   let cursor;
   do {
     const reply = await api.batchCommand(action, { filter, dryRun: true, cursor });
     if (reply.gids.length) pages.push(reply.gids);
-    notices.push(...reply.notices ?? []);
+    for (const notice of reply.notices ?? []) notices.set(notice.text, notice);
     cursor = reply.nextCursor;
   } while (cursor && pages.length < MAX_PAGES);
   const gids = pages.flat();
   const { transactions } = await api.unfinishedTransactions(filter, { limit: PAGE_SIZE });
   const summaries = new Map(transactions.map(summary => [summary.gid, summary]));
   const rows = gids.map(gid => ({ name: displayName(summaries.get(gid) ?? { gid }), pausedReason: summaries.get(gid)?.pausedReason }));
-  return { pages, rows, notices, total: gids.length, truncated: Boolean(cursor) };
+  return { pages, rows, notices: [...notices.values()], total: gids.length, truncated: Boolean(cursor) };
 }
 
 /** An accepted retry may still fail. A dry run by gid tells what became of each transaction. @param {string[][]} pages */

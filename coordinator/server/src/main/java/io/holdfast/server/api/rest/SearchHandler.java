@@ -49,7 +49,7 @@ final class SearchHandler {
         boolean countsTotal = Boolean.TRUE.equals(fields.flag("total"));
         return new Search(request.coordinator(), query, filter, countsTotal, request.readers(), TimeBudget.ofRequest())
                 .run().thenApplyAsync(result -> RestAnswers.ok(
-                        NoticeJson.put(json(result, countsTotal), "notices", filter.limits(query))), request.readers());
+                        NoticeJson.put(json(result, countsTotal), "notices", result.notices())), request.readers());
     }
 
     private static Label label(String text) {

@@ -242,8 +242,9 @@ class RestCommandsTest {
         String settle = "/api/v1/operator/settle";
 
         Answer dry = server.post(settle, "{\"filter\":{\"needsAttention\":true},\"dryRun\":true}");
-        assertThat(dry.text()).isEqualTo("{\"dryRun\":true,\"matched\":2,\"gids\":[\"g1\",\"g2\"],"
-                + "\"applied\":0,\"refused\":[]}");
+        assertThat(dry.text()).startsWith("{\"dryRun\":true,\"matched\":2,\"gids\":[\"g1\",\"g2\"],"
+                + "\"applied\":0,")
+                .contains("calls_stop").endsWith("\"refused\":[]}");
         String real = "{\"filter\":{\"paused\":true},\"dryRun\":false,\"reason\":\"x\",\"confirmCount\":%s}";
         Answer other = server.post(settle, real.formatted(3));
         assertThat(other.status()).isEqualTo(409);
