@@ -17,12 +17,14 @@ final class Batch {
     static final int MAX_AT_ONCE = 1_000;
 
     private final ServerClient client;
+    private final String action;
     private final String path;
     private final ObjectNode order;
 
     /** @param order filter, actor and reason */
     Batch(ServerClient client, String action, ObjectNode order) {
         this.client = client;
+        this.action = action;
         this.path = "/api/v1/operator/" + action;
         this.order = order;
     }
@@ -75,13 +77,13 @@ final class Batch {
         int applied = 0;
         List<JsonNode> refused = new ArrayList<>();
         // A batch of gids keeps the reason of an earlier pause, which "pause --paused" is meant to replace.
-        boolean replacesPause = path.endsWith("/pause") && order.at("/filter/paused").asBoolean();
-        int size = replacesPause ? 1 : MAX_AT_ONCE;
+        boolean replacesPause = action.equals("pause") && order.at("/filter/paused").asBoolean();
+        int size = replacesPause || !acceptsGids(found) ? 1 : MAX_AT_ONCE;
         for (int from = 0; from < found.gids().size(); from += size) {
             List<String> gids = found.gids().subList(from, Math.min(from + size, found.gids().size()));
             JsonNode answer;
             try {
-                answer = replacesPause ? replacePause(gids.getFirst()) : send(gids);
+                answer = size == 1 ? sendOne(gids.getFirst()) : send(gids, false);
             } catch (ClientException e) {
                 throw new ClientException(
                         (applied == 0 ? "" : applied + " were processed before this error: ") + e.getMessage()
@@ -96,16 +98,31 @@ final class Batch {
         return new Done(applied, refused);
     }
 
-    private JsonNode send(List<String> gids) throws ClientException, InterruptedException {
-        ObjectNode request = withoutFilter().put("dryRun", false);
+    /** During a rolling upgrade, the leader may know only filters. */
+    private boolean acceptsGids(Found found) throws ClientException, InterruptedException {
+        try {
+            if (!found.gids().isEmpty()) {
+                send(found.gids().subList(0, 1), true);
+            }
+            return true;
+        } catch (ClientException e) {
+            if (e.code().equals(ErrorCode.INVALID.wireName())) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private JsonNode send(List<String> gids, boolean dryRun) throws ClientException, InterruptedException {
+        ObjectNode request = withoutFilter().put("dryRun", dryRun);
         gids.forEach(request.putArray("gids")::add);
         return client.post(path, request);
     }
 
-    private JsonNode replacePause(String gid) throws ClientException, InterruptedException {
+    private JsonNode sendOne(String gid) throws ClientException, InterruptedException {
         ObjectNode result = Json.object();
         try {
-            client.post(Cases.path(gid, "/operator/pause"), withoutFilter());
+            client.post(Cases.path(gid, "/operator/" + action), withoutFilter());
             result.put("applied", 1);
         } catch (ClientException e) {
             if (!e.code().equals(Done.FINISHED_MEANWHILE)) {
