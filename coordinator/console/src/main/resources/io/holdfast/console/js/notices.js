@@ -8,9 +8,9 @@ import { text } from './text.js';
 /** @typedef {Schemas['Notice']} Notice */
 
 /** A notice that a newer server added is shown in English. @param {Notice} notice */
-export function noticeText({ code, subjects, text: english }) {
-  if (language() === 'en' || !Object.hasOwn(CHINESE_NOTICES, code)) return english;
-  return `${subjects.length ? t('{0}: {1}', CHINESE_NOTICES[code], subjects.join(', ')) : CHINESE_NOTICES[code]}。`;
+export function noticeText({ type, subjects, text: english }) {
+  if (language() === 'en' || !Object.hasOwn(CHINESE_NOTICES, type)) return english;
+  return `${subjects.length ? t('{0}: {1}', CHINESE_NOTICES[type], subjects.join(', ')) : CHINESE_NOTICES[type]}。`;
 }
 
 /** @param {Notice} notice */

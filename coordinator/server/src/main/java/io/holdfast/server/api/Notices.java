@@ -32,7 +32,8 @@ final class Notices {
     }
 
     List<Notice> toList() {
-        return subjects.entrySet().stream().map(entry -> new Notice(entry.getKey(), clip(entry.getValue(), MAX_SUBJECTS))).toList();
+        return subjects.entrySet().stream()
+                .map(entry -> new Notice(entry.getKey(), clip(entry.getValue(), MAX_SUBJECTS))).toList();
     }
 
     /** The first subjects and the number of the others. */

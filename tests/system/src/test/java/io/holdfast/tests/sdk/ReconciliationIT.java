@@ -62,8 +62,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 
 /** Orphaned reservations and XA branches on real databases: found, repaired as printed, and gone. */
 @Tag("nightly")
@@ -215,7 +215,8 @@ class ReconciliationIT {
     /** A branch that is prepared within a round trip of the settlement does not provably predate it. */
     private void awaitProvableAge() throws Exception {
         Eventually.holds("the branches have aged", LIMIT, () -> dialect != Dialect.POSTGRESQL || db
-                .queryForList("select 1 from pg_prepared_xacts where prepared > now() - interval '3 seconds'").isEmpty());
+                .queryForList("select 1 from pg_prepared_xacts where prepared > now() - interval '3 seconds'")
+                .isEmpty());
     }
 
     private void runAsPrinted(Finding finding, String gid) throws Exception {

@@ -45,7 +45,8 @@ public final class FenceOptions {
         Reconciliation reconciliation;
         List<DatabaseUrl> databases;
         try {
-            if (urls.isEmpty() && (fenceTable != null || barrierTable != null || graceText != null || !uniqueGids.isEmpty())) {
+            if (urls.isEmpty()
+                    && (fenceTable != null || barrierTable != null || graceText != null || !uniqueGids.isEmpty())) {
                 throw new IllegalArgumentException(
                         "--unique-gid, --fence-table, --barrier-table and --fence-grace require --fence JDBC_URL");
             }

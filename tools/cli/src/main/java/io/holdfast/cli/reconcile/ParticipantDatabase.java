@@ -59,9 +59,10 @@ record ParticipantDatabase(DatabaseUrl url, Connection connection, Dialect diale
             String schema = column("select database()").getFirst();
             return List.of("`" + schema.replace("`", "``") + "`." + name);
         }
-        return column("select format('%I.%I', nspname, relname) from pg_class c join pg_namespace n on n.oid = relnamespace"
-                + " where relkind in ('r', 'p', 'v', 'f') and relpersistence <> 't' and relname = lower("
-                + literal(name) + ") order by 1");
+        return column(
+                "select format('%I.%I', nspname, relname) from pg_class c join pg_namespace n on n.oid = relnamespace"
+                        + " where relkind in ('r', 'p', 'v', 'f') and relpersistence <> 't' and relname = lower("
+                        + literal(name) + ") order by 1");
     }
 
     /** Empty on MariaDB and MySQL, which do not record it, and if the branch has ended. */

@@ -108,7 +108,8 @@ record PreparedBranch(ParticipantDatabase database, Xid xid) {
             throw new ClientException("nothing was changed: " + name() + " needs a manual review. " + doubt.get());
         }
         if (!hasAge() && !isGidUnique) {
-            throw new ClientException("nothing was changed for gid " + transaction.gid() + ". " + StoredTransaction.UNPROVEN_OWNER);
+            throw new ClientException(
+                    "nothing was changed for gid " + transaction.gid() + ". " + StoredTransaction.UNPROVEN_OWNER);
         }
         StoredTransaction.PhaseTwo call = call(transaction).orElseThrow();
         Connection connection = database.connection();

@@ -52,7 +52,8 @@ final class Reconciliation {
                 ParticipantDatabase database = ParticipantDatabase.on(connection, url, tables.table());
                 TransactionLookup coordinator = new TransactionLookup(client);
                 boolean hasFence = checkAll(database, tables.table(), ReservationTable.Native::new, coordinator);
-                boolean hasBarrier = checkAll(database, tables.barrierTable(), ReservationTable.Barrier::new, coordinator);
+                boolean hasBarrier = checkAll(database, tables.barrierTable(), ReservationTable.Barrier::new,
+                        coordinator);
                 if (!hasFence && !hasBarrier && !required.equals(List.of(NONE, NONE))) {
                     reservations.incomplete(url + ": neither " + tables.table() + " nor " + tables.barrierTable()
                             + " could be read in this database. Check the URL, or name the table with --fence-table or --barrier-table.");

@@ -93,7 +93,8 @@ class TxConsequencesTest {
     void rejectedJavaMessageLeavesItsSenderCommitted() {
         saga("message", "", "commit branch:holdfast-commit branch:holdfast-commit", "credit reject ok");
         await("message", "/state", "CANCELLED");
-        assertThat(run(0, "show message")).contains("send again only the missing ones").containsPattern("commit +the sender committed")
+        assertThat(run(0, "show message")).contains("send again only the missing ones")
+                .containsPattern("commit +the sender committed")
                 .doesNotContain("No action is required", "were rolled back");
     }
 

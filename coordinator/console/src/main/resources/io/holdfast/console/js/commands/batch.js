@@ -60,7 +60,7 @@ async function findUnfinished(pages) {
   for (const gids of pages) {
     const reply = await api.batchCommand('retry', { gids, dryRun: true });
     unfinished.push(...reply.gids);
-    endings.push(...(reply.notices ?? []).filter(({ code }) => ['ended_cancelled', 'ended_settled'].includes(code)));
+    endings.push(...(reply.notices ?? []).filter(({ type }) => ['ended_cancelled', 'ended_settled'].includes(type)));
   }
   return { endings, count: unfinished.length, example: unfinished.length ? await api.transaction(unfinished[0]) : null };
 }

@@ -1,4 +1,4 @@
-// The server's notices in Simplified Chinese, by code.
+// The server's notices in Simplified Chinese, by type.
 /** @type {Record<string, string>} */
 export const CHINESE_NOTICES = {
   finished: '事务已结束，该命令会被拒绝',

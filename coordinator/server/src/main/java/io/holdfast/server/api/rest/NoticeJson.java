@@ -18,7 +18,7 @@ final class NoticeJson {
     /** Adds the field unless the list is empty, and returns {@code json}. */
     static ObjectNode put(ObjectNode json, String field, List<Notice> notices) {
         for (Notice notice : notices) {
-            ArrayNode subjects = json.withArrayProperty(field).addObject().put("code", Names.of(notice.type()))
+            ArrayNode subjects = json.withArrayProperty(field).addObject().put("type", Names.of(notice.type()))
                     .put("severity", Names.of(notice.severity())).put("text", notice.text()).putArray("subjects");
             notice.subjects().forEach(subjects::add);
         }

@@ -1,15 +1,15 @@
 package io.holdfast.spring.internal.propagation;
 
-import io.holdfast.spring.internal.transaction.RunningListeners;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.Tenants;
+import io.holdfast.spring.internal.transaction.RunningListeners;
 import java.lang.reflect.Modifier;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;

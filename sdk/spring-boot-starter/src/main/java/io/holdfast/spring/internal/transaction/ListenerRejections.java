@@ -1,10 +1,10 @@
 package io.holdfast.spring.internal.transaction;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.AfterCommitRejectedException;
 import io.holdfast.client.internal.caller.EnclosedRejectionException;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Carries the rejection of a listener's message or transaction to the caller of the committed transaction. Spring would only log it. */
