@@ -3,6 +3,7 @@ package io.holdfast.client;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.client.internal.propagation.Coroutines;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.client.internal.propagation.OutsideScope;
@@ -131,7 +132,7 @@ public interface TransactionContext {
         if (scope instanceof BodyScope body) {
             return body.task(task);
         }
-        Callable<T> withTenant = Tenants.carryCurrent(task);
+        Callable<T> withTenant = ListenerPhase.current().bind(Tenants.carryCurrent(task));
         return () -> Scope.callIn(OutsideScope.ifNull(scope), withTenant);
     }
 
@@ -141,7 +142,7 @@ public interface TransactionContext {
         if (scope instanceof BodyScope body) {
             return body.task(task);
         }
-        Runnable withTenant = Tenants.carryCurrent(task);
+        Runnable withTenant = ListenerPhase.current().bind(Tenants.carryCurrent(task));
         return () -> Scope.runIn(OutsideScope.ifNull(scope), withTenant);
     }
 }

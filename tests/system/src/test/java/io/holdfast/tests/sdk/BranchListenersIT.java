@@ -226,6 +226,12 @@ class BranchListenersIT {
     @NullSource
     @ValueSource(strings = "acme")
     void listenersReachAnotherTenantWhoseRuleIsClosed(String tenant) throws Exception {
+        as(tenant,
+                () -> withoutTransaction(() -> new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class))
+                        .executeWithoutResult(status -> shop.publishEvent(new Committed(() -> CompletableFuture
+                                .runAsync(TransactionContext.propagating(as("closed", () -> saga(tenant + " intent"))))
+                                .join())))))
+                .run();
         inBranch(tenant, () -> {
             shop.publishEvent(new Committed(as("closed", () -> shop.getBean(Messages.class)
                     .then(shop.getBean(Holdfast.class).branch(Job.class)::run, tenant + " message").send())));
@@ -234,7 +240,8 @@ class BranchListenersIT {
             shop.publishEvent(new Suspended(as("closed", () -> saga(tenant + " saga"))));
         });
 
-        awaitOnce(tenant + " message as closed", tenant + " task as closed", tenant + " saga as closed");
+        awaitOnce(tenant + " intent as closed", tenant + " message as closed", tenant + " task as closed",
+                tenant + " saga as closed");
     }
 
     @Test
@@ -253,19 +260,19 @@ class BranchListenersIT {
     }
 
     @Test
-    void conflictInAListenerFailsTheOperation() throws Exception {
+    void retryThatSkipsAnItemStartsTheSagaOfTheNextOne() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
         withoutTransaction(() -> {
             int attempt = attempts.incrementAndGet();
             new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class))
                     .executeWithoutResult(
-                            status -> shop.publishEvent(new Committed(() -> saga("item " + attempt % 2))));
+                            status -> shop.publishEvent(new Committed(() -> saga("item " + attempt))));
             if (attempt == 1) {
                 throw new IllegalStateException("transient");
             }
         });
 
-        Eventually.holds("the second attempt has failed", Duration.ofMinutes(1), () -> attempts.get() >= 3);
+        awaitOnce("item 1 as null", "item 2 as null");
     }
 
     @Test
@@ -325,6 +332,21 @@ class BranchListenersIT {
         as("acme", () -> withoutTransaction(() -> afterCommit(task))).run();
 
         awaitOnce("pooled as closed");
+    }
+
+    @Test
+    void rejectionThatATaskHandlesStaysWithIt() {
+        Runnable handling = () -> assertThatThrownBy(as("closed", () -> saga("handled"))::run)
+                .hasMessageContaining("flow rule");
+        Committed event = new Committed(() -> {
+            CompletableFuture.runAsync(handling, shop.getBean("applicationTaskExecutor", Executor.class)).join();
+            DONE.add("handled");
+        });
+
+        new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class))
+                .executeWithoutResult(status -> shop.publishEvent(event));
+
+        assertThat(DONE).contains("handled");
     }
 
     private static void afterCommit(Runnable work) {

@@ -115,8 +115,7 @@ public abstract class CallList<P> implements Calls<P> {
             return generated;
         }
         ListenerPhase phase = client.surroundings().listenerPhase();
-        if (phase == ListenerPhase.AFTER_ROLLBACK
-                || phase != ListenerPhase.NONE && (branch.hasReturned() || listenersTenant(branch) != null)) {
+        if (phase != ListenerPhase.NONE) {
             return gidByContent(branch, phase);
         }
         DerivedGid derived = branch.nextGid();
@@ -129,8 +128,8 @@ public abstract class CallList<P> implements Calls<P> {
     }
 
     /**
-     * Identifies a listener's transaction like a message. A position is safe only if a retry that shifts it is refused, which is wrong after
-     * a rollback, too late after the fence's commit, and undetectable across tenants.
+     * Identifies a listener's transaction like a message. A retry may skip the listener, and a conflict of positions could be refused only
+     * after the commit.
      */
     private String gidByContent(BranchScope branch, ListenerPhase phase) {
         String content = BranchScope.keyOf(phase + digest(), withTenants(branch, fingerprint())).substring(0,
@@ -146,18 +145,15 @@ public abstract class CallList<P> implements Calls<P> {
 
     /** The coordinator rejects a switch between declared tenants, and nobody would learn of that after the branch has committed. */
     protected final DerivedGid inListenersTenant(BranchScope branch, DerivedGid derived) {
-        String tenant = listenersTenant(branch);
-        return tenant == null ? derived : derived.inTenant(tenant);
-    }
 
-    /** Null unless a listener has switched away from the tenant of its branch. */
-    private @Nullable String listenersTenant(BranchScope branch) {
         String selected = client.tenants().ofApplication();
         if (selected == null || branch.tenant() == null || selected.equals(branch.tenant())
                 || client.surroundings().listenerPhase() == ListenerPhase.NONE) {
-            return null;
+            return derived;
         }
-        return client.tenants().areRestorable() && client.tenants().areDeclared() ? selected : null;
+        return client.tenants().areRestorable() && client.tenants().areDeclared()
+                ? derived.inTenant(selected)
+                : derived;
     }
 
     /** As {@link #gidFor}, for a caller that waits for the outcome. A Try is not retried, so its transactions have one attempt. */
@@ -170,17 +166,6 @@ public abstract class CallList<P> implements Calls<P> {
             first = gidFor(scope);
         }
         return branch.attempts().gid(client.link(), first);
-    }
-
-    /** A framework only logs the exception of a listener, so a conflict with an earlier attempt has to fail the operation itself. */
-    protected final IllegalStateException conflict(IllegalStateException refusal) {
-        if (Scope.current() instanceof BranchScope branch
-                && client.surroundings().listenerPhase() != ListenerPhase.NONE) {
-            branch.checkAtEnd(() -> {
-                throw refusal;
-            });
-        }
-        return refusal;
     }
 
     /** Equal calls for different tenants are different work. Returns the identity itself if the operation has not switched. */

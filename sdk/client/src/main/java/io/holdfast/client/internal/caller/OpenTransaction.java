@@ -211,10 +211,6 @@ public final class OpenTransaction {
         return gid;
     }
 
-    boolean hasBegun() {
-        return hasBegun;
-    }
-
     boolean isNamed() {
         return terms.isNamed();
     }

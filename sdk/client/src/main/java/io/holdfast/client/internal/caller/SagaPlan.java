@@ -125,7 +125,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
                 return id;
             }
             throw gid == null && (e.code() == ErrorCode.BRANCH_CONFLICT || e.code() == ErrorCode.MODE_CONFLICT)
-                    ? conflict(new IllegalStateException(e.getMessage() + ". " + DerivedGid.ADVICE, e))
+                    ? new IllegalStateException(e.getMessage() + ". " + DerivedGid.ADVICE, e)
                     : OpenTransaction.refusedBegin(e);
         } catch (NoAnswerException e) {
             if (e.mayHaveBeenDone()) {

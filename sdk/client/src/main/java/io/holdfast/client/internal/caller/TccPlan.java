@@ -145,9 +145,6 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
             transaction.discard();
             throw none;
         }
-        if (gid == null && thrown instanceof IllegalStateException refusal && !transaction.hasBegun()) {
-            thrown = conflict(refusal);
-        }
         Outcome<T> outcome = transaction.end(value, thrown, wait == null ? client.settings().waiting() : wait);
         transaction.requireNoMissedBranch(thrown);
         return transaction.isDecidedElsewhere() ? existing(transaction.gid(), hasValue) : outcome;
@@ -155,9 +152,9 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
 
     private void requireSameInput(String id) {
         if (fingerprint != null && new LegacyTransactions(client).hasOtherInput(id, fingerprint)) {
-            throw conflict(new IllegalStateException(
+            throw new IllegalStateException(
                     "an earlier attempt of this operation started transaction " + id + " at this position with"
-                            + " different arguments. " + DerivedGid.ADVICE));
+                            + " different arguments. " + DerivedGid.ADVICE);
         }
     }
 

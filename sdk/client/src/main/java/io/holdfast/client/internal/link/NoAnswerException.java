@@ -26,7 +26,9 @@ public final class NoAnswerException extends RuntimeException {
     public UnavailableException asUnavailable() {
         String summary = Thread.currentThread().isInterrupted()
                 ? "the thread was interrupted"
-                : "the coordinator is unreachable";
+                : getCause() instanceof RefusedException
+                        ? "the coordinator rejected the request"
+                        : "the coordinator is unreachable";
         return new UnavailableException(ErrorCode.NO_LEADER, summary + ": " + getMessage(), this);
     }
 }

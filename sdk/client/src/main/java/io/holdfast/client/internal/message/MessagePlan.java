@@ -11,7 +11,6 @@ import io.holdfast.client.internal.caller.Lookups;
 import io.holdfast.client.internal.caller.Steps;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
-import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.message.Commits.Phase;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.propagation.Scope;
@@ -107,9 +106,6 @@ final class MessagePlan extends CallList<Message> implements Message {
                 transaction.rollback(before);
             } catch (SQLException later) {
                 e.addSuppressed(later);
-            }
-            if (e instanceof IllegalStateException refusal && e.getCause() instanceof RefusedException) {
-                throw conflict(refusal);
             }
             throw e;
         }

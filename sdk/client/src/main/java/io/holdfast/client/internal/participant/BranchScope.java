@@ -255,7 +255,7 @@ public final class BranchScope extends Scope {
     public void runListener(ListenerPhase phase, Runnable code) {
         ListenerPhase outer = listener;
         // Without a transaction of the fence, a concurrent task may belong to the operation itself, and has to keep its position.
-        listener = writer == null ? ListenerPhase.AFTER_COMPLETION : phase;
+        listener = writer == null ? outer : phase;
         try {
             code.run();
         } finally {
@@ -263,6 +263,7 @@ public final class BranchScope extends Scope {
         }
     }
 
+    /** The listener that runs now, on any thread. */
     public ListenerPhase listener() {
         return listener;
     }
@@ -326,11 +327,6 @@ public final class BranchScope extends Scope {
             throw new NothingToUndoException();
         }
         sagas.starting(gid, outcome);
-    }
-
-    /** Whether it is too late for {@link #checkAtEnd}. */
-    public boolean hasReturned() {
-        return progress.get() == Progress.RETURNED;
     }
 
     public void checkAtEnd(Runnable check) {

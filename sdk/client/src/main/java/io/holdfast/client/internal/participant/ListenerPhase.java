@@ -1,5 +1,8 @@
 package io.holdfast.client.internal.participant;
 
+import io.holdfast.client.internal.propagation.Tasks;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 /** Whether code runs as the listener of a transaction that has ended. The names are part of stored gids. */
 public enum ListenerPhase {
 
@@ -9,5 +12,30 @@ public enum ListenerPhase {
     AFTER_COMPLETION,
 
     /** A retry that succeeds does not run this listener again. */
-    AFTER_ROLLBACK
+    AFTER_ROLLBACK;
+
+    private static final ThreadLocal<ListenerPhase> CURRENT = ThreadLocal.withInitial(() -> NONE);
+
+    /** The phase that {@link #bind} has set on this thread. */
+    public static ListenerPhase current() {
+        return CURRENT.get();
+    }
+
+    /** Wraps code so that it runs in this phase, on any thread. */
+    public <T extends @Nullable Object> Callable<T> bind(Callable<T> code) {
+        return this == NONE ? code : () -> {
+            ListenerPhase outer = CURRENT.get();
+            CURRENT.set(this);
+            try {
+                return code.call();
+            } finally {
+                CURRENT.set(outer);
+            }
+        };
+    }
+
+    /** As {@link #bind(Callable)}. */
+    public Runnable bind(Runnable code) {
+        return this == NONE ? code : Tasks.wrap(code, this::bind);
+    }
 }

@@ -5,14 +5,17 @@ import io.holdfast.client.AfterCommitRejectedException;
 import io.holdfast.client.internal.caller.EnclosedRejectionException;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Carries the rejection of a listener's message or transaction to the caller of the committed transaction. Spring would only log it. */
 public final class ListenerRejections {
 
     private static final ThreadLocal<@Nullable AtomicReference<@Nullable UnavailableException>> PENDING = new ThreadLocal<>();
-    /** In a task: the pending rejection of the listener that has submitted it. */
-    private static final ThreadLocal<@Nullable AtomicReference<@Nullable UnavailableException>> OF_SUBMITTER = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Submitter> SUBMITTER = new ThreadLocal<>();
+
+    /** The listener that has submitted a task. */
+    private record Submitter(Thread thread, @Nullable AtomicReference<@Nullable UnavailableException> pending) {}
 
     private ListenerRejections() {
     }
@@ -32,7 +35,9 @@ public final class ListenerRejections {
 
     private static @Nullable AtomicReference<@Nullable UnavailableException> ofListener() {
         if (!isInListener()) {
-            return OF_SUBMITTER.get();
+            Submitter submitter = SUBMITTER.get();
+            // A task that nobody waits for handles its own rejection.
+            return submitter != null && LockSupport.getBlocker(submitter.thread()) != null ? submitter.pending() : null;
         }
         if (PENDING.get() == null) {
             PENDING.set(new AtomicReference<>());
@@ -40,16 +45,16 @@ public final class ListenerRejections {
         return PENDING.get();
     }
 
-    /** Reports the rejections of a task like those of this thread's listener, for as long as the listeners run. */
+    /** Reports the rejections of a task like those of this thread's listener, while that waits. */
     static Runnable carry(Runnable task) {
-        AtomicReference<@Nullable UnavailableException> pending = ofListener();
+        Submitter submitter = new Submitter(Thread.currentThread(), ofListener());
         return () -> {
-            AtomicReference<@Nullable UnavailableException> outer = OF_SUBMITTER.get();
-            OF_SUBMITTER.set(pending);
+            Submitter outer = SUBMITTER.get();
+            SUBMITTER.set(submitter);
             try {
                 task.run();
             } finally {
-                OF_SUBMITTER.set(outer);
+                SUBMITTER.set(outer);
             }
         };
     }

@@ -10,8 +10,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Tells whether a thread works for the listener of a transaction that has ended. */
 public final class RunningListeners {
 
-    private static final ThreadLocal<ListenerPhase> DECLARED = ThreadLocal.withInitial(() -> ListenerPhase.NONE);
-
     private RunningListeners() {
     }
 
@@ -21,43 +19,38 @@ public final class RunningListeners {
             listener.run();
             return;
         }
-        ListenerPhase outer = DECLARED.get();
+        ListenerPhase outer = ListenerPhase.current();
         ListenerPhase phase = declared == TransactionPhase.AFTER_ROLLBACK || outer == ListenerPhase.AFTER_ROLLBACK
                 ? ListenerPhase.AFTER_ROLLBACK
                 : ofCallback();
-        DECLARED.set(phase);
+        Runnable bound = phase.bind(listener);
         try {
             if (Scope.current() instanceof BranchScope branch) {
-                branch.runListener(phase, listener);
+                branch.runListener(phase, bound);
             } else {
-                listener.run();
+                bound.run();
             }
         } catch (RuntimeException e) {
             // The rejection may have occurred in a task that the listener has waited for.
             RefusedException.rejectionIn(e).ifPresent(ListenerRejections::add);
             throw e;
-        } finally {
-            DECLARED.set(outer);
         }
     }
 
     /** Makes a task part of the listener that submits it. Returns the same object outside a listener. */
     public static Runnable carry(Runnable task) {
         ListenerPhase phase = phase();
-        return phase == ListenerPhase.NONE ? task : ListenerRejections.carry(() -> {
-            ListenerPhase outer = DECLARED.get();
-            DECLARED.set(phase);
-            try {
-                task.run();
-            } finally {
-                DECLARED.set(outer);
-            }
-        });
+        if (phase == ListenerPhase.NONE) {
+            return task;
+        }
+        // The exception of an annotated listener tells whether a task's rejection was handled. Other callbacks cannot be observed.
+        Runnable reporting = ListenerPhase.current() == ListenerPhase.NONE ? ListenerRejections.carry(task) : task;
+        return phase.bind(reporting);
     }
 
     public static ListenerPhase phase() {
-        if (DECLARED.get() != ListenerPhase.NONE) {
-            return DECLARED.get();
+        if (ListenerPhase.current() != ListenerPhase.NONE) {
+            return ListenerPhase.current();
         }
         if (mayBeInCallback() && ListenerRejections.isInListener()) {
             return ofCallback();
