@@ -2,7 +2,7 @@ package io.holdfast.spring.internal.instrumentation;
 
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.internal.analysis.ReachableCode;
-import io.holdfast.spring.internal.transaction.TransactionProgress;
+import io.holdfast.spring.internal.listener.TransactionProgress;
 import org.apache.ibatis.executor.Executor;
 import org.apache.ibatis.plugin.Interceptor;
 import org.apache.ibatis.plugin.Intercepts;

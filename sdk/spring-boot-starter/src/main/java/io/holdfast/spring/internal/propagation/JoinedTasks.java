@@ -3,7 +3,7 @@ package io.holdfast.spring.internal.propagation;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.Tenants;
-import io.holdfast.spring.internal.transaction.RunningListeners;
+import io.holdfast.spring.internal.listener.RunningListeners;
 import java.lang.reflect.Modifier;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

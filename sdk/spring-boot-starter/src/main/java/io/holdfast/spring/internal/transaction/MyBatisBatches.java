@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.settings.Library;
 import java.util.List;
 import org.apache.ibatis.executor.Executor;

@@ -4,6 +4,8 @@ import io.holdfast.client.internal.message.Commits;
 import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.fence.internal.MessageMarkers;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
+import io.holdfast.spring.internal.listener.RunningListeners;
+import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -42,7 +44,7 @@ public final class SpringCommits implements Commits {
     @Override
     public String send(Sender sender) {
         TransactionProgress progress = TransactionProgress.ofCurrentThread();
-        if (!TransactionSynchronizationManager.isActualTransactionActive() && TransactionalEvents.isAfterOutcome()) {
+        if (!TransactionSynchronizationManager.isActualTransactionActive() && RunningListeners.isAfterOutcome()) {
             return sendAlone(sender);
         }
         // After the completion, an earlier callback that has joined the transaction has cleared this flag.

@@ -6,6 +6,7 @@ import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.check.SilentRollbacks;
 import io.holdfast.spring.internal.jpa.HiddenEntities;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
+import io.holdfast.spring.internal.listener.ListenerRejections;
 import io.holdfast.spring.internal.routing.ShardingHints;
 import io.holdfast.spring.internal.settings.Library;
 import javax.sql.DataSource;

@@ -8,6 +8,8 @@ import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.jpa.EntitiesWithoutTransaction;
+import io.holdfast.spring.internal.listener.ListenerRejections;
+import io.holdfast.spring.internal.listener.RunningListeners;
 import io.holdfast.spring.internal.settings.Library;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +26,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class TransactionalEvents {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransactionalEvents.class);
-    private static final ThreadLocal<Boolean> IS_AFTER_OUTCOME = ThreadLocal.withInitial(() -> false);
 
     private TransactionalEvents() {
     }
@@ -71,11 +72,6 @@ public final class TransactionalEvents {
                 .getName();
     }
 
-    /** Whether this thread runs a listener of a global transaction that has ended. */
-    static boolean isAfterOutcome() {
-        return IS_AFTER_OUTCOME.get();
-    }
-
     private record Deferred<E extends ApplicationEvent>(TransactionalApplicationListener<E> listener,
             E event) implements OutcomeCallback {
 
@@ -93,16 +89,11 @@ public final class TransactionalEvents {
                     || phase == TransactionPhase.AFTER_COMMIT && outcome instanceof Outcome.Confirmed
                     || phase == TransactionPhase.AFTER_ROLLBACK && outcome instanceof Outcome.Cancelled) {
                 ListenerRejections.beforeListeners();
-                boolean wasAfterOutcome = IS_AFTER_OUTCOME.get();
-                IS_AFTER_OUTCOME.set(true);
                 try {
-                    if (Library.HIBERNATE.isPresent()) {
-                        EntitiesWithoutTransaction.inListener(() -> listener.processEvent(event));
-                    } else {
-                        listener.processEvent(event);
-                    }
+                    RunningListeners.afterOutcome(Library.HIBERNATE.isPresent()
+                            ? () -> EntitiesWithoutTransaction.inListener(() -> listener.processEvent(event))
+                            : () -> listener.processEvent(event));
                 } finally {
-                    IS_AFTER_OUTCOME.set(wasAfterOutcome);
                     if (outcome instanceof Outcome.Confirmed) {
                         ListenerRejections.afterCommitListeners(false);
                     }

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.client.internal.caller.ReturnedValues;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
+import io.holdfast.spring.internal.listener.RunningListeners;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.WrongSetupException;

@@ -1,4 +1,4 @@
-package io.holdfast.spring.internal.transaction;
+package io.holdfast.spring.internal.listener;
 
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +29,7 @@ public enum TransactionProgress {
             TransactionTemplate.class.getName());
 
     /** Whether the innermost callback has called a {@code @Transactional} method or a TransactionTemplate that is still running. */
-    static boolean isInScopeOfCallback() {
+    public static boolean isInScopeOfCallback() {
         return StackWalker.getInstance().walk(frames -> frames.takeWhile(frame -> of(frame) != COMPLETED)
                 .anyMatch(frame -> SCOPES.contains(frame.getClassName())));
     }

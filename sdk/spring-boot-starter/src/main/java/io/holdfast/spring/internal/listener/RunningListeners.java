@@ -1,4 +1,4 @@
-package io.holdfast.spring.internal.transaction;
+package io.holdfast.spring.internal.listener;
 
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.participant.BranchScope;
@@ -10,10 +10,27 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Tells whether a thread works for the listener of a transaction that has ended. */
 public final class RunningListeners {
 
+    private static final ThreadLocal<Boolean> IS_AFTER_OUTCOME = ThreadLocal.withInitial(() -> false);
+
     private RunningListeners() {
     }
 
-    static void run(TransactionPhase declared, Runnable listener) {
+    /** Runs a listener of a global transaction that has ended. */
+    public static void afterOutcome(Runnable listener) {
+        boolean outer = IS_AFTER_OUTCOME.get();
+        IS_AFTER_OUTCOME.set(true);
+        try {
+            listener.run();
+        } finally {
+            IS_AFTER_OUTCOME.set(outer);
+        }
+    }
+
+    public static boolean isAfterOutcome() {
+        return IS_AFTER_OUTCOME.get();
+    }
+
+    public static void run(TransactionPhase declared, Runnable listener) {
         // With fallbackExecution, a listener also runs without any transaction.
         if (declared == TransactionPhase.BEFORE_COMMIT || !ListenerRejections.isInListener()) {
             listener.run();
@@ -60,7 +77,7 @@ public final class RunningListeners {
 
     /** Saves most callers a stack walk. A callback that suspends its transaction still has synchronizations. */
     private static boolean mayBeInCallback() {
-        return TransactionalEvents.isAfterOutcome() || Scope.current() instanceof BranchScope
+        return isAfterOutcome() || Scope.current() instanceof BranchScope
                 || TransactionSynchronizationManager.isActualTransactionActive()
                 || TransactionSynchronizationManager.isSynchronizationActive();
     }

@@ -1,4 +1,4 @@
-package io.holdfast.spring.internal.transaction;
+package io.holdfast.spring.internal.listener;
 
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.AfterCommitRejectedException;
@@ -22,7 +22,7 @@ public final class ListenerRejections {
 
     /** Whether this thread runs a listener of a database transaction or global transaction that has ended. */
     static boolean isInListener() {
-        return TransactionalEvents.isAfterOutcome()
+        return RunningListeners.isAfterOutcome()
                 || TransactionProgress.ofCurrentThread() == TransactionProgress.COMPLETED;
     }
 
@@ -60,7 +60,7 @@ public final class ListenerRejections {
     }
 
     /** Discards what the listeners of an earlier transaction have left, such as one that was rolled back. */
-    static void beforeListeners() {
+    public static void beforeListeners() {
         var unused = take();
     }
 
@@ -68,7 +68,7 @@ public final class ListenerRejections {
     * @param isEnclosed whether another database transaction is suspended, which the exception would roll back
     * @throws AfterCommitRejectedException if work was rejected since {@link #beforeListeners}
     */
-    static void afterCommitListeners(boolean isEnclosed) {
+    public static void afterCommitListeners(boolean isEnclosed) {
         UnavailableException rejection = take();
         if (rejection != null) {
             // A handler of the public exception may rely on everything having committed.
