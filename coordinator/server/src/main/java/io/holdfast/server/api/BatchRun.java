@@ -191,6 +191,9 @@ final class BatchRun {
                 skippedPaused = true;
                 skippedPausedWithoutError |= transaction.branches().stream()
                         .allMatch(branch -> branch.lastError().isEmpty());
+            } else if (!filter.cause().isEmpty() && !filter.target().isEmpty() && filter.matchesTarget(transaction)
+                    && (filter.paused() == null || filter.paused() == transaction.isPaused())) {
+                notices.add(Notice.Type.OTHER_ROWS, transaction.gid());
             } else {
                 TargetFilter.completions(filter.target(), transaction)
                         .limit(TargetFilter.MAX_SUGGESTIONS - suggestedTargets.size())

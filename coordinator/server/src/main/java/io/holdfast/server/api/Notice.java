@@ -156,8 +156,12 @@ public record Notice(Type type, List<String> subjects) {
                 "A search by error can miss transactions: error details are discarded by a pause, a "
                         + "restart, a leader change or a later response"),
         CAUSE_CHANGES(Severity.INFO,
-                "A transaction moves to another overview row when its error changes, or after a pause, a "
+                "A transaction is in one overview row only, even if it waits for several participants. It moves "
+ + "to another overview row when its error changes, or after a pause, a "
                         + "restart or a leader change"),
+        OTHER_ROWS(Severity.WARNING,
+                "These transactions also wait for this participant, but belong to other overview rows and are not "
+                        + "included. Remove the row from the filter to include them"),
         CAUSE_EMPTY(Severity.WARNING,
                 "The transactions of this overview row may still be unfinished. Check the overview again, "
                         + "or remove the row from the filter"),

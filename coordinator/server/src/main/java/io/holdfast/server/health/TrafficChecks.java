@@ -63,13 +63,12 @@ final class TrafficChecks {
                                     "--reason=abandoned by the caller"));
         } else {
             result.find(target, "Transactions that need attention and wait for this participant: " + count + ".",
-                    "See the error with holdfast tx overview. Repair the participant, then retry.", retry(target));
+                    "See the error with holdfast tx overview. They may also wait for others. Repair the participant, then retry.",
+ ShellCommand.holdfast("tx", "retry", "--target=" + target, "--needs-attention", "--yes"));
         }
     }
 
-    static ShellCommand retry(String target) {
-        return ShellCommand.holdfast("tx", "retry", "--target=" + target, "--yes");
-    }
+    
 
     /** @param participants the response of {@code GET /api/v1/participants} */
     static void latency(JsonNode participants, CheckResult.Builder result) {

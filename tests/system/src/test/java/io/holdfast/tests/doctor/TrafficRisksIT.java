@@ -47,7 +47,9 @@ class TrafficRisksIT {
             doctor.fix(Risk.STUCK_TRANSACTIONS, "callers");
 
             Finding stuck = doctor.awaitPrinted(Risk.STUCK_TRANSACTIONS, warehouse.target());
-            warehouse.status = 200;
+            // A retry would force the commit check of healthy messages for the same participant.
+ assertThat(stuck.toString()).contains("--needs-attention");
+ warehouse.status = 200;
             doctor.paste(stuck, Map.of());
             doctor.awaitClean(Risk.STUCK_TRANSACTIONS);
         }

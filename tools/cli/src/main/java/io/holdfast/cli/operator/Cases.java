@@ -50,6 +50,19 @@ final class Cases {
         }
     }
 
+    /** Describes the conflict if the gid of a transaction is also the business key of another one. */
+    static Optional<String> ambiguity(ServerClient client, String id, JsonNode found)
+            throws ClientException, InterruptedException {
+        if (!Ids.gidProblem(id).isEmpty()) {
+ return Optional.empty();
+ }
+ JsonNode other = listed(client, id);
+        return other.path("businessKey").asText().equals(id) && !other.path("gid").equals(found.path("gid"))
+                ? Optional.of(Words.clean(id) + " is both a gid and the business key of transaction "
+                        + Words.text(other, "gid"))
+                : Optional.empty();
+    }
+
     static JsonNode byKey(ServerClient client, String key) throws ClientException, InterruptedException {
         JsonNode found = listed(client, key);
         if (found.isMissingNode()) {

@@ -1,5 +1,6 @@
 package io.holdfast.cli.operator;
 
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.client.ClientException;
@@ -197,6 +198,10 @@ abstract class OrderCommand implements Callable<Integer> {
     private int one(ServerClient client, String id, PrintWriter out, PrintWriter err)
             throws ClientException, InterruptedException {
         JsonNode transaction = Cases.byGidOrKey(client, id);
+        Optional<String> ambiguity = Cases.ambiguity(client, id, transaction);
+        if (ambiguity.isPresent()) {
+            throw new ClientException("no changes were made: " + ambiguity.get() + ". Select one with --gid");
+        }
         String found = transaction.path("gid").asText();
         warningsForOne(transaction).forEach(err::println);
         err.flush();

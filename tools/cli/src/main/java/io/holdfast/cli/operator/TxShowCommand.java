@@ -64,6 +64,11 @@ final class TxShowCommand implements Callable<Integer> {
             JsonNode transaction = key == null
                     ? Cases.byGidOrKey(client, Objects.requireNonNull(id, "checked above"))
                     : Cases.byKey(client, key);
+            if (id != null) {
+                PrintWriter err = Objects.requireNonNull(spec).commandLine().getErr();
+                Cases.ambiguity(client, id, transaction).ifPresent(text -> err.println(text + ". Showing the gid."));
+                err.flush();
+            }
             List<String> lines = json
                     ? List.of(Words.prettyJson(transaction))
                     : new CaseText(transaction, client.now(), Cases.alike(client, transaction), server.again(),

@@ -76,6 +76,16 @@ class TxConsequencesTest {
     }
 
     @Test
+    void idThatNamesTwoTransactionsIsRefused() {
+        saga("5001", "", "debit hang ok");
+        saga("other", "\"businessKey\":\"5001\",", "debit hang ok");
+        assertThat(run(1, "cancel 5001 --reason r --yes")).contains("business key of transaction other", "--gid");
+        assertThat(run(0, "show 5001")).contains("business key of transaction other", "running");
+        run(0, "cancel --gid 5001 --reason r --yes");
+        await("5001", "/state", "CANCELLED");
+    }
+
+    @Test
     void refundIsProtectedAndShownWithItsParent() {
         String derived = "b-" + "0".repeat(32) + "-compensate-1";
         saga("order", "", "pay reject ok");
@@ -122,6 +132,7 @@ class TxConsequencesTest {
         for (JsonNode cause : server.get("/api/v1/overview").json().path("causes")) {
             run(0, "list --total --cause " + cause.path("id").asText());
             assertThat(tx.out().strip()).isEqualTo("1");
+ assertThat(run(0, "retry --dry-run --cause " + cause.path("id").asText() + " --target " + cause.path("target").asText())).contains("belong to other overview rows");
         }
         run(0, "pause --mode saga --reason other --yes");
         assertThat(server.get("/api/v1/transactions").json().findValuesAsText("pausedReason")).containsExactly("keep",

@@ -49,8 +49,15 @@ async function dryRun(action, criteria) {
   const gids = pages.flat();
   const { transactions } = await api.unfinishedTransactions(filter, { limit: PAGE_SIZE });
   const summaries = new Map(transactions.map(summary => [summary.gid, summary]));
-  const rows = gids.map(gid => ({ name: displayName(summaries.get(gid) ?? { gid }), pausedReason: summaries.get(gid)?.pausedReason }));
+  const rows = gids.map(gid => ({ gid, name: displayName(summaries.get(gid) ?? { gid }), pausedReason: summaries.get(gid)?.pausedReason }));
   return { pages, rows, notices: [...notices.values()], total: gids.length, truncated: Boolean(cursor) };
+}
+
+/** @param {Filter} filter @param {{gid: string, pausedReason?: string}[]} shown */
+async function hasNewPauseReason(filter, shown) {
+  const { transactions } = await api.unfinishedTransactions({ ...filter, paused: true }, { limit: PAGE_SIZE });
+  const reasons = new Map(shown.map(row => [row.gid, row.pausedReason]));
+  return transactions.some(({ gid, pausedReason }) => reasons.has(gid) && reasons.get(gid) !== pausedReason);
 }
 
 /** An accepted retry may still fail. A dry run by gid tells what became of each transaction. @param {string[][]} pages */
@@ -105,7 +112,10 @@ export const confirmBatch = (action, filter) => openDialog(({ scope, close }) =>
     phase = 'sending';
     redraw();
     try {
-      for (const gids of pages) {
+      if (action === 'resume' && await hasNewPauseReason(filter, selection.value.rows)) {
+        error = t('A pause reason has changed. Nothing was resumed; open this dialog again.');
+      }
+      for (const gids of error ? [] : pages) {
         const reply = await api.batchCommand(action, { gids, dryRun: false, actor: actor(), reason: field('reason') || undefined });
         applied += reply.applied;
         refused.push(...reply.refused);

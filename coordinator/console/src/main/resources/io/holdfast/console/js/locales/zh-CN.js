@@ -84,6 +84,8 @@ export const CHINESE = {
   'Succeeded': '成功',
   'Rejected': '已拒绝',
   'In progress': '进行中',
+  'A pause reason has changed. Nothing was resumed; open this dialog again.': '暂停原因已更改，未恢复任何事务。请重新打开此对话框。',
+  'A transaction that waits for several participants is counted under one of them.': '等待多个参与方的事务只计入其中一个。',
   'Unreachable': '无法连接',
   'Timed out': '超时',
   'Connection lost': '连接中断',

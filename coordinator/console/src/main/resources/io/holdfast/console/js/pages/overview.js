@@ -74,6 +74,7 @@ function causeSections(causes, participants) {
     section(t('Needs attention'), active.filter(cause => cause.needAttention)),
     section(t('Paused'), causes.filter(cause => cause.waitsFor === 'operator')),
     section(t('In progress'), slow.filter(cause => !cause.needAttention)),
+    slow.length ? html`<p class="quiet">${t('A transaction that waits for several participants is counted under one of them.')}</p>` : nothing,
   ];
 }
 
