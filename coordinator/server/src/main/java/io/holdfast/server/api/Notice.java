@@ -157,7 +157,7 @@ public record Notice(Type type, List<String> subjects) {
                         + "restart, a leader change or a later response"),
         CAUSE_CHANGES(Severity.INFO,
                 "A transaction is in one overview row only, even if it waits for several participants. It moves "
- + "to another overview row when its error changes, or after a pause, a "
+                        + "to another overview row when its error changes, or after a pause, a "
                         + "restart or a leader change"),
         OTHER_ROWS(Severity.WARNING,
                 "These transactions also wait for this participant, but belong to other overview rows and are not "

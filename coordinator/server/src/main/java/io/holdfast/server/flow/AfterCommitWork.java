@@ -9,8 +9,8 @@ import io.holdfast.server.participant.ParentGid;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Recognizes the work of after-commit listeners. Only the rejection of a listener's own begin reaches the caller of the committed
- * transaction, and a branch has no caller at all, so flow rules must admit everything else.
+ * Recognizes the work of after-commit listeners. Flow rules must admit it: a rejection would be lost in a log, and reporting it to
+ * the caller would make retries repeat the committed transaction.
  */
 final class AfterCommitWork {
 
@@ -23,19 +23,11 @@ final class AfterCommitWork {
         this.coordinator = coordinator;
     }
 
-    static boolean isMarked(Attributes attributes) {
+    private static boolean isMarked(Attributes attributes) {
         return Boolean.parseBoolean(attributes.label(MessageLabels.AFTER_COMMIT));
     }
 
-    /** Whether a begin comes from the listener of a branch, or is needed to decide the transaction of a listener. */
-    CompletableFuture<Boolean> continuesAdmittedWork(Attributes begin) {
-        String parent = ParentGid.of(begin);
-        return isMarked(begin) && !parent.isEmpty()
-                ? coordinator.find(parent).thenApply(view -> view != null)
-                : isUndecidedPart(parent, MAX_DEPTH);
-    }
-
-    /** Whether an open transaction is that of a listener, or is nested in one. */
+    /** Whether a transaction is that of a listener, or is nested in one. */
     CompletableFuture<Boolean> includes(Attributes open) {
         return includes(open, MAX_DEPTH);
     }

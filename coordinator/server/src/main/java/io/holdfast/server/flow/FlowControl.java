@@ -136,29 +136,14 @@ public final class FlowControl {
         return new Verdict.Admitted(limits, waits ? longestDelay : 0);
     }
 
-    /** Like {@link #admit} without waiting, but may exceed the limits by a bounded amount, which later begins make up for. */
-    synchronized Verdict overdraw(List<Limit> limits) {
-        long now = clock.nanos();
-        List<Limit> exhausted = limits.stream()
-                .filter(limit -> !mayOverdraw(limit, now)).toList();
-        // These may still admit it normally, for example with a queue that is longer than the overdraft.
-        if (admit(exhausted, false) instanceof Verdict.Refused refused) {
-            return refused;
-        }
-        for (Limit limit : limits) {
-            if (!exhausted.contains(limit)) {
-                limit.meters().passed().increment();
-                limit.limiter().charge(limit.rule(), now);
-            }
-        }
-        return new Verdict.Admitted(limits, 0);
-    }
-
     /** Admits work that must not be refused. It is charged up to the overdraft, so that the debt remains bounded. */
     synchronized Verdict force(List<Limit> limits) {
         long now = clock.nanos();
         List<Limit> charged = limits.stream().filter(limit -> mayOverdraw(limit, now)).toList();
-        limits.forEach(limit -> limit.meters().passed().increment());
+        for (Limit limit : limits) {
+            boolean isExceeded = limit.limiter().delayNanos(limit.rule(), now) > limit.maxDelayNanos();
+            (isExceeded ? limit.meters().exceeded() : limit.meters().passed()).increment();
+        }
         charged.forEach(limit -> limit.limiter().charge(limit.rule(), now));
         return new Verdict.Admitted(charged, 0);
     }

@@ -113,9 +113,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
 
     /** Checks again after the lookup, because a {@code THREAD} rule briefly counts a begin twice while the engine applies it. */
     private CompletableFuture<Reply> admitOrRefuse(Command.Begin begin, List<Limit> limits) {
-        Attributes attributes = begin.attributes();
-        Verdict first = AfterCommitWork.isMarked(attributes) ? control.overdraw(limits) : admit(begin, limits);
-        return unlessRequired(first, limits, () -> afterCommit.continuesAdmittedWork(attributes))
+        return unlessRequired(admit(begin, limits), limits, () -> afterCommit.includes(begin.attributes()))
                 .thenCompose(verdict -> switch (verdict) {
                     case Verdict.Admitted admitted -> start(begin, admitted);
                     case Verdict.Refused refused -> refuse(refused);
@@ -153,7 +151,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
     private CompletableFuture<Reply> unlessClosed(Command.Begin begin, List<Limit> limits) {
         for (Limit limit : limits) {
             if (limit.rule().count() == 0) {
-                return either(isStored(begin), () -> afterCommit.continuesAdmittedWork(begin.attributes()))
+                return either(isStored(begin), () -> afterCommit.includes(begin.attributes()))
                         .thenCompose(isExempt -> isExempt
                                 ? next.submit(begin)
                                 : refuse(new Verdict.Refused(limit, Limiter.UNKNOWN_DELAY_NANOS, false)));

@@ -280,15 +280,16 @@ class FlowControlTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"QPS,5,55", "QPS,0.1,11", "QPS,0,0", "THREAD,1,101", "THREAD,120,240", "THREAD,0,0"})
-    void afterCommitMessagesExceedARuleByABoundedAmount(String grade, String count, int admitted) {
+    @CsvSource({"QPS,5", "QPS,0.1", "QPS,0", "THREAD,1", "THREAD,120", "THREAD,0"})
+    void afterCommitMessagesAreAdmittedAndCharged(String grade, String count) {
         rules("{resource: shop, grade: " + grade + ", count: " + count + "}");
         Attributes late = Attributes.NONE.withLabel(MessageLabels.AFTER_COMMIT, "true");
         KindTerms message = new KindTerms.Plain(TransactionKind.MESSAGE);
         engine.answersLater(new CompletableFuture<>());
 
         assertThat(IntStream.range(0, 300)
-                .filter(i -> !submit(begin("m" + i, late).as(message)).isCompletedExceptionally())).hasSize(admitted);
+                .filter(i -> !submit(begin("m" + i, late).as(message)).isCompletedExceptionally())).hasSize(300);
+        assertThat(registry.get("holdfast.rule.begins").tag("result", "exceeded").counter().count()).isPositive();
         clock.advance(9 * SECOND);
         assertThat(submit(begin("ordinary"))).isCompletedExceptionally();
     }
@@ -314,16 +315,6 @@ class FlowControlTest {
                 .isCompleted();
         assertThat(submit(new Command.Register("child", switchingToT0("a")))).isCompleted();
         assertThat(submit(new Command.Register("late", switchingToT0("a")))).isCompleted();
-    }
-
-    @Test
-    void listenerOfABranchIsAdmittedIfItsTransactionExists() {
-        rules("{resource: '*', limitApp: t0, count: 0}");
-        Attributes late = Attributes.NONE.withLabel(MessageLabels.AFTER_COMMIT, "true");
-        assertThat(submit(begin("t1:order"))).isCompleted();
-
-        assertThat(submit(begin("t0:a", late.withLabel(Beginning.PARENT_LABEL, "t1:order")))).isCompleted();
-        assertThat(submit(begin("t0:b", late.withLabel(Beginning.PARENT_LABEL, "t1:none")))).isCompletedExceptionally();
     }
 
     @Test

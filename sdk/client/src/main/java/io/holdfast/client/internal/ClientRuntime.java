@@ -194,11 +194,6 @@ public final class ClientRuntime extends Client {
         return surroundings;
     }
 
-    /** Tells the framework about a rejection by a flow rule, because it would only log the exception of a listener. */
-    public void reportIfRejected(@Nullable Throwable failure) {
-        RefusedException.rejectionIn(failure).ifPresent(surroundings::rejected);
-    }
-
     /** A {@link TenantSource} also selects the database, so the token's tenant never overrides it, even if it reports none. */
     private @Nullable String tenant(Duration limit) {
         String tenant = surroundings.tenant();

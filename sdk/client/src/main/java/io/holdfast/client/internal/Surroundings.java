@@ -1,6 +1,5 @@
 package io.holdfast.client.internal;
 
-import io.holdfast.api.UnavailableException;
 import io.holdfast.client.internal.participant.ListenerPhase;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -81,7 +80,4 @@ public interface Surroundings {
         return ListenerPhase.NONE;
     }
 
-    /** Called on the caller's thread if a flow rule has rejected its transaction or message. */
-    default void rejected(UnavailableException rejection) {
-    }
 }

@@ -48,8 +48,8 @@ class TrafficRisksIT {
 
             Finding stuck = doctor.awaitPrinted(Risk.STUCK_TRANSACTIONS, warehouse.target());
             // A retry would force the commit check of healthy messages for the same participant.
- assertThat(stuck.toString()).contains("--needs-attention");
- warehouse.status = 200;
+            assertThat(stuck.toString()).contains("--needs-attention");
+            warehouse.status = 200;
             doctor.paste(stuck, Map.of());
             doctor.awaitClean(Risk.STUCK_TRANSACTIONS);
         }

@@ -1,12 +1,10 @@
 package io.holdfast.tests.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
-import io.holdfast.client.AfterCommitRejectedException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.TenantSource;
@@ -43,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -296,15 +295,6 @@ class BranchListenersIT {
     }
 
     @Test
-    void rejectionOfAnAwaitedTaskReachesTheCaller() {
-        Committed event = new Committed(() -> CompletableFuture.runAsync(as("closed", () -> saga("late"))).join());
-
-        assertThatThrownBy(() -> new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class))
-                .executeWithoutResult(status -> shop.publishEvent(event)))
-                .isInstanceOf(AfterCommitRejectedException.class);
-    }
-
-    @Test
     void skippedListenerOfAnotherTenantDoesNotRepeatALaterSaga() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
         Set<String> charges = ConcurrentHashMap.newKeySet();
@@ -327,7 +317,9 @@ class BranchListenersIT {
         Runnable task = () -> CompletableFuture
                 .runAsync(as("closed", () -> saga("pooled")), shop.getBean("applicationTaskExecutor", Executor.class))
                 .join();
-        assertThatThrownBy(() -> afterCommit(task)).isInstanceOf(AfterCommitRejectedException.class);
+        afterCommit(task);
+        awaitOnce("pooled as closed");
+        DONE.remove("pooled as closed");
 
         as("acme", () -> withoutTransaction(() -> afterCommit(task))).run();
 
@@ -335,18 +327,32 @@ class BranchListenersIT {
     }
 
     @Test
-    void rejectionThatATaskHandlesStaysWithIt() {
-        Runnable handling = () -> assertThatThrownBy(as("closed", () -> saga("handled"))::run)
-                .hasMessageContaining("flow rule");
-        Committed event = new Committed(() -> {
-            CompletableFuture.runAsync(handling, shop.getBean("applicationTaskExecutor", Executor.class)).join();
-            DONE.add("handled");
+    void tccOfAListenerRunsAgainOnlyUntilItIsConfirmed() throws Exception {
+        AtomicInteger attempts = new AtomicInteger();
+        withoutTransaction(() -> {
+            Placed event = new Placed();
+            afterCommit(() -> shop.getBean(Holdfast.class).tcc().run(() -> {
+                if (attempts.get() == 0) {
+                    throw new IllegalStateException("transient");
+                }
+                DONE.add("paid " + event.getSource());
+            }).get());
+            if (attempts.incrementAndGet() < 3) {
+                throw new IllegalStateException("transient");
+            }
         });
 
-        new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class))
-                .executeWithoutResult(status -> shop.publishEvent(event));
+        Eventually.holds("it has succeeded", Duration.ofMinutes(1), () -> attempts.get() >= 3);
+        awaitOnce("paid order");
+    }
 
-        assertThat(DONE).contains("handled");
+    static final class Placed extends ApplicationEvent {
+
+        private static final long serialVersionUID = 1L;
+
+        Placed() {
+            super("order");
+        }
     }
 
     private static void afterCommit(Runnable work) {

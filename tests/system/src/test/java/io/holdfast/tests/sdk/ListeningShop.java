@@ -60,7 +60,7 @@ class ListeningShop {
         void on(Ordered order) {
             for (int i = 0; i < order.mails(); i++) {
                 var receipt = messages.then(holdfast.branch(Mail.class)::send, "receipt");
-                // The overdraft must not depend on a free label.
+                // The exemption must not depend on a free label.
                 for (int label = 0; label < 16; label++) {
                     receipt = receipt.label("label" + label, "value");
                 }

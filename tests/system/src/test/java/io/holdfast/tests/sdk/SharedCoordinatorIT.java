@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.UnavailableException;
-import io.holdfast.client.AfterCommitRejectedException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.Outcome;
@@ -51,8 +50,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Java services with their own tokens, on a server with tenants and flow rules. */
@@ -188,40 +185,22 @@ class SharedCoordinatorIT {
     }
 
     @Test
-    void messageOfAnAfterCommitListenerIsDeliveredOrItsRejectionReachesTheCaller() throws Exception {
+    void messageOfAnAfterCommitListenerIsDeliveredDespiteARule() throws Exception {
         try (var shop = ListeningShop.start(ListeningShop.class,
                 "--holdfast.server=" + url, "--holdfast.token=" + token("till"))) {
             Holdfast holdfast = shop.getBean(Holdfast.class);
             TransactionTemplate database = new TransactionTemplate(shop.getBean(PlatformTransactionManager.class));
             Runnable order = () -> shop.publishEvent(new Ordered(5));
 
-            // The Saga uses the rule's only slot. Its nested messages are exempt, and the next ten use up the overdraft.
+            // The Saga uses the rule's only slot.
             holdfast.saga().then(holdfast.branch(Till.class)::charge, new Ordered(12)).run().get();
             holdfast.tcc().run(order).get();
             database.executeWithoutResult(status -> order.run());
             assertThat(ListeningShop.SENT).hasSize(22);
             Eventually.holds("all are delivered", LIMIT, () -> MAILED.containsAll(ListeningShop.SENT));
 
-            assertThatThrownBy(() -> holdfast.tcc().run(order)).isInstanceOf(AfterCommitRejectedException.class);
-            assertThatThrownBy(() -> database.executeWithoutResult(status -> order.run()))
-                    .isInstanceOf(AfterCommitRejectedException.class).hasMessageContaining("till/default/QPS");
-            Runnable global = () -> holdfast.tcc().run(order).get();
-            assertThatThrownBy(TransactionContext.propagating(global)::run).hasMessageContaining("till/default/QPS");
-            TransactionTemplate inner = new TransactionTemplate(shop.getBean(PlatformTransactionManager.class));
-            inner.setPropagationBehavior(TransactionTemplate.PROPAGATION_REQUIRES_NEW);
-            assertThatThrownBy(
-                    () -> database.executeWithoutResult(outer -> inner.executeWithoutResult(status -> order.run())))
-                    .isInstanceOf(IllegalStateException.class).hasMessageContaining("an inner transaction");
-            TransactionSynchronization startsSaga = new TransactionSynchronization() {
-                @Override
-                public void afterCompletion(int status) {
-                    holdfast.saga().then(holdfast.branch(Till.class)::charge, new Ordered(0)).start();
-                }
-            };
-            assertThatThrownBy(() -> database.executeWithoutResult(
-                    status -> TransactionSynchronizationManager.registerSynchronization(startsSaga)))
-                    .isInstanceOf(AfterCommitRejectedException.class);
-            database.executeWithoutResult(status -> shop.publishEvent(new Ordered(0)));
+            assertRejected(() -> holdfast.saga().then(holdfast.branch(Till.class)::charge, new Ordered(0)).start(),
+                    "till/default/QPS");
         }
     }
 

@@ -54,9 +54,9 @@ final class Cases {
     static Optional<String> ambiguity(ServerClient client, String id, JsonNode found)
             throws ClientException, InterruptedException {
         if (!Ids.gidProblem(id).isEmpty()) {
- return Optional.empty();
- }
- JsonNode other = listed(client, id);
+            return Optional.empty();
+        }
+        JsonNode other = listed(client, id);
         return other.path("businessKey").asText().equals(id) && !other.path("gid").equals(found.path("gid"))
                 ? Optional.of(Words.clean(id) + " is both a gid and the business key of transaction "
                         + Words.text(other, "gid"))

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 record Groups(List<Row> rows, int looked, boolean more) {
 
     static final String COUNTED_ONCE = "A transaction that waits for several participants is counted under one of them."
- + " Use holdfast participants or tx list --target for a participant's total.";
+            + " Use holdfast participants or tx list --target for a participant's total.";
 
     /** Numbers that differ, such as ids and amounts, must not split a group. */
     private static final Pattern LONG_NUMBER = Pattern.compile("[0-9A-Fa-f-]*\\d{4}[0-9A-Fa-f-]*");

@@ -1,6 +1,5 @@
 package io.holdfast.cli.operator;
 
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.client.ClientException;
@@ -10,6 +9,7 @@ import io.holdfast.cli.client.ServerOptions;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -97,10 +97,10 @@ final class TxListCommand implements Callable<Integer> {
                 notices = summaries.notices();
                 if (group) {
                     groups(Groups.of(summaries), client.now(), out);
- if (!json) {
- commandLine.getErr().println(Groups.COUNTED_ONCE);
- commandLine.getErr().flush();
- }
+                    if (!json) {
+                        commandLine.getErr().println(Groups.COUNTED_ONCE);
+                        commandLine.getErr().flush();
+                    }
                 } else {
                     list(summaries, client.now(), out);
                 }

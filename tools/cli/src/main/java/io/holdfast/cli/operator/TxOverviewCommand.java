@@ -61,7 +61,7 @@ final class TxOverviewCommand implements Callable<Integer> {
         }
         if (!overview.path("causes").isEmpty()) {
             table.lines().forEach(out::println);
- out.println(Groups.COUNTED_ONCE);
+            out.println(Groups.COUNTED_ONCE);
         }
         if (overview.path("omittedCauses").asInt() > 0) {
             out.println("Further causes: " + overview.path("omittedCauses"));

@@ -239,7 +239,7 @@ class TxCommandTest {
             TxRun run = new TxRun("--server", stub.url());
             stub.answers("GET", "/api/v1/transactions/g1", 200, "{\"gid\":\"g1\",\"state\":\"CONFIRMING\"}");
             stub.answers("GET", "/api/v1/transactions", 200, "{\"transactions\":[]}");
- stub.answers("POST", "/api/v1/transactions/g1/operator/retry", 200, "{}");
+            stub.answers("POST", "/api/v1/transactions/g1/operator/retry", 200, "{}");
             stub.answers("GET", "/api/v1/transactions/g1/wait", 429, "{\"message\":\"too many wait\"}");
             assertThat(run.run("retry", "g1", "--actor", "ann")).isEqualTo(1);
             assertThat(run.err()).isEqualToIgnoringNewLines(

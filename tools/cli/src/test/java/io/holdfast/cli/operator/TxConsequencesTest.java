@@ -132,7 +132,8 @@ class TxConsequencesTest {
         for (JsonNode cause : server.get("/api/v1/overview").json().path("causes")) {
             run(0, "list --total --cause " + cause.path("id").asText());
             assertThat(tx.out().strip()).isEqualTo("1");
- assertThat(run(0, "retry --dry-run --cause " + cause.path("id").asText() + " --target " + cause.path("target").asText())).contains("belong to other overview rows");
+            assertThat(run(0, "retry --dry-run --cause " + cause.path("id").asText() + " --target "
+                    + cause.path("target").asText())).contains("belong to other overview rows");
         }
         run(0, "pause --mode saga --reason other --yes");
         assertThat(server.get("/api/v1/transactions").json().findValuesAsText("pausedReason")).containsExactly("keep",

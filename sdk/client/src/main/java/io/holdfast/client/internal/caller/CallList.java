@@ -8,6 +8,7 @@ import io.holdfast.client.Saga;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.participant.ListenerPhase;
+import io.holdfast.client.internal.participant.NestedAttempts;
 import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.workflow.WorkflowRules;
@@ -96,7 +97,7 @@ public abstract class CallList<P> implements Calls<P> {
         return self();
     }
 
-    /** Requests the overdraft of flow rules for a listener, whose transaction can no longer be refused. */
+    /** Exempts a listener's work from flow rules, because its transaction can no longer be refused. */
     protected final void markIfAfterCommit() {
         if (client.surroundings().listenerPhase() != ListenerPhase.NONE
                 && client.link().identity().honorsAfterCommit(answerLimit())) {
@@ -161,6 +162,9 @@ public abstract class CallList<P> implements Calls<P> {
         String first = gidFor(scope);
         if (gid != null || !(scope instanceof BranchScope branch) || branch.operation() == Operation.TRY) {
             return first;
+        }
+        if (client.surroundings().listenerPhase() != ListenerPhase.NONE) {
+            return NestedAttempts.firstNotCancelled(client.link(), first);
         }
         while (branch.attempts().wasReplaced(first)) {
             first = gidFor(scope);

@@ -33,6 +33,8 @@ public final class Fingerprint {
 
     private static final int MAX_DEPTH = 10;
     private static final int MAX_NESTING = 4;
+    /** Its timestamp differs in each attempt. */
+    private static final String SPRING_EVENT = "org.springframework.context.ApplicationEvent";
     private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Table", "TableName", "Document", "TableId",
             "TableField", "TableLogic");
     private static final Set<String> ID_ANNOTATIONS = Set.of("Id", "EmbeddedId", "TableId");
@@ -152,9 +154,23 @@ public final class Fingerprint {
                             : "";
         }
         if (!isData(type)) {
-            return idOf(value, depth);
+            String id = idOf(value, depth);
+            if (!id.isEmpty() || !holdsOnlyData(value, 0)) {
+                return id;
+            }
         }
-        return type.getSimpleName() + describe(fields(value), depth);
+        return type.getSimpleName()
+                + describe(fields(value, field -> !field.getDeclaringClass().getName().equals(SPRING_EVENT)), depth);
+    }
+
+    /** Only its value tells whether a field of an interface type holds data or a collaborator. */
+    private static boolean holdsOnlyData(Object value, int depth) {
+        Class<?> type = value.getClass();
+        return depth < MAX_NESTING && !isEntity(type) && !Proxies.isProxy(type) && !type.getName().startsWith("java.")
+                && fields(value).stream().allMatch(part -> part == null || !part.getClass().isHidden()
+                        && (part.getClass().getName().startsWith("java.")
+                                ? DATA_PACKAGES.contains(part.getClass().getPackageName())
+                                : isData(part.getClass()) || holdsOnlyData(part, depth + 1)));
     }
 
     /** As opposed to an entity or a service. */

@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.caller;
 
-import io.holdfast.client.AfterCommitRejectedException;
 import io.holdfast.client.Outcome;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -36,23 +35,13 @@ public final class OutcomeCallbacks implements OutcomeCallback {
             hasEnded = true;
         }
         prepared.addAll(registered);
-        RuntimeException unsent = null;
         for (OutcomeCallback callback : prepared) {
             try {
                 callback.afterOutcome(outcome);
-            } catch (AfterCommitRejectedException | EnclosedRejectionException e) {
-                if (unsent == null) {
-                    unsent = e;
-                } else {
-                    unsent.addSuppressed(e);
-                }
             } catch (RuntimeException e) {
                 LOG.atError().setCause(e)
                         .log("A listener failed after a global transaction completed");
             }
-        }
-        if (unsent != null) {
-            throw unsent;
         }
     }
 }

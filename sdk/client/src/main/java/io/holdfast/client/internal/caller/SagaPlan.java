@@ -77,7 +77,6 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         try {
             return submitOnce(id, bound, isWaitedFor);
         } catch (UnavailableException e) {
-            client.reportIfRejected(e);
             // A flow rule never rejects a gid that the coordinator knows.
             boolean isFirstAttempt = gid == null || e.rule() != null && !client.unansweredSagas().mayArrive(id);
             if (isFirstAttempt && !(Scope.current() instanceof BranchScope)) {

@@ -108,9 +108,6 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
         requireNothingOpen();
         OpenTransaction transaction = open(scope, true);
         Outcome<T> outcome = client.awaited(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
-        if (outcome instanceof Outcome.Cancelled<T> cancelled) {
-            client.reportIfRejected(cancelled.cause());
-        }
         transaction.afterOutcome(outcome);
         return outcome;
     }
@@ -304,7 +301,6 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
             transaction.traceFrom(trace.location());
             return reserve(transaction);
         } catch (Throwable e) {
-            client.reportIfRejected(e);
             if (!(e instanceof CancelledException)) {
                 trace.threw(e);
             }

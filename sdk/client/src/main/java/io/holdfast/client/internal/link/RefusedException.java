@@ -3,17 +3,12 @@ package io.holdfast.client.internal.link;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.UnavailableException;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The coordinator has refused a request, and has changed nothing. */
 public final class RefusedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
-    /** A chain of causes may be cyclic. */
-    private static final int MAX_CAUSES = 20;
 
     private final ErrorCode code;
     private final @Nullable String rule;
@@ -50,12 +45,5 @@ public final class RefusedException extends RuntimeException {
     /** The state that caused the refusal; null for none. */
     public @Nullable TransactionStatus transaction() {
         return transaction;
-    }
-
-    /** The rejection by a flow rule among the causes of a failure. */
-    public static Optional<UnavailableException> rejectionIn(@Nullable Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES)
-                .filter(RefusedException.class::isInstance).map(refused -> ((RefusedException) refused).asUnavailable())
-                .filter(rejection -> rejection.rule() != null).findFirst();
     }
 }

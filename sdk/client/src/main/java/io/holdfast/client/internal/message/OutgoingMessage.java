@@ -91,7 +91,6 @@ final class OutgoingMessage implements Commits.Part {
                     () -> begin(saga.traced(trace.location().context(), trace.location().parentGid())));
         } catch (RuntimeException | Error e) {
             trace.threw(e);
-            client.reportIfRejected(e);
             failed();
             ended();
             throw e;

@@ -45,6 +45,16 @@ public final class NestedAttempts {
         return latest;
     }
 
+    /** For a listener, whose failure never reaches the operation. It begins a cancelled transaction anew whenever it runs again. */
+    public static String firstNotCancelled(Link coordinator, String first) {
+        String gid = first;
+        for (int attempt = 2; attempt <= MAX_ATTEMPTS
+                && Lookups.outcome(coordinator, gid) instanceof Outcome.Cancelled<Void>; attempt++) {
+            gid = DerivedGid.ofAttempt(first, attempt);
+        }
+        return gid;
+    }
+
     private String latest(Link coordinator, String first) {
         String gid = first;
         for (int attempt = 2; attempt <= MAX_ATTEMPTS; attempt++) {

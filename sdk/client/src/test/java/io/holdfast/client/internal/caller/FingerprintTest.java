@@ -104,4 +104,23 @@ class FingerprintTest {
         assertThat(Fingerprint.of(new Article("tea"))).isEqualTo(Fingerprint.of(new Article("tea")))
                 .isNotEqualTo(Fingerprint.of(new Article("milk")));
     }
+
+    interface Payment {}
+
+    record Card() implements Payment {}
+
+    static final class Item {
+        final String sku;
+        final Payment payment = new Card();
+
+        Item(String sku) {
+            this.sku = sku;
+        }
+    }
+
+    @Test
+    void dataBehindAnInterfaceIsNoCollaborator() {
+        assertThat(Fingerprint.of(new Item("tea"))).isEqualTo(Fingerprint.of(new Item("tea")))
+                .isNotEqualTo(Fingerprint.of(new Item("milk")));
+    }
 }

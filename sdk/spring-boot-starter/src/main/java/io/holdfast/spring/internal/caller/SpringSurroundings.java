@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.caller;
 
-import io.holdfast.api.UnavailableException;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.participant.ListenerPhase;
@@ -10,7 +9,6 @@ import io.holdfast.spring.internal.jpa.EntitiesInBody;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.StaleEntities;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
-import io.holdfast.spring.internal.listener.ListenerRejections;
 import io.holdfast.spring.internal.listener.RunningListeners;
 import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.settings.Library;
@@ -212,8 +210,4 @@ public final class SpringSurroundings extends TenantSurroundings {
         return RunningListeners.phase();
     }
 
-    @Override
-    public void rejected(UnavailableException rejection) {
-        ListenerRejections.add(rejection);
-    }
 }

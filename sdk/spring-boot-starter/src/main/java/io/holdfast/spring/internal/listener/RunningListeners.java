@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.listener;
 
-import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.client.internal.propagation.Scope;
@@ -32,7 +31,7 @@ public final class RunningListeners {
 
     public static void run(TransactionPhase declared, Runnable listener) {
         // With fallbackExecution, a listener also runs without any transaction.
-        if (declared == TransactionPhase.BEFORE_COMMIT || !ListenerRejections.isInListener()) {
+        if (declared == TransactionPhase.BEFORE_COMMIT || !isInListener()) {
             listener.run();
             return;
         }
@@ -41,35 +40,23 @@ public final class RunningListeners {
                 ? ListenerPhase.AFTER_ROLLBACK
                 : ofCallback();
         Runnable bound = phase.bind(listener);
-        try {
-            if (Scope.current() instanceof BranchScope branch) {
-                branch.runListener(phase, bound);
-            } else {
-                bound.run();
-            }
-        } catch (RuntimeException e) {
-            // The rejection may have occurred in a task that the listener has waited for.
-            RefusedException.rejectionIn(e).ifPresent(ListenerRejections::add);
-            throw e;
+        if (Scope.current() instanceof BranchScope branch) {
+            branch.runListener(phase, bound);
+        } else {
+            bound.run();
         }
     }
 
     /** Makes a task part of the listener that submits it. Returns the same object outside a listener. */
     public static Runnable carry(Runnable task) {
-        ListenerPhase phase = phase();
-        if (phase == ListenerPhase.NONE) {
-            return task;
-        }
-        // The exception of an annotated listener tells whether a task's rejection was handled. Other callbacks cannot be observed.
-        Runnable reporting = ListenerPhase.current() == ListenerPhase.NONE ? ListenerRejections.carry(task) : task;
-        return phase.bind(reporting);
+        return phase().bind(task);
     }
 
     public static ListenerPhase phase() {
         if (ListenerPhase.current() != ListenerPhase.NONE) {
             return ListenerPhase.current();
         }
-        if (mayBeInCallback() && ListenerRejections.isInListener()) {
+        if (mayBeInCallback() && isInListener()) {
             return ofCallback();
         }
         return Scope.current() instanceof BranchScope branch ? branch.listener() : ListenerPhase.NONE;
@@ -84,5 +71,9 @@ public final class RunningListeners {
 
     private static ListenerPhase ofCallback() {
         return TransactionProgress.isRollingBack() ? ListenerPhase.AFTER_ROLLBACK : ListenerPhase.AFTER_COMPLETION;
+    }
+
+    private static boolean isInListener() {
+        return isAfterOutcome() || TransactionProgress.ofCurrentThread() == TransactionProgress.COMPLETED;
     }
 }

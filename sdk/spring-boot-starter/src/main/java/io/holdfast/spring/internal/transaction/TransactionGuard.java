@@ -6,7 +6,6 @@ import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.check.SilentRollbacks;
 import io.holdfast.spring.internal.jpa.HiddenEntities;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
-import io.holdfast.spring.internal.listener.ListenerRejections;
 import io.holdfast.spring.internal.routing.ShardingHints;
 import io.holdfast.spring.internal.settings.Library;
 import javax.sql.DataSource;
@@ -21,7 +20,6 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractTransactionStatus;
-import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -82,7 +80,6 @@ public final class TransactionGuard implements BeanPostProcessor {
 
         @Override
         public void beforeCommit(TransactionExecution transaction) {
-            ListenerRejections.beforeListeners();
             if (HAS_SHARDS && transaction.isNewTransaction() && transaction instanceof TransactionStatus status) {
                 SpringCommits.requireAtomic(status);
             }
@@ -105,10 +102,6 @@ public final class TransactionGuard implements BeanPostProcessor {
         @Override
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
             ended(transaction);
-            if (failure == null) {
-                ListenerRejections.afterCommitListeners(transaction instanceof DefaultTransactionStatus status
-                        && status.getSuspendedResources() != null);
-            }
         }
 
         @Override

@@ -8,7 +8,6 @@ import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.jpa.EntitiesWithoutTransaction;
-import io.holdfast.spring.internal.listener.ListenerRejections;
 import io.holdfast.spring.internal.listener.RunningListeners;
 import io.holdfast.spring.internal.settings.Library;
 import org.slf4j.Logger;
@@ -88,16 +87,9 @@ public final class TransactionalEvents {
             if (phase == TransactionPhase.AFTER_COMPLETION
                     || phase == TransactionPhase.AFTER_COMMIT && outcome instanceof Outcome.Confirmed
                     || phase == TransactionPhase.AFTER_ROLLBACK && outcome instanceof Outcome.Cancelled) {
-                ListenerRejections.beforeListeners();
-                try {
-                    RunningListeners.afterOutcome(Library.HIBERNATE.isPresent()
-                            ? () -> EntitiesWithoutTransaction.inListener(() -> listener.processEvent(event))
-                            : () -> listener.processEvent(event));
-                } finally {
-                    if (outcome instanceof Outcome.Confirmed) {
-                        ListenerRejections.afterCommitListeners(false);
-                    }
-                }
+                RunningListeners.afterOutcome(Library.HIBERNATE.isPresent()
+                        ? () -> EntitiesWithoutTransaction.inListener(() -> listener.processEvent(event))
+                        : () -> listener.processEvent(event));
             } else if (phase != TransactionPhase.BEFORE_COMMIT && outcome instanceof Outcome.Pending) {
                 LOG.error("A listener of {} does not run, because the outcome of transaction {} is unknown",
                         nameOf(event), outcome.gid());
