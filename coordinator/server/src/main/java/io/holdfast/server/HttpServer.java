@@ -199,16 +199,16 @@ public final class HttpServer implements AutoCloseable {
                 callOrder).bind(builder);
         backups = new BackupEndpoints(config);
         backups.bind(builder, traffic, metrics);
+        TokenUsage tokens = new TokenUsage(settings);
+        monitoring = new Monitoring(lifecycle, metrics.registry(), settings, tokens, config.token(),
+                config.workers().isPaused());
         NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches(),
-                new Consequences(workers.workflowSteps()::mayBeWorkflow));
+                new Consequences(workers.workflowSteps()::mayBeWorkflow, monitoring::mayPredateRestore));
         new RestEndpoints(entrance, api, config.workers().isPaused()).bind(builder);
         hellos = new HelloReplies(config.token(), () -> !settings.current().tenants().isEmpty());
         new GrpcEndpoints(entrance, api, workers, config.token(), hellos, config.maxRequestBytes()).bind(builder, dtm);
         workers.follow(settings);
         new WorkerService(workers).bind(builder);
-        TokenUsage tokens = new TokenUsage(settings);
-        monitoring = new Monitoring(lifecycle, metrics.registry(), settings, tokens, config.token(),
-                config.workers().isPaused());
         new MonitoringEndpoints(entrance, api, monitoring).bind(builder);
         health = new HealthReporter(config, settings, monitoring, workers, tracing, metrics.registry());
         new HealthReportEndpoint(entrance, health).bind(builder);

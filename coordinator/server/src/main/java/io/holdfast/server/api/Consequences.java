@@ -1,5 +1,6 @@
 package io.holdfast.server.api;
 
+import java.util.function.Predicate;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
@@ -19,9 +20,11 @@ import java.util.function.BiPredicate;
 public final class Consequences {
 
     private final BiPredicate<Transaction, Branch> mayBeWorkflow;
+ private final Predicate<Transaction> mayPredateRestore;
 
     /** @param mayBeWorkflow whether a branch can be a Java workflow, whose undos only its service knows */
-    public Consequences(BiPredicate<Transaction, Branch> mayBeWorkflow) {
+    public Consequences(BiPredicate<Transaction, Branch> mayBeWorkflow, Predicate<Transaction> mayPredateRestore) {
+ this.mayPredateRestore = mayPredateRestore;
         this.mayBeWorkflow = mayBeWorkflow;
     }
 
@@ -60,16 +63,26 @@ public final class Consequences {
     public List<Notice> remainingWork(Transaction transaction) {
         Notices notices = new Notices();
         if (transaction.state() == State.SETTLED_BY_HAND) {
-            ManualRepair.describe(transaction, notices);
+            repair(transaction, notices);
         }
         unreversed(transaction, notices);
         return notices.toList();
     }
 
-    private void unreversed(Transaction transaction, Notices notices) {
+    private void repair(Transaction transaction, Notices notices) {
+ if (mayPredateRestore.test(transaction)) {
+ notices.add(Type.CHECK_RESTORED);
+ notices.addIf(transaction.kind() == TransactionKind.XA, Type.XA_LOCKS);
+ } else {
+ ManualRepair.describe(transaction, notices);
+ }
+ }
+
+ private void unreversed(Transaction transaction, Notices notices) {
         if (Decisions.of(transaction) != Decision.CANCEL) {
             return;
         }
+ notices.addIf(mayPredateRestore.test(transaction), Type.CHECK_RESTORED);
         Reversibility.commitCheck(transaction).ifPresentOrElse(check -> {
             notices.addIf(check.forward() == Progress.DONE, Type.SENDER_COMMITTED);
             notices.addIf(check.forward() == Progress.ABANDONED, Type.ASK_OWNER);
@@ -121,6 +134,7 @@ public final class Consequences {
     private void deadline(Transaction transaction, Notices notices) {
         if (transaction.state().isUndecided() && transaction.terms().deadlineAtMillis() != 0) {
             notices.add(Type.DEADLINE_APPLIES);
+ notices.addIf(mayPredateRestore.test(transaction), Type.CHECK_RESTORED);
             if (transaction.mode() == Mode.SAGA) {
                 risksOfCancellation(transaction, notices);
             }
@@ -167,6 +181,7 @@ public final class Consequences {
         boolean isSaga = transaction.mode() == Mode.SAGA;
         notices.add(isSaga ? Type.CALLS_COMPENSATION : Type.CALLS_CANCEL);
         notices.addIf(isReliedOn(transaction), Type.FOLLOWS_OTHER_WORK);
+ notices.addIf(mayPredateRestore.test(transaction), Type.CANCELS_RESTORED);
         for (Branch branch : transaction.branches()) {
             // Unless the Saga is paused, a later action can start before the command is applied.
             if (isSaga && transaction.isPaused() && branch.forward() == Progress.IDLE) {
@@ -189,7 +204,7 @@ public final class Consequences {
         notices.add(decision == null
                 ? Type.STAYS_UNDECIDED
                 : decision == Decision.CONFIRM ? Type.STAYS_CONFIRMED : Type.STAYS_CANCELLED);
-        ManualRepair.describe(transaction, notices);
+        repair(transaction, notices);
         unreversed(transaction, notices);
         boolean keepsPayloads = PayloadsAtEnd.areKept(transaction);
         for (Branch branch : transaction.branches()) {

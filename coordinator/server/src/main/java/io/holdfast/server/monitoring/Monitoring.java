@@ -43,7 +43,9 @@ public final class Monitoring implements AutoCloseable {
     private final SharedQuery nodes = new SharedQuery(Duration.ZERO, this::surveyNodes);
     private final ScheduledExecutorService sampler = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("holdfast-statistics").daemon().factory());
-    private volatile @Nullable Sources sources;
+    private final long startedWallMillis = Clock.SYSTEM.wallMillis();
+ private volatile boolean mayBeRestored;
+ private volatile @Nullable Sources sources;
     private volatile @Nullable ClusterSurvey survey;
 
     /** @param cluster null for a single server */
@@ -64,7 +66,8 @@ public final class Monitoring implements AutoCloseable {
         if (engine.cluster != null) {
             survey = new ClusterSurvey(engine.cluster, token, this::node);
         }
-        sources = engine;
+        mayBeRestored = true;
+ sources = engine;
         var unused = sampler.scheduleWithFixedDelay(() -> sample(engine), 0, Statistics.INTERVAL_SECONDS,
                 TimeUnit.SECONDS);
     }
@@ -74,10 +77,21 @@ public final class Monitoring implements AutoCloseable {
                 ? OptionalLong.of(0)
                 : lifecycle.leads() ? OptionalLong.of(engine.cluster.term().getAsLong()) : OptionalLong.empty();
         var unused = engine.figures.get().orTimeout(Statistics.INTERVAL_SECONDS / 2, TimeUnit.SECONDS)
-                .thenAcceptAsync(figures -> statistics.add(term, figures, SyncLatency.read(registry)), sampler);
+                .thenAcceptAsync(figures -> {
+ // A follower may not have applied the entry that records the restore.
+ if (term.isPresent()) {
+ mayBeRestored = figures.storage().restored();
+ }
+ statistics.add(term, figures, SyncLatency.read(registry));
+ }, sampler);
     }
 
-    /** Fails on a follower. */
+    /** The time of a restore is not stored, but it precedes the start of this process. */
+ public boolean mayPredateRestore(Transaction transaction) {
+ return mayBeRestored && transaction.terms().createdWallMillis() < startedWallMillis;
+ }
+
+ /** Fails on a follower. */
     public CompletableFuture<ObjectNode> attempts(Transaction transaction) {
         return query(engine -> engine.calls.get().attempts(transaction))
                 .thenApplyAsync(attempts -> CallJson.attempts(transaction, attempts));
