@@ -1,6 +1,5 @@
 package io.holdfast.server.api;
 
-import java.util.function.Predicate;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
@@ -15,16 +14,17 @@ import io.holdfast.server.api.Notice.Type;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /** Describes the effects of operator commands, and the work that a transaction leaves behind. Every client shows these notices. Thread-safe. */
 public final class Consequences {
 
     private final BiPredicate<Transaction, Branch> mayBeWorkflow;
- private final Predicate<Transaction> mayPredateRestore;
+    private final Predicate<Transaction> mayPredateRestore;
 
     /** @param mayBeWorkflow whether a branch can be a Java workflow, whose undos only its service knows */
     public Consequences(BiPredicate<Transaction, Branch> mayBeWorkflow, Predicate<Transaction> mayPredateRestore) {
- this.mayPredateRestore = mayPredateRestore;
+        this.mayPredateRestore = mayPredateRestore;
         this.mayBeWorkflow = mayBeWorkflow;
     }
 
@@ -70,19 +70,19 @@ public final class Consequences {
     }
 
     private void repair(Transaction transaction, Notices notices) {
- if (mayPredateRestore.test(transaction)) {
- notices.add(Type.CHECK_RESTORED);
- notices.addIf(transaction.kind() == TransactionKind.XA, Type.XA_LOCKS);
- } else {
- ManualRepair.describe(transaction, notices);
- }
- }
+        if (mayPredateRestore.test(transaction)) {
+            notices.add(Type.CHECK_RESTORED);
+            notices.addIf(transaction.kind() == TransactionKind.XA, Type.XA_LOCKS);
+        } else {
+            ManualRepair.describe(transaction, notices);
+        }
+    }
 
- private void unreversed(Transaction transaction, Notices notices) {
+    private void unreversed(Transaction transaction, Notices notices) {
         if (Decisions.of(transaction) != Decision.CANCEL) {
             return;
         }
- notices.addIf(mayPredateRestore.test(transaction), Type.CHECK_RESTORED);
+        notices.addIf(mayPredateRestore.test(transaction), Type.CHECK_RESTORED);
         Reversibility.commitCheck(transaction).ifPresentOrElse(check -> {
             notices.addIf(check.forward() == Progress.DONE, Type.SENDER_COMMITTED);
             notices.addIf(check.forward() == Progress.ABANDONED, Type.ASK_OWNER);
@@ -134,7 +134,7 @@ public final class Consequences {
     private void deadline(Transaction transaction, Notices notices) {
         if (transaction.state().isUndecided() && transaction.terms().deadlineAtMillis() != 0) {
             notices.add(Type.DEADLINE_APPLIES);
- notices.addIf(mayPredateRestore.test(transaction), Type.CHECK_RESTORED);
+            notices.addIf(mayPredateRestore.test(transaction), Type.CHECK_RESTORED);
             if (transaction.mode() == Mode.SAGA) {
                 risksOfCancellation(transaction, notices);
             }
@@ -181,7 +181,7 @@ public final class Consequences {
         boolean isSaga = transaction.mode() == Mode.SAGA;
         notices.add(isSaga ? Type.CALLS_COMPENSATION : Type.CALLS_CANCEL);
         notices.addIf(isReliedOn(transaction), Type.FOLLOWS_OTHER_WORK);
- notices.addIf(mayPredateRestore.test(transaction), Type.CANCELS_RESTORED);
+        notices.addIf(mayPredateRestore.test(transaction), Type.CANCELS_RESTORED);
         for (Branch branch : transaction.branches()) {
             // Unless the Saga is paused, a later action can start before the command is applied.
             if (isSaga && transaction.isPaused() && branch.forward() == Progress.IDLE) {

@@ -81,12 +81,12 @@ public record Notice(Type type, List<String> subjects) {
                 "These branches have no compensation, so whatever they have done stays in effect while "
                         + "the others are reversed"),
         CANCELS_RESTORED(Severity.UNSAFE,
- "If this transaction comes from a restored backup, it may have continued after the backup, and "
- + "cancelling reverses only a part of it"),
- CHECK_RESTORED(Severity.WARNING,
- "If this transaction comes from a restored backup, its decision and progress may be outdated. "
- + "Check every branch in its participant's data, including those shown as not started"),
- MAY_LACK_UNDO(Severity.UNSAFE,
+                "If this transaction comes from a restored backup, it may have continued after the backup, and "
+                        + "cancelling reverses only a part of it"),
+        CHECK_RESTORED(Severity.WARNING,
+                "If this transaction comes from a restored backup, its decision and progress may be outdated. "
+                        + "Check every branch in its participant's data, including those shown as not started"),
+        MAY_LACK_UNDO(Severity.UNSAFE,
                 "Steps of a Java workflow that have no undo stay in effect. These branches are workflows,"
                         + " or no connected service can rule that out"),
         FOLLOWS_OTHER_WORK(Severity.UNSAFE,

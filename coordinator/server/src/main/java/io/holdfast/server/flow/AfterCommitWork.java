@@ -23,7 +23,7 @@ final class AfterCommitWork {
         this.coordinator = coordinator;
     }
 
-    private static boolean isMarked(Attributes attributes) {
+    static boolean isMarked(Attributes attributes) {
         return Boolean.parseBoolean(attributes.label(MessageLabels.AFTER_COMMIT));
     }
 

@@ -107,6 +107,10 @@ final class LimitedCoordinator extends ForwardingCoordinator {
     }
 
     private Verdict admit(Command.Begin begin, List<Limit> limits) {
+        if (AfterCommitWork.isMarked(begin.attributes())) {
+            // In a queue, it could time out.
+            return control.force(limits);
+        }
         // The sender of a message holds database locks, so it must not wait.
         return control.admit(limits, begin.kindTerms().kind() != TransactionKind.MESSAGE);
     }

@@ -44,8 +44,8 @@ public final class Monitoring implements AutoCloseable {
     private final ScheduledExecutorService sampler = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("holdfast-statistics").daemon().factory());
     private final long startedWallMillis = Clock.SYSTEM.wallMillis();
- private volatile boolean mayBeRestored;
- private volatile @Nullable Sources sources;
+    private volatile boolean mayBeRestored;
+    private volatile @Nullable Sources sources;
     private volatile @Nullable ClusterSurvey survey;
 
     /** @param cluster null for a single server */
@@ -67,7 +67,7 @@ public final class Monitoring implements AutoCloseable {
             survey = new ClusterSurvey(engine.cluster, token, this::node);
         }
         mayBeRestored = true;
- sources = engine;
+        sources = engine;
         var unused = sampler.scheduleWithFixedDelay(() -> sample(engine), 0, Statistics.INTERVAL_SECONDS,
                 TimeUnit.SECONDS);
     }
@@ -78,20 +78,20 @@ public final class Monitoring implements AutoCloseable {
                 : lifecycle.leads() ? OptionalLong.of(engine.cluster.term().getAsLong()) : OptionalLong.empty();
         var unused = engine.figures.get().orTimeout(Statistics.INTERVAL_SECONDS / 2, TimeUnit.SECONDS)
                 .thenAcceptAsync(figures -> {
- // A follower may not have applied the entry that records the restore.
- if (term.isPresent()) {
- mayBeRestored = figures.storage().restored();
- }
- statistics.add(term, figures, SyncLatency.read(registry));
- }, sampler);
+                    // A follower may not have applied the entry that records the restore.
+                    if (term.isPresent()) {
+                        mayBeRestored = figures.storage().restored();
+                    }
+                    statistics.add(term, figures, SyncLatency.read(registry));
+                }, sampler);
     }
 
     /** The time of a restore is not stored, but it precedes the start of this process. */
- public boolean mayPredateRestore(Transaction transaction) {
- return mayBeRestored && transaction.terms().createdWallMillis() < startedWallMillis;
- }
+    public boolean mayPredateRestore(Transaction transaction) {
+        return mayBeRestored && transaction.terms().createdWallMillis() < startedWallMillis;
+    }
 
- /** Fails on a follower. */
+    /** Fails on a follower. */
     public CompletableFuture<ObjectNode> attempts(Transaction transaction) {
         return query(engine -> engine.calls.get().attempts(transaction))
                 .thenApplyAsync(attempts -> CallJson.attempts(transaction, attempts));

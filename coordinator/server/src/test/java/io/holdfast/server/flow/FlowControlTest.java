@@ -318,6 +318,15 @@ class FlowControlTest {
     }
 
     @Test
+    void afterCommitWorkIsNotQueued() {
+        rules("{resource: shop, count: 1, controlBehavior: 2, maxQueueingTimeMs: 5000}");
+        assertThat(submit(begin("first"))).isCompleted();
+        assertThat(submit(begin("queued"))).isNotDone();
+
+        assertThat(submit(begin("late", Attributes.NONE.withLabel(MessageLabels.AFTER_COMMIT, "true")))).isCompleted();
+    }
+
+    @Test
     void closedTenantRefusesNewSwitchesButLetsEarlierOnesFinish() {
         assertThat(submit(begin("running"))).isCompleted();
         assertThat(submit(new Command.Register("running", switchingToT0("a")))).isCompleted();

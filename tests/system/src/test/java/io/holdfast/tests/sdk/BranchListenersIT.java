@@ -318,7 +318,9 @@ class BranchListenersIT {
                 .runAsync(as("closed", () -> saga("pooled")), shop.getBean("applicationTaskExecutor", Executor.class))
                 .join();
         afterCommit(task);
-        awaitOnce("pooled as closed");
+        afterCommit(() -> shop.getBean("applicationTaskExecutor", Executor.class)
+                .execute(as("closed", () -> saga("executed"))));
+        awaitOnce("pooled as closed", "executed as closed");
         DONE.remove("pooled as closed");
 
         as("acme", () -> withoutTransaction(() -> afterCommit(task))).run();

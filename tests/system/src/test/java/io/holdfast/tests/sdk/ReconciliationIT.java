@@ -347,7 +347,8 @@ class ReconciliationIT {
             Wallet wallet = shop.register(Wallet.class, new SqlWallet(db), fence(false));
             String gid = order("restored").and(wallet::reserve, 5).and(ledger()::book, 5).hold();
             own.restorePaused();
- assertThat(own.get("viewer", "transactions/" + gid).toString()).contains("cancels_restored", "check_restored");
+            assertThat(own.get("viewer", "transactions/" + gid).toString()).contains("cancels_restored",
+                    "check_restored");
             settle(gid, "cancel");
 
             assertManualReview(2);

@@ -67,21 +67,21 @@ final class SettleEach {
         settled++;
         String kind = Words.text(transaction, "kind");
         told.accept("  " + Words.clean(gid) + ": settled" + (kind.isEmpty() ? "" : " (" + kind + ")"));
- remainingWork(gid).forEach(line -> told.accept("    " + line));
+        remainingWork(gid).forEach(line -> told.accept("    " + line));
         return true;
     }
 
     /** The transaction may have progressed since the operator saw its repair instructions. */
- private List<String> remainingWork(String gid) throws InterruptedException {
- try {
- return Notices.texts(client.get(Cases.path(gid)).path("remainingWork")).stream()
- .map("Final state: "::concat).toList();
- } catch (ClientException e) {
- return List.of("Before you repair it, read its final state with " + Words.command("tx show", gid, ""));
- }
- }
+    private List<String> remainingWork(String gid) throws InterruptedException {
+        try {
+            return Notices.texts(client.get(Cases.path(gid)).path("remainingWork")).stream()
+                    .map("Final state: "::concat).toList();
+        } catch (ClientException e) {
+            return List.of("Before you repair it, read its final state with " + Words.command("tx show", gid, ""));
+        }
+    }
 
- private void other(String gid, String code, String message) {
+    private void other(String gid, String code, String message) {
         JsonNode refusal = Json.object().put("gid", gid).put("code", code).put("message", message);
         others.add(refusal);
         if (Batch.Done.isFinishedMeanwhile(refusal)) {

@@ -86,14 +86,14 @@ class TxConsequencesTest {
     }
 
     @Test
- void batchSettlePrintsTheFinalRepairInstructions() {
- saga("order", "", "debit ok ok", "credit hang ok");
- await("order", "/branches/1/forward/progress", "owed");
- assertThat(run(0, "settle --mode saga --reason r --confirm-count 1"))
- .containsPattern("Final state: .*apply them again: debit");
- }
+    void batchSettlePrintsTheFinalRepairInstructions() {
+        saga("order", "", "debit ok ok", "credit hang ok");
+        await("order", "/branches/1/forward/progress", "owed");
+        assertThat(run(0, "settle --mode saga --reason r --confirm-count 1"))
+                .containsPattern("Final state: .*apply them again: debit");
+    }
 
- @Test
+    @Test
     void refundIsProtectedAndShownWithItsParent() {
         String derived = "b-" + "0".repeat(32) + "-compensate-1";
         saga("order", "", "pay reject ok");

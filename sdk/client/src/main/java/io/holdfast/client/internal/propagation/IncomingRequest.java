@@ -200,4 +200,12 @@ public final class IncomingRequest {
                     : "a Try succeeded but could not be recorded: " + e.getMessage(), e));
         }
     }
+
+    /** @throws IllegalStateException if the transaction has a tenant that Holdfast would have to select for this work */
+    public void requireNoTenant(String work) {
+        if (BranchTenant.ofGid(transaction.gid()) != null && transaction.tenants().areRestorable()) {
+            throw new IllegalStateException(work + ", which would run without the tenant of transaction "
+                    + transaction.gid() + ". Return the value, or a CompletableFuture of an executor bean");
+        }
+    }
 }

@@ -5,6 +5,7 @@ import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.Tenants;
 import io.holdfast.spring.internal.listener.RunningListeners;
 import java.lang.reflect.Modifier;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -91,12 +92,17 @@ public final class JoinedTasks implements BeanPostProcessor {
         Runnable joined = CurrentScope.isActive() || task.getClass().getName().startsWith("kotlinx.coroutines.")
                 ? TransactionContext.propagating(task)
                 : Tenants.carryCurrent(task);
-        boolean isOpaque = !joined.equals(task) || task.getClass() == FutureTask.class
+        boolean isOpaque = !joined.equals(task) || isUnnamed(task.getClass()) || task.getClass() == FutureTask.class
                 || task instanceof CompletableFuture.AsynchronousCompletionTask;
         return isOpaque ? RunningListeners.carry(joined) : task;
     }
 
     private static TaskDecorator around(@Nullable TaskDecorator own) {
         return own == null ? JoinedTasks::inTransaction : task -> own.decorate(inTransaction(task));
+    }
+
+    private static boolean isUnnamed(Class<?> type) {
+        return (type.isHidden() || type.isAnonymousClass())
+                && List.of(type.getInterfaces()).equals(List.of(Runnable.class));
     }
 }

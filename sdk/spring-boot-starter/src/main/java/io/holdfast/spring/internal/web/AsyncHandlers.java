@@ -10,11 +10,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.web.context.request.async.DeferredResult;
+import org.springframework.web.context.request.async.WebAsyncTask;
 import org.springframework.web.method.HandlerMethod;
 
 /**
@@ -24,6 +26,7 @@ import org.springframework.web.method.HandlerMethod;
 public final class AsyncHandlers {
 
     private static final List<Class<?>> FUTURES = List.of(Future.class, CompletionStage.class, DeferredResult.class);
+    private static final List<Class<?>> TASKS = List.of(Callable.class, WebAsyncTask.class);
 
     private final ConfigurableListableBeanFactory beans;
     private final BlockingHandlers blocking;
@@ -34,8 +37,11 @@ public final class AsyncHandlers {
         this.blocking = new BlockingHandlers(beans);
     }
 
-    void beforeHandler(HandlerMethod handler, IncomingRequest incoming) {
+    public void beforeHandler(HandlerMethod handler, IncomingRequest incoming) {
         Class<?> result = handler.getMethod().getReturnType();
+        if (TASKS.stream().anyMatch(type -> type.isAssignableFrom(result))) {
+            incoming.requireNoTenant(handler + " returns a " + result.getSimpleName());
+        }
         if (FUTURES.stream().anyMatch(type -> type.isAssignableFrom(result)) || ReturnedValues.isLazy(result)
                 || ReturnedValues.isSuspending(handler.getMethod())) {
             incoming.continuesAfter(known.computeIfAbsent(handler, this::reachable));
