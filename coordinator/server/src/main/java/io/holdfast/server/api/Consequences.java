@@ -34,6 +34,7 @@ public final class Consequences {
             notices.add(Type.FINISHED);
             return notices.toList();
         }
+        notices.addIf(mayPredateRestore.test(transaction), Type.CHECK_RESTORED);
         switch (action) {
             case RETRY -> retry(transaction, notices);
             case RESUME -> resume(transaction, notices);
@@ -63,19 +64,11 @@ public final class Consequences {
     public List<Notice> remainingWork(Transaction transaction) {
         Notices notices = new Notices();
         if (transaction.state() == State.SETTLED_BY_HAND) {
-            repair(transaction, notices);
+            notices.addIf(mayPredateRestore.test(transaction), Type.CHECK_RESTORED);
+            ManualRepair.describe(transaction, notices);
         }
         unreversed(transaction, notices);
         return notices.toList();
-    }
-
-    private void repair(Transaction transaction, Notices notices) {
-        if (mayPredateRestore.test(transaction)) {
-            notices.add(Type.CHECK_RESTORED);
-            notices.addIf(transaction.kind() == TransactionKind.XA, Type.XA_LOCKS);
-        } else {
-            ManualRepair.describe(transaction, notices);
-        }
     }
 
     private void unreversed(Transaction transaction, Notices notices) {
@@ -134,7 +127,6 @@ public final class Consequences {
     private void deadline(Transaction transaction, Notices notices) {
         if (transaction.state().isUndecided() && transaction.terms().deadlineAtMillis() != 0) {
             notices.add(Type.DEADLINE_APPLIES);
-            notices.addIf(mayPredateRestore.test(transaction), Type.CHECK_RESTORED);
             if (transaction.mode() == Mode.SAGA) {
                 risksOfCancellation(transaction, notices);
             }
@@ -204,7 +196,7 @@ public final class Consequences {
         notices.add(decision == null
                 ? Type.STAYS_UNDECIDED
                 : decision == Decision.CONFIRM ? Type.STAYS_CONFIRMED : Type.STAYS_CANCELLED);
-        repair(transaction, notices);
+        ManualRepair.describe(transaction, notices);
         unreversed(transaction, notices);
         boolean keepsPayloads = PayloadsAtEnd.areKept(transaction);
         for (Branch branch : transaction.branches()) {

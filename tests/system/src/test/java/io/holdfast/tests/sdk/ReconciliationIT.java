@@ -2,6 +2,7 @@ package io.holdfast.tests.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.Branch;
@@ -347,8 +348,9 @@ class ReconciliationIT {
             Wallet wallet = shop.register(Wallet.class, new SqlWallet(db), fence(false));
             String gid = order("restored").and(wallet::reserve, 5).and(ledger()::book, 5).hold();
             own.restorePaused();
-            assertThat(own.get("viewer", "transactions/" + gid).toString()).contains("cancels_restored",
-                    "check_restored");
+            JsonNode consequences = own.get("viewer", "transactions/" + gid).path("consequences");
+            assertThat(consequences).isNotEmpty().allMatch(command -> command.toString().contains("check_restored"));
+            assertThat(consequences.toString()).contains("cancels_restored", "all_or_nothing");
             settle(gid, "cancel");
 
             assertManualReview(2);
