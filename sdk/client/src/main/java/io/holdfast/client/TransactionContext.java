@@ -130,7 +130,7 @@ public interface TransactionContext {
     static <T extends @Nullable Object> Callable<T> propagating(Callable<T> task) {
         Scope scope = Scope.current();
         if (scope instanceof BodyScope body) {
-            return body.task(task);
+            return ListenerPhase.current().bind(body.task(task));
         }
         Callable<T> withTenant = ListenerPhase.current().bind(Tenants.carryCurrent(task));
         return () -> Scope.callIn(OutsideScope.ifNull(scope), withTenant);
@@ -140,7 +140,7 @@ public interface TransactionContext {
     static Runnable propagating(Runnable task) {
         Scope scope = Coroutines.scopeOf(task);
         if (scope instanceof BodyScope body) {
-            return body.task(task);
+            return ListenerPhase.current().bind(body.task(task));
         }
         Runnable withTenant = ListenerPhase.current().bind(Tenants.carryCurrent(task));
         return () -> Scope.runIn(OutsideScope.ifNull(scope), withTenant);

@@ -12,6 +12,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.ForwardingCoordinator;
 import io.holdfast.engine.operations.Beginning;
 import io.holdfast.server.participant.Baggage;
+import io.holdfast.server.participant.ParentGid;
 import io.holdfast.server.participant.TraceContext;
 import io.holdfast.server.tenant.SwitchedTenants;
 import java.util.ArrayList;
@@ -111,8 +112,10 @@ final class LimitedCoordinator extends ForwardingCoordinator {
             // In a queue, it could time out.
             return control.force(limits);
         }
-        // The sender of a message holds database locks, so it must not wait.
-        return control.admit(limits, begin.kindTerms().kind() != TransactionKind.MESSAGE);
+        // The sender of a message holds database locks, and a parent has a deadline, so neither may wait.
+        String parent = ParentGid.of(begin.attributes());
+        return control.admit(limits, begin.kindTerms().kind() != TransactionKind.MESSAGE
+                && (parent.isEmpty() || parent.equals(begin.gid())));
     }
 
     /** Checks again after the lookup, because a {@code THREAD} rule briefly counts a begin twice while the engine applies it. */
@@ -147,15 +150,9 @@ final class LimitedCoordinator extends ForwardingCoordinator {
 
     /** An operator who sets a count of 0 expects that nothing begins afterwards. */
     private CompletableFuture<Reply> leaveQueue(Command.Begin begin) {
-        return limits(begin, Set.of()).stream().anyMatch(limit -> limit.rule().count() == 0)
-                ? tenantsOfParents(begin.attributes()).thenCompose(exempt -> unlessClosed(begin, limits(begin, exempt)))
-                : next.submit(begin);
-    }
-
-    private CompletableFuture<Reply> unlessClosed(Command.Begin begin, List<Limit> limits) {
-        for (Limit limit : limits) {
+        for (Limit limit : limits(begin, Set.of())) {
             if (limit.rule().count() == 0) {
-                return either(isStored(begin), () -> afterCommit.includes(begin.attributes()))
+                return isStored(begin)
                         .thenCompose(isExempt -> isExempt
                                 ? next.submit(begin)
                                 : refuse(new Verdict.Refused(limit, Limiter.UNKNOWN_DELAY_NANOS, false)));

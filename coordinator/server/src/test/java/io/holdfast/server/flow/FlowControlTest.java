@@ -318,10 +318,11 @@ class FlowControlTest {
     }
 
     @Test
-    void afterCommitWorkIsNotQueued() {
+    void nestedAndAfterCommitWorkIsNotQueued() {
         rules("{resource: shop, count: 1, controlBehavior: 2, maxQueueingTimeMs: 5000}");
         assertThat(submit(begin("first"))).isCompleted();
         assertThat(submit(begin("queued"))).isNotDone();
+        assertThat(submit(begin("child", Attributes.NONE.withLabel(Beginning.PARENT_LABEL, "first")))).isCompleted();
 
         assertThat(submit(begin("late", Attributes.NONE.withLabel(MessageLabels.AFTER_COMMIT, "true")))).isCompleted();
     }

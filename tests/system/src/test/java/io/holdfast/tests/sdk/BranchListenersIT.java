@@ -1,6 +1,7 @@
 package io.holdfast.tests.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
@@ -355,6 +356,28 @@ class BranchListenersIT {
         Placed() {
             super("order");
         }
+    }
+
+    @Test
+    void messageThatIsRejectedBeforeCompletionRollsBack() {
+        AtomicInteger outcome = new AtomicInteger(-1);
+        TransactionSynchronization sender = new TransactionSynchronization() {
+            @Override
+            public void beforeCompletion() {
+                shop.getBean(Messages.class).then(shop.getBean(Holdfast.class).branch(Job.class)::run, "early").send();
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                outcome.set(status);
+            }
+        };
+
+        assertThatThrownBy(as("closed", () -> new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class))
+                .executeWithoutResult(
+                        status -> TransactionSynchronizationManager.registerSynchronization(sender)))::run)
+                .hasMessageContaining("flow rule");
+        assertThat(outcome).hasValue(TransactionSynchronization.STATUS_ROLLED_BACK);
     }
 
     private static void afterCommit(Runnable work) {

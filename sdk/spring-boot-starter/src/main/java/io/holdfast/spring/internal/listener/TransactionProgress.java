@@ -50,6 +50,13 @@ public enum TransactionProgress {
                                 && frame.getDeclaringClass().isInstance(one)));
     }
 
+    /** Spring only logs the exceptions of these callbacks, and then commits. */
+    public static boolean isInBeforeCompletion() {
+        return StackWalker.getInstance().walk(frames -> frames.anyMatch(
+                frame -> frame.getClassName().equals(MANAGER)
+                        && frame.getMethodName().equals("triggerBeforeCompletion")));
+    }
+
     static boolean isRollingBack() {
         return StackWalker.getInstance().walk(frames -> frames
                 .anyMatch(frame -> frame.getClassName().equals(MANAGER) && ROLLBACKS.contains(frame.getMethodName())));

@@ -196,7 +196,13 @@ public final class SpringCommits implements Commits {
         requireNoLostWrite(connection);
         boolean canDefer = progress == TransactionProgress.RUNNING
                 && TransactionSynchronizationManager.isSynchronizationActive();
-        Part message = sender.write(connection, canDefer ? Phase.BODY : Phase.CALLBACK);
+        Part message;
+        try {
+            message = sender.write(connection, canDefer ? Phase.BODY : Phase.CALLBACK);
+        } catch (RuntimeException e) {
+            UnsentMessage.record(e);
+            throw e;
+        }
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new Submission(message, connection));
             MyBatisCaches.register(false);

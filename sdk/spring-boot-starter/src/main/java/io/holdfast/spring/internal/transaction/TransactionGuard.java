@@ -88,6 +88,7 @@ public final class TransactionGuard implements BeanPostProcessor {
                 SeparateTransactions.requireCommittable(manager);
             }
             if (transaction.isNewTransaction()) {
+                UnsentMessage.requireNone();
                 GeneratedIdCheck.beforeCommit();
             }
             if (Library.HIBERNATE.isPresent() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
