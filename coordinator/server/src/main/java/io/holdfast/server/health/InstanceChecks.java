@@ -204,7 +204,7 @@ final class InstanceChecks {
                                 + participant.path("pendingCalls").asLong() + ".",
                         "Start the service" + (address.isFenced() ? " with the database of this fence" : "")
                                 + ", then retry.",
-                        ShellCommand.holdfast("tx", "retry", "--target=" + target, "--yes"));
+                        ShellCommand.holdfast("tx", "retry", "--target=" + target));
             }
         }
     }

@@ -64,7 +64,7 @@ final class TrafficChecks {
         } else {
             result.find(target, "Transactions that need attention and wait for this participant: " + count + ".",
                     "See the error with holdfast tx overview. They may also wait for others. Repair the participant, then retry.",
-                    ShellCommand.holdfast("tx", "retry", "--target=" + target, "--needs-attention", "--yes"));
+                    ShellCommand.holdfast("tx", "retry", "--target=" + target, "--needs-attention"));
         }
     }
 
