@@ -2,8 +2,10 @@ package io.holdfast.server.flow;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.holdfast.api.internal.HeldMarker;
 import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.core.Attributes;
+import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.server.participant.ParentGid;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,17 @@ final class AfterCommitWork {
         return includes(open, MAX_DEPTH);
     }
 
+    /** A held TCC counts too, because a listener may resume it and cannot add a label. */
+    CompletableFuture<Boolean> includes(Transaction open) {
+        return includes(open, MAX_DEPTH);
+    }
+
+    private CompletableFuture<Boolean> includes(Transaction open, int depth) {
+        return open.branch(HeldMarker.BRANCH_ID) != null
+                ? completedFuture(true)
+                : includes(open.terms().attributes(), depth);
+    }
+
     private CompletableFuture<Boolean> includes(Attributes open, int depth) {
         return isMarked(open) ? completedFuture(true) : isUndecidedPart(ParentGid.of(open), depth);
     }
@@ -41,7 +54,7 @@ final class AfterCommitWork {
         return gid.isEmpty() || depth == 0
                 ? completedFuture(false)
                 : coordinator.peek(gid).thenCompose(found -> found != null && found.state().isUndecided()
-                        ? includes(found.terms().attributes(), depth - 1)
+                        ? includes(found, depth - 1)
                         : completedFuture(false));
     }
 

@@ -69,12 +69,12 @@ final class LimitedCoordinator extends ForwardingCoordinator {
             }
             Set<String> added = without(switched, tenantsOf(open));
             return tenantsOfParents(open.terms().attributes()).thenCompose(
-                    exempt -> register(register, open.terms().attributes(),
+                    exempt -> register(register, open,
                             control.table().ofTenants(resources, without(added, exempt))));
         });
     }
 
-    private CompletableFuture<Reply> register(Command.Register register, Attributes open, List<Limit> limits) {
+    private CompletableFuture<Reply> register(Command.Register register, Transaction open, List<Limit> limits) {
         return unlessRequired(control.admit(limits, false), limits, () -> afterCommit.includes(open))
                 .thenCompose(verdict -> switch (verdict) {
                     case Verdict.Admitted admitted -> completedFuture(register).thenCompose(next::submit)

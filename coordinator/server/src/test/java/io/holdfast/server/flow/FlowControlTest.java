@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.TransactionKind;
+import io.holdfast.api.internal.HeldMarker;
 import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.config.Principal;
 import io.holdfast.config.Role;
@@ -325,6 +326,17 @@ class FlowControlTest {
         assertThat(submit(begin("child", Attributes.NONE.withLabel(Beginning.PARENT_LABEL, "first")))).isCompleted();
 
         assertThat(submit(begin("late", Attributes.NONE.withLabel(MessageLabels.AFTER_COMMIT, "true")))).isCompleted();
+    }
+
+    @Test
+    void heldTransactionReachesAClosedTenant() {
+        rules("{resource: '*', limitApp: t0, count: 0}");
+        assertThat(submit(begin("cart"))).isCompleted();
+        assertThat(submit(
+                new Command.Register("cart", List.of(new BranchSpec(HeldMarker.BRANCH_ID, "", "", Payload.EMPTY)))))
+                .isCompleted();
+
+        assertThat(submit(new Command.Register("cart", switchingToT0("a")))).isCompleted();
     }
 
     @Test

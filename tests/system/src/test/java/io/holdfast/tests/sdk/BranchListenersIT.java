@@ -359,12 +359,22 @@ class BranchListenersIT {
     }
 
     @Test
-    void messageThatIsRejectedBeforeCompletionRollsBack() {
+    void taskOfABranchIsAdmitted() throws Exception {
+        inBranch(null, () -> shop.getBean("applicationTaskExecutor", Executor.class)
+                .execute(as("closed", () -> saga("async"))));
+
+        awaitOnce("async as closed");
+    }
+
+    @Test
+    void messageBeforeCompletionIsAdmittedOrRollsBack() {
         AtomicInteger outcome = new AtomicInteger(-1);
         TransactionSynchronization sender = new TransactionSynchronization() {
             @Override
             public void beforeCompletion() {
                 shop.getBean(Messages.class).then(shop.getBean(Holdfast.class).branch(Job.class)::run, "early").send();
+                shop.getBean(Messages.class).then(shop.getBean(Holdfast.class).branch(Job.class)::run, "bad")
+                        .label("not a name", "").send();
             }
 
             @Override
@@ -376,7 +386,7 @@ class BranchListenersIT {
         assertThatThrownBy(as("closed", () -> new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class))
                 .executeWithoutResult(
                         status -> TransactionSynchronizationManager.registerSynchronization(sender)))::run)
-                .hasMessageContaining("flow rule");
+                .hasMessageContaining("not a name");
         assertThat(outcome).hasValue(TransactionSynchronization.STATUS_ROLLED_BACK);
     }
 

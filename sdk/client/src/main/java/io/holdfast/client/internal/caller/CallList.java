@@ -97,9 +97,10 @@ public abstract class CallList<P> implements Calls<P> {
         return self();
     }
 
-    /** Exempts a listener's work from flow rules, because its transaction can no longer be refused. */
+    /** Exempts the work of a listener or of a branch's task from flow rules, because what caused it may have committed. */
     protected final void markIfAfterCommit() {
-        if (client.surroundings().listenerPhase() != ListenerPhase.NONE
+        if ((client.surroundings().listenerPhase() != ListenerPhase.NONE
+                || Scope.bound() instanceof BranchScope branch && branch.isInTask())
                 && client.link().identity().honorsAfterCommit(answerLimit())) {
             labels.put(MessageLabels.AFTER_COMMIT, "true");
         }

@@ -7,6 +7,7 @@ import io.holdfast.api.HoldfastException;
 import io.holdfast.api.State;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.api.internal.HeldMarker;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Tcc;
 import io.holdfast.client.internal.ClientIntrospection;
@@ -60,7 +61,7 @@ public final class OpenTransaction {
     /** Requests of the process that holds have smaller numbers. */
     private static final int FIRST_CALL_OF_HELD = 100_000;
     /** A branch without calls. {@link Tcc#hold} registers it when every Try has succeeded. */
-    private static final NewBranch HELD = new NewBranch("held", "", new byte[0], List.of());
+    private static final NewBranch HELD = new NewBranch(HeldMarker.BRANCH_ID, "", new byte[0], List.of());
 
     private final ClientRuntime client;
     private final @Nullable String callingBranch = ClientIntrospection.currentBranch();

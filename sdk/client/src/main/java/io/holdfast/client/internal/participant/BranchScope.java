@@ -45,6 +45,7 @@ public final class BranchScope extends Scope {
     private final BranchRequest request;
     private final Part part;
     private final @Nullable Offer offer;
+    private final Thread owner = Thread.currentThread();
     private final long beganNanos = System.nanoTime();
     private final TraceLocation trace = TraceScope.current();
     private final Set<String> sent = ConcurrentHashMap.newKeySet(0);
@@ -266,6 +267,11 @@ public final class BranchScope extends Scope {
     /** The listener that runs now, on any thread. */
     public ListenerPhase listener() {
         return listener;
+    }
+
+    /** Whether this thread runs a task of the operation, which may outlive it. */
+    public boolean isInTask() {
+        return isOver() || !owner.equals(Thread.currentThread());
     }
 
     public void requireAtomicity() {

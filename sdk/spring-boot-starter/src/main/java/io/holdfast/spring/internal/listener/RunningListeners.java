@@ -74,6 +74,10 @@ public final class RunningListeners {
     }
 
     private static boolean isInListener() {
-        return isAfterOutcome() || TransactionProgress.ofCurrentThread() == TransactionProgress.COMPLETED;
+        return isAfterOutcome() || switch (TransactionProgress.ofCurrentThread()) {
+            case RUNNING -> false;
+            case COMPLETING -> TransactionProgress.isInBeforeCompletion();
+            case COMPLETED -> true;
+        };
     }
 }
