@@ -108,7 +108,8 @@ public interface TransactionContext {
             throw new IllegalStateException("branch " + branch.branch() + " cannot leave its transaction. Use"
                     + " REQUIRES_NEW, and set holdfast.branches.NAME.fence explicitly");
         }
-        Runnable block = () -> Scope.runIn(OutsideScope.INSTANCE, code);
+        Runnable child = Scope.current() instanceof BodyScope parent ? parent.transaction().asParentOf(code) : code;
+        Runnable block = () -> Scope.runIn(OutsideScope.INSTANCE, child);
         if (Scope.current() instanceof BodyScope body) {
             body.transaction().surroundings().beforeIndependentWrites();
             body.transaction().checks().runIndependentBlock(block);

@@ -10,6 +10,8 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.components.FreePort;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.ServerProcess;
@@ -388,6 +390,18 @@ class BranchListenersIT {
                         status -> TransactionSynchronizationManager.registerSynchronization(sender)))::run)
                 .hasMessageContaining("not a name");
         assertThat(outcome).hasValue(TransactionSynchronization.STATUS_ROLLED_BACK);
+    }
+
+    @Test
+    void serviceThatJoinsAListenersTccIsAdmitted() throws Exception {
+        ClientRuntime client = shop.getBean(ClientRuntime.class);
+        afterCommit(as("closed", () -> client.tcc().run(() -> {
+            Map<String, String> headers = TransactionContext.current().headers();
+            CompletableFuture.runAsync(() -> IncomingRequest.of(client, headers.values().iterator().next())
+                    .handle(() -> TransactionContext.independently(() -> saga("joined")))).join();
+        }).get()));
+
+        awaitOnce("joined as closed");
     }
 
     private static void afterCommit(Runnable work) {

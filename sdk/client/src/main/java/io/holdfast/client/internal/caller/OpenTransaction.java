@@ -37,6 +37,7 @@ import io.holdfast.client.internal.propagation.Tenants;
 import io.holdfast.client.internal.propagation.ThreadContexts;
 import io.holdfast.client.internal.trace.LogContext;
 import io.holdfast.client.internal.trace.TraceLocation;
+import io.holdfast.client.internal.trace.TraceScope;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -153,6 +154,22 @@ public final class OpenTransaction {
     /** Identifies this transaction in the log lines of the current thread. */
     public LogContext openLogContext() {
         return new LogContext(gid, trace.context());
+    }
+
+    /** Wraps code whose transactions name this one as their parent, also in a joined request or a task. */
+    public Runnable asParentOf(Runnable code) {
+        // The coordinator refuses a child without a tenant if its parent has one.
+        if (BranchTenant.ofGid(gid) != null && client.tenants().ofApplication() == null
+                && client.link().identity().tenant(terms.limit()) == null
+                || TraceScope.current().gid().equals(gid)) {
+            return code;
+        }
+        return () -> {
+            TraceScope parent = TraceScope.resume(trace);
+            try (parent) {
+                code.run();
+            }
+        };
     }
 
     public Surroundings surroundings() {

@@ -29,6 +29,11 @@ public final class TraceScope implements AutoCloseable {
         return new TraceScope(new TraceLocation("", "", "", headers), null);
     }
 
+    /** Makes the transactions of this thread children of the one at a location. */
+    public static TraceScope resume(TraceLocation location) {
+        return new TraceScope(location, null);
+    }
+
     /** The location of this thread. */
     public static TraceLocation current() {
         TraceLocation current = CURRENT.get();
