@@ -114,7 +114,7 @@ public interface TransactionContext {
             body.transaction().surroundings().beforeIndependentWrites();
             body.transaction().checks().runIndependentBlock(block);
         } else {
-            block.run();
+            ListenerPhase.current().bind(block).run();
         }
     }
 

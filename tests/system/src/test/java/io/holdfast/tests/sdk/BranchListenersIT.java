@@ -404,6 +404,19 @@ class BranchListenersIT {
         awaitOnce("joined as closed");
     }
 
+    @Test
+    void detachedTaskOfABranchStaysExemptInAnIndependentBlock() throws Exception {
+        CompletableFuture<Runnable> task = new CompletableFuture<>();
+        JOBS.put("detaching", () -> task.complete(TransactionContext
+                .propagating(() -> TransactionContext.independently(as("closed", () -> saga("detached"))))));
+        Holdfast holdfast = shop.getBean(Holdfast.class);
+        holdfast.saga().then(holdfast.branch(Job.class)::run, "detaching").run().get();
+
+        task.join().run();
+
+        awaitOnce("detached as closed");
+    }
+
     private static void afterCommit(Runnable work) {
         new TransactionTemplate(shop.getBean(DataSourceTransactionManager.class)).executeWithoutResult(
                 status -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {

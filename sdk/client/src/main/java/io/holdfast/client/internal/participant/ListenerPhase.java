@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.participant;
 
+import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.Tasks;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +17,11 @@ public enum ListenerPhase {
 
     private static final ThreadLocal<ListenerPhase> CURRENT = ThreadLocal.withInitial(() -> NONE);
 
-    /** The phase that {@link #bind} has set on this thread. */
+    /** The phase that {@link #bind} has set on this thread. A task that has outlived its branch is like a listener of it. */
     public static ListenerPhase current() {
-        return CURRENT.get();
+        ListenerPhase bound = CURRENT.get();
+        boolean isDetached = Scope.bound() instanceof BranchScope branch && branch.isOver();
+        return bound == NONE && isDetached ? AFTER_COMPLETION : bound;
     }
 
     /** Wraps code so that it runs in this phase, on any thread. */
