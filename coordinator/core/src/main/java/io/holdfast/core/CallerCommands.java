@@ -258,16 +258,13 @@ final class CallerCommands {
             return Reply.refused(ErrorCode.WRONG_STATE, "a Saga is confirmed automatically when its actions succeed",
                     transaction);
         }
-        for (Command.TryResult result : decide.tryResults()) {
-            if (transaction.branch(result.branchId()) == null) {
-                return Reply.refused(ErrorCode.INVALID,
-                        "tryResults name branch " + result.branchId() + ", which is not registered",
-                        transaction);
-            }
+        Reply unknown = unknownBranch(transaction, decide.tryResults());
+        if (unknown != null) {
+            return unknown;
         }
         Draft draft = ledger.draft(live);
         if (decide.decision() == Decision.CONFIRM) {
-            keepTryResults(draft, decide.tryResults());
+            keepTryResults(ledger, draft, decide.tryResults());
             draft.terms = decide.calls().equals(Command.CallChanges.NONE)
                     ? draft.terms
                     : draft.terms.with(decide.calls());
@@ -275,7 +272,7 @@ final class CallerCommands {
                 draft.terms = draft.terms
                         .with(LegacyKinds.withDecision(draft.terms.kindTerms(), draft.terms.attributes()));
             }
-            String gap = activeVersion < 2 ? "" : gap(draft, decide.givenUp());
+            String gap = activeVersion < 2 ? "" : gap(draft, decide.givenUp(), decide.tryResults());
             draft.apply(gap.isEmpty() ? Event.CONFIRM_DECIDED : Event.CANCEL_DECIDED, gap);
         } else {
             cancel(draft, decide.reason());
@@ -284,15 +281,27 @@ final class CallerCommands {
         return new Reply.Done(live.now, true);
     }
 
+    /** The refusal of a result whose branch is not registered; null if all are. */
+    static @Nullable Reply unknownBranch(Transaction transaction, List<Command.TryResult> results) {
+        for (Command.TryResult result : results) {
+            if (transaction.branch(result.branchId()) == null) {
+                return Reply.refused(ErrorCode.INVALID,
+                        "tryResults name branch " + result.branchId() + ", which is not registered", transaction);
+            }
+        }
+        return null;
+    }
+
     static void cancel(Draft draft, String reason) {
         draft.apply(Event.CANCEL_DECIDED, Text.clip(reason.isEmpty() ? "cancelled by the caller" : reason));
     }
 
     /** Why a transaction cannot be confirmed: a branch whose Try may not have succeeded; empty for none. */
-    static String gap(Draft draft, List<String> givenUp) {
+    static String gap(Draft draft, List<String> givenUp, List<Command.TryResult> results) {
         for (int i = 0; i < draft.branchCount(); i++) {
             Branch branch = draft.branch(i);
-            if (branch.tryResultBytes() == Branch.TRY_AWAITED) {
+            if (branch.tryResultBytes() == Branch.TRY_AWAITED
+                    && results.stream().noneMatch(result -> result.branchId().equals(branch.branchId()))) {
                 return "the Try of branch " + branch.branchId() + " has not succeeded";
             }
             for (String path : givenUp) {
@@ -316,7 +325,7 @@ final class CallerCommands {
         draft.addBranches(specs, awaitTry, texts);
     }
 
-    private void keepTryResults(Draft draft, List<Command.TryResult> results) {
+    static void keepTryResults(TransactionTable ledger, Draft draft, List<Command.TryResult> results) {
         for (Command.TryResult result : results) {
             for (int i = 0; i < draft.branchCount(); i++) {
                 if (draft.branch(i).branchId().equals(result.branchId())) {

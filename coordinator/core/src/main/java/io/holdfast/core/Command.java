@@ -201,10 +201,36 @@ public sealed interface Command {
      * Transfers the decision of a TCC to its owner, after all Trys have succeeded. Natural key: gid and callback.
      *
      * @param givenUp as for {@link Decide}
+     * @param tryResults as for {@link Decide}
      */
-    record Prepare(String gid, Callback callback, List<String> givenUp) implements OfOwner {
+    record Prepare(String gid, Callback callback, List<String> givenUp, List<TryResult> tryResults) implements OfOwner {
+
+        /** The version of the rules that supports this command. An earlier leader would misread the response to the callback. */
+        public static final int SINCE_VERSION = 7;
+
         public Prepare {
             givenUp = List.copyOf(givenUp);
+            tryResults = List.copyOf(tryResults);
+        }
+
+        /** For Trys that returned nothing. */
+        public Prepare(String gid, Callback callback, List<String> givenUp) {
+            this(gid, callback, givenUp, List.of());
+        }
+
+        public Prepare ownedBy(String token) {
+            return new Prepare(gid, new Callback(callback.url(), callback.afterMillis(), token), givenUp, tryResults);
+        }
+
+        @Override
+        public int neededVersion() {
+            return SINCE_VERSION;
+        }
+
+        /** The reply while older rules are active. */
+        public static Reply unsupported() {
+            return Reply.refused(ErrorCode.UNSUPPORTED, "a TCC cannot be prepared until every node of the cluster"
+                    + " supports it: upgrade all nodes, and start those that are down", null);
         }
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Core {
 
     /** The rules by which this build applies entries. */
-    public static final int VERSION = 6;
+    public static final int VERSION = 7;
 
     /** The rules of a log that activates none: those before there were others. */
     private static final int FIRST_VERSION = 1;
@@ -85,7 +85,7 @@ public final class Core {
             case Command.Register register -> caller.register(register);
             case Command.Bind bind -> bindings.bind(bind, activeVersion);
             case Command.Decide decide -> caller.decide(decide);
-            case Command.Prepare prepare -> owner.prepare(prepare);
+            case Command.Prepare prepare -> owner.prepare(prepare, activeVersion);
             case Command.Resolve resolve -> owner.resolve(resolve);
             case Command.RecordStep record -> steps.record(record);
             case Command.Answered answered -> call.answered(answered, activeVersion);

@@ -13,7 +13,10 @@ final class OwnerCommands {
         this.ledger = ledger;
     }
 
-    Reply prepare(Command.Prepare prepare) {
+    Reply prepare(Command.Prepare prepare, int activeVersion) {
+        if (activeVersion < prepare.neededVersion()) {
+            return Command.Prepare.unsupported();
+        }
         Live live = ledger.live(prepare.gid());
         if (live == null) {
             return Reply.notFound(prepare.gid());
@@ -24,11 +27,16 @@ final class OwnerCommands {
         if (prepare.callback().url().isEmpty()) {
             return Reply.refused(ErrorCode.INVALID, "a prepared TCC needs a callback address", live.now);
         }
+        Reply unknown = CallerCommands.unknownBranch(live.now, prepare.tryResults());
+        if (unknown != null) {
+            return unknown;
+        }
         Draft draft = ledger.draft(live);
-        String gap = CallerCommands.gap(draft, prepare.givenUp());
+        String gap = CallerCommands.gap(draft, prepare.givenUp(), prepare.tryResults());
         if (!gap.isEmpty()) {
             return Reply.refused(ErrorCode.WRONG_STATE, gap, live.now);
         }
+        CallerCommands.keepTryResults(ledger, draft, prepare.tryResults());
         draft.terms = draft.terms.with(new KindTerms.PreparedTcc(prepare.callback())).withoutDeadline();
         draft.progress();
         ledger.commit(live, draft);

@@ -141,6 +141,9 @@ final class StateHash {
         if (terms instanceof KindTerms.Owned owned) {
             put(owned.callback().url());
             put(owned.callback().afterMillis());
+            if (!owned.callback().owner().isEmpty()) {
+                put(owned.callback().owner());
+            }
         }
         if (terms instanceof KindTerms.Message message) {
             put(message.delayMillis());

@@ -37,6 +37,9 @@ final class EarlierRules {
 
     CompletableFuture<Reply> submit(Command command) {
         int version = coordinator.activeVersion();
+        if (command instanceof Command.Prepare && command.neededVersion() > version) {
+            return CompletableFuture.completedFuture(Command.Prepare.unsupported());
+        }
         if (neededVersion(command) > version) {
             return CompletableFuture.completedFuture(command instanceof Command.Bind
                     ? Command.Bind.unsupported()

@@ -10,6 +10,7 @@ import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.link.Preparation;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.Timeline;
@@ -89,10 +90,29 @@ public class EngineLink implements Link {
     @Override
     public TransactionStatus decide(String gid, Choice choice) {
         Command.Decide decide = LinkRequests.decision(gid, choice);
-        TransactionStatus decided = status(execute(engine -> {
-            RequestSize.check(decide);
+        return decideAndWait(gid, choice, engine -> {
+            RequestSize.checkTrys(decide.tryResults(), decide.givenUp());
             return operations.decide(engine, decide);
-        }, choice.limit().plus(capped(choice.waiting()))));
+        });
+    }
+
+    @Override
+    public TransactionStatus prepare(String gid, Preparation preparation) {
+        Command.Prepare prepare = LinkRequests.preparation(gid, preparation);
+        return status(execute(engine -> {
+            RequestSize.checkTrys(prepare.tryResults(), prepare.givenUp());
+            return operations.prepare(engine, prepare);
+        }, preparation.limit()));
+    }
+
+    @Override
+    public TransactionStatus resolve(String gid, Choice choice) {
+        return decideAndWait(gid, choice, engine -> operations.resolve(engine, gid, choice.decision(), choice.reason()));
+    }
+
+    private TransactionStatus decideAndWait(String gid, Choice choice,
+            Function<Coordinator, CompletableFuture<Reply.Done>> decision) {
+        TransactionStatus decided = status(execute(decision, choice.limit().plus(capped(choice.waiting()))));
         if (choice.waiting().isZero() || decided.state().isFinished()) {
             return decided;
         }
@@ -154,7 +174,7 @@ public class EngineLink implements Link {
 
     private static TransactionStatus status(Transaction transaction, boolean changed) {
         return new TransactionStatus(transaction.gid(), transaction.state(), transaction.reason(),
-                Decisions.of(transaction), changed);
+                Decisions.of(transaction), changed, transaction.isPrepared());
     }
 
     @Override

@@ -5,13 +5,16 @@ import io.holdfast.api.Operation;
 import io.holdfast.client.internal.link.Choice;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
+import io.holdfast.client.internal.link.Preparation;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.core.Attributes;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.Payload;
 import io.holdfast.engine.operations.Beginning;
 import java.util.List;
+import java.util.Map;
 
 /** Converts the client's requests to those of the engine, with the values that a remote client would send to a server. */
 final class LinkRequests {
@@ -56,9 +59,17 @@ final class LinkRequests {
     }
 
     static Command.Decide decision(String gid, Choice choice) {
-        List<Command.TryResult> results = choice.tryResults().entrySet().stream()
+        return new Command.Decide(gid, choice.decision(), choice.reason(), tryResults(choice.tryResults()),
+                Command.CallChanges.NONE, choice.givenUp());
+    }
+
+    static Command.Prepare preparation(String gid, Preparation preparation) {
+        return new Command.Prepare(gid, new Callback(preparation.callback(), preparation.checkAfter().toMillis()),
+                preparation.givenUp(), tryResults(preparation.tryResults()));
+    }
+
+    private static List<Command.TryResult> tryResults(Map<String, byte[]> results) {
+        return results.entrySet().stream()
                 .map(result -> new Command.TryResult(result.getKey(), Payload.of(result.getValue()))).toList();
-        return new Command.Decide(gid, choice.decision(), choice.reason(), results, Command.CallChanges.NONE,
-                choice.givenUp());
     }
 }

@@ -35,8 +35,8 @@ final class RequestSize {
         check(bytes);
     }
 
-    static void check(Command.Decide decide) {
-        check(size(decide.givenUp()) + decide.tryResults().stream()
+    static void checkTrys(List<Command.TryResult> results, List<String> givenUp) {
+        check(size(givenUp) + results.stream()
                 .mapToLong(result -> size(result.branchId()) + size(result.payload())).sum());
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.test;
 
+import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
@@ -26,9 +27,10 @@ final class PlayedBranches extends BranchCalls {
     }
 
     @Override
-    protected Participant at(String address) {
+    protected @Nullable Participant at(String address) {
         Participant real = super.at(address);
-        return real == null ? new Played(nameIn(address)) : real;
+        // A played commit check would report a commit that may not have happened.
+        return real == null && !nameIn(address).equals(BranchAddress.COMMIT_CHECK) ? new Played(nameIn(address)) : real;
     }
 
     private final class Played implements Participant {

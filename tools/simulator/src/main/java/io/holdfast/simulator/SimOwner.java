@@ -2,12 +2,13 @@ package io.holdfast.simulator;
 
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants.Result;
+import java.util.Set;
 
 /** The service that decides one prepared transaction. Its state survives the crashes of its processes. */
 sealed interface SimOwner permits SimSender, SimWorkflow {
 
     /** The branch id of a callback. */
-    String CALLBACK_ID = "00";
+    Set<String> CALLBACK_IDS = Set.of("00", "commit");
 
     /** Starts a process that has learned that the transaction is prepared. */
     void start(Transaction prepared);

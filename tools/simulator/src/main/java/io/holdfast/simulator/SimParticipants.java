@@ -132,7 +132,7 @@ final class SimParticipants {
         if (transaction == null) {
             throw new Violation("G1 call for " + call.gid() + ", which is not durable");
         }
-        if (call.branchId().equals(SimOwner.CALLBACK_ID)) {
+        if (SimOwner.CALLBACK_IDS.contains(call.branchId())) {
             Callback callback = transaction.callback();
             Violation.unless(callback != null && callback.url().equals(call.url()),
                     "G1 the callback of %s goes to %s, which is not its durable address", call.gid(), call.url());
@@ -199,7 +199,7 @@ final class SimParticipants {
             answer.accept(fault);
             return;
         }
-        Participants.Result result = branchId.equals(SimOwner.CALLBACK_ID)
+        Participants.Result result = SimOwner.CALLBACK_IDS.contains(branchId)
                 ? Objects.requireNonNull(truth.owner(gid)).callback()
                 : branch(gid, branchId).deliver(operation);
         say(gid, branchId, operation, result);

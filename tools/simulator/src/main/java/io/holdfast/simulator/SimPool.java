@@ -37,7 +37,7 @@ final class SimPool implements Participants {
         Violation.unless(node.isAlive() && !node.isPaused(), "node %s calls although it does not run", node.number);
         if (call.operation() == Operation.CONFIRM) {
             world.truth.checkDue(call.gid(), node.latestWallMillis());
-        } else if (call.branchId().equals(SimOwner.CALLBACK_ID)) {
+        } else if (SimOwner.CALLBACK_IDS.contains(call.branchId())) {
             checkUndecided(call.gid());
         }
         SimSession session = freest();

@@ -30,7 +30,8 @@ final class CommandDecoder {
             case DECIDE -> decide(from.getDecide());
             case PREPARE -> {
                 var p = from.getPrepare();
-                yield new Command.Prepare(p.getGid(), KindCodec.callback(p.getCallback()), p.getGivenUpList());
+                yield new Command.Prepare(p.getGid(), KindCodec.callback(p.getCallback()), p.getGivenUpList(),
+                        tryResults(p.getTryResultsList()));
             }
             case RESOLVE -> {
                 var r = from.getResolve();
@@ -92,11 +93,15 @@ final class CommandDecoder {
                 from.getPredecessorsList().stream().map(p -> p.getBranchIndexList()).toList(), from.getReversed());
     }
 
-    private static Command decide(io.holdfast.wire.log.v1.Decide from) throws InvalidProtocolBufferException {
-        List<Command.TryResult> results = new ArrayList<>(from.getTryResultsCount());
-        from.getTryResultsList()
+    private static List<Command.TryResult> tryResults(List<io.holdfast.wire.log.v1.TryResult> from) {
+        List<Command.TryResult> results = new ArrayList<>(from.size());
+        from
                 .forEach(r -> results.add(new Command.TryResult(r.getBranchId(), payload(r.getPayload()))));
-        return new Command.Decide(from.getGid(), decision(from.getDecision()), from.getReason(), results,
+        return results;
+    }
+
+    private static Command decide(io.holdfast.wire.log.v1.Decide from) throws InvalidProtocolBufferException {
+        return new Command.Decide(from.getGid(), decision(from.getDecision()), from.getReason(), tryResults(from.getTryResultsList()),
                 from.hasCalls() ? calls(from.getCalls()) : Command.CallChanges.NONE, from.getGivenUpList(),
                 from.getKindValue() == 0 ? null : KindCodec.kind(from.getKindValue()));
     }

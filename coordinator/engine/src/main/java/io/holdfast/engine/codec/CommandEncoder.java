@@ -51,7 +51,8 @@ public final class CommandEncoder {
             case Command.Decide decide -> to.setDecide(decide(decide));
             case Command.Prepare prepare ->
                 to.setPrepare(io.holdfast.wire.log.v1.Prepare.newBuilder().setGid(prepare.gid())
-                        .setCallback(KindCodec.encode(prepare.callback())).addAllGivenUp(prepare.givenUp()));
+                        .setCallback(KindCodec.encode(prepare.callback())).addAllGivenUp(prepare.givenUp())
+                        .addAllTryResults(prepare.tryResults().stream().map(CommandEncoder::tryResult).toList()));
             case Command.Resolve resolve ->
                 to.setResolve(io.holdfast.wire.log.v1.Resolve.newBuilder().setGid(resolve.gid())
                         .setKind(KindCodec.encode(resolve.kind())).setDecision(decision(resolve.decision()))
@@ -169,13 +170,17 @@ public final class CommandEncoder {
         Decide.Builder to = Decide.newBuilder().setGid(decide.gid()).setReason(decide.reason())
                 .setDecision(decision(decide.decision())).setKind(KindCodec.encode(decide.kind()));
         for (Command.TryResult result : decide.tryResults()) {
-            to.addTryResults(io.holdfast.wire.log.v1.TryResult.newBuilder().setBranchId(result.branchId())
-                    .setPayload(bytes(result.payload())));
+            to.addTryResults(tryResult(result));
         }
         if (!decide.calls().equals(Command.CallChanges.NONE)) {
             to.setCalls(calls(decide.calls()));
         }
         return to.addAllGivenUp(decide.givenUp()).build();
+    }
+
+    private static io.holdfast.wire.log.v1.TryResult tryResult(Command.TryResult result) {
+        return io.holdfast.wire.log.v1.TryResult.newBuilder().setBranchId(result.branchId())
+                .setPayload(bytes(result.payload())).build();
     }
 
     private static CallChanges calls(Command.CallChanges calls) {

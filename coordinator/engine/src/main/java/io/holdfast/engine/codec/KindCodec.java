@@ -76,11 +76,11 @@ final class KindCodec {
 
     static io.holdfast.wire.log.v1.Callback encode(Callback callback) {
         return io.holdfast.wire.log.v1.Callback.newBuilder().setUrl(callback.url())
-                .setAfterMillis(callback.afterMillis()).build();
+                .setAfterMillis(callback.afterMillis()).setOwner(callback.owner()).build();
     }
 
     static Callback callback(io.holdfast.wire.log.v1.Callback from) {
-        return new Callback(from.getUrl(), from.getAfterMillis());
+        return new Callback(from.getUrl(), from.getAfterMillis(), from.getOwner());
     }
 
     static io.holdfast.wire.log.v1.WorkflowStep encode(WorkflowStep step) {

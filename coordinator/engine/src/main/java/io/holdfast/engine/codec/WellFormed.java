@@ -24,7 +24,8 @@ public final class WellFormed {
             case Command.Bind bind -> first("gid", bind.gid(), "branch id", bind.branchId(), "address", bind.address());
             case Command.Decide decide -> decide(decide);
             case Command.Prepare prepare -> first("gid", prepare.gid(), "callback URL", prepare.callback().url(),
-                    "call path", String.join(" ", prepare.givenUp()));
+                    "call path", String.join(" ", prepare.givenUp()), "owner", prepare.callback().owner(), "branch id",
+                    String.join(" ", prepare.tryResults().stream().map(Command.TryResult::branchId).toList()));
             case Command.Resolve resolve -> {
                 String problem = first("gid", resolve.gid(), "reason", resolve.reason(), "result", resolve.result());
                 yield problem == null ? headers(resolve.calls().headers()) : problem;

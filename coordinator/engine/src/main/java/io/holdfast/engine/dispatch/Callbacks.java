@@ -1,5 +1,6 @@
 package io.holdfast.engine.dispatch;
 
+import io.holdfast.api.Operation;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
@@ -12,10 +13,27 @@ import org.jspecify.annotations.Nullable;
 /** The request of a callback to the owner of a prepared transaction, and the meaning of its response. */
 final class Callbacks {
 
-    /** Sent in place of a branch id. */
-    static final String BRANCH_ID = "00";
+    /** Sent in place of a branch id to dtm's clients. */
+    private static final String DTM_BRANCH_ID = "00";
+    /** The branch id of the marker that the owner of a TCC writes in its database transaction. */
+    private static final String MARKER_BRANCH_ID = "commit";
 
     private Callbacks() {
+    }
+
+    static String branchId(Transaction prepared) {
+        return prepared.kind() == TransactionKind.TCC ? MARKER_BRANCH_ID : DTM_BRANCH_ID;
+    }
+
+    /** The commit check of a TCC arrives like that of a Java message, which is the first action of a Saga. */
+    static Operation operation(Transaction prepared) {
+        return prepared.kind() == TransactionKind.TCC ? Operation.ACTION : Operation.TRY;
+    }
+
+    private static String cancelReason(Transaction prepared) {
+        return prepared.kind() == TransactionKind.TCC
+                ? "the caller's database transaction was rolled back"
+                : "its sender has not committed it";
     }
 
     /** A workflow is resumed with its custom data, which identifies the function and its input. */
@@ -35,7 +53,7 @@ final class Callbacks {
                     prepared.terms().kindTerms() instanceof KindTerms.Message message ? message.delayMillis() : 0);
         }
         return response instanceof Result.Failure
-                ? Command.Resolve.cancel(prepared.gid(), prepared.kind(), "its sender has not committed it")
+                ? Command.Resolve.cancel(prepared.gid(), prepared.kind(), cancelReason(prepared))
                 : null;
     }
 }

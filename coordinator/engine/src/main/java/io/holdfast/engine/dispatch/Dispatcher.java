@@ -509,7 +509,7 @@ public final class Dispatcher {
         Attributes attributes = task.transaction.terms().attributes();
         CallPolicy policy = task.transaction.terms().policy();
         participants.callFor(task.transaction,
-                new Participants.Call(task.gid(), task.transaction.mode(), task.branchId(), task.operation,
+                new Participants.Call(task.gid(), task.transaction.mode(), task.branchId(), task.sentOperation(),
                         task.url(), body, CallHeaders.of(task.transaction), policy.requestTimeoutMillis(),
                         attributes.traceparent(), attributes.wire(),
                         bootNumber + "." + ++epochSequence),

@@ -96,7 +96,12 @@ final class Task {
     }
 
     String branchId() {
-        return isCallback() ? Callbacks.BRANCH_ID : branch().branchId();
+        return isCallback() ? Callbacks.branchId(transaction) : branch().branchId();
+    }
+
+    /** The operation as its receiver sees it. */
+    Operation sentOperation() {
+        return isCallback() ? Callbacks.operation(transaction) : operation;
     }
 
     /** Names the call in messages. */

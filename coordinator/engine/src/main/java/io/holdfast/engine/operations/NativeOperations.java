@@ -4,6 +4,7 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
@@ -158,22 +159,57 @@ public final class NativeOperations {
     public CompletableFuture<Reply.Done> decide(Coordinator coordinator, Command.Decide decide) {
         Bounds.knownGid("gid", decide.gid());
         Bounds.prose("reason", decide.reason(), Bounds.MAX_REASON_CHARS);
-        Bounds.count("tryResults", decide.tryResults().size(), maxBranches);
-        Bounds.count("givenUp", decide.givenUp().size(), maxBranches);
         if (decide.decision() == Decision.CONFIRM) {
             require(decide.reason().isEmpty(), "reason", Decision.CANCEL);
         } else {
             require(decide.tryResults().isEmpty(), "tryResults", Decision.CONFIRM);
             require(decide.givenUp().isEmpty(), "givenUp", Decision.CONFIRM);
         }
-        decide.tryResults().forEach(result -> checkResult("tryResults", result.branchId(), result.payload()));
-        for (String path : decide.givenUp()) {
+        checkTrys(decide.tryResults(), decide.givenUp());
+        return submit(coordinator, decide);
+    }
+
+    /** Transfers the decision of a TCC to its caller's database transaction, which may commit once this has succeeded. */
+    public CompletableFuture<Reply.Done> prepare(Coordinator coordinator, Command.Prepare prepare) {
+        Bounds.knownGid("gid", prepare.gid());
+        Bounds.number("checkAfterMillis", prepare.callback().afterMillis(), 1, Bounds.MAX_CHECK_AFTER_MILLIS);
+        checkTrys(prepare.tryResults(), prepare.givenUp());
+        String callback = prepare.callback().url();
+        if (!isCommitCheck(callback)) {
+            throw ApiProblem.field("callback", ApiProblem.shown(callback),
+                    "an http or https URL, or branch:" + BranchAddress.COMMIT_CHECK + "@FENCE[/ROUTE]");
+        }
+        return addresses.check(prepare.gid(), List.of(new BranchSpec("callback", callback, "", Payload.EMPTY)))
+                .thenCompose(nothing -> submit(coordinator, prepare));
+    }
+
+    /** Without a fence, another database could be asked. It would find no marker, and cancel a TCC that has committed. */
+    private static boolean isCommitCheck(String callback) {
+        BranchAddress address = BranchAddress.tryParse(callback);
+        return address == null
+                ? callback.startsWith("http://") || callback.startsWith("https://")
+                : address.name().equals(BranchAddress.COMMIT_CHECK) && address.isFenced();
+    }
+
+    /** Decides a prepared TCC as its caller's database transaction has ended. */
+    public CompletableFuture<Reply.Done> resolve(Coordinator coordinator, String gid, Decision decision, String reason) {
+        Bounds.knownGid("gid", gid);
+        Bounds.prose("reason", reason, Bounds.MAX_REASON_CHARS);
+        require(decision == Decision.CANCEL || reason.isEmpty(), "reason", Decision.CANCEL);
+        return submit(coordinator,
+                new Command.Resolve(gid, TransactionKind.TCC, decision, reason, Command.CallChanges.NONE, 0, ""));
+    }
+
+    private void checkTrys(List<Command.TryResult> results, List<String> givenUp) {
+        Bounds.count("tryResults", results.size(), maxBranches);
+        Bounds.count("givenUp", givenUp.size(), maxBranches);
+        results.forEach(result -> checkResult("tryResults", result.branchId(), result.payload()));
+        for (String path : givenUp) {
             if (!CALL_PATH.matcher(path).matches()) {
                 throw ApiProblem.field("givenUp", ApiProblem.shown(path),
                         "numbers separated by dots, for example 2.1");
             }
         }
-        return submit(coordinator, decide);
     }
 
     private static void require(boolean isAbsent, String field, Decision only) {

@@ -42,6 +42,7 @@ public final class AuthorizedCoordinator extends ForwardingCoordinator {
         return switch (command) {
             case Command.Begin begin -> submitCalling(labelled(begin), begin.branches());
             case Command.Register register -> submitCalling(register, register.branches());
+            case Command.Prepare prepare -> next.submit(prepare.ownedBy(isRoot ? "" : principal.name()));
             case Command.Operate operate when !isRoot ->
                 next.submit(new Command.Operate(operate.gid(), operate.action(),
                         principal.name() + "/" + Objects.requireNonNullElse(principal.actor(), operate.actor()),

@@ -36,7 +36,7 @@ public final class ServerOperations {
             .with(TRANSACTION, POST, REST, "gids", "transactions", "sagas", "heartbeats", "transactions/:gid/branches",
                     "transactions/:gid/decision", "transactions/:gid/block")
             .with(QUERY, GET, REST, "transactions/:gid", "transactions/:gid/wait", "transactions/:gid/events")
-            .with(TRANSACTION, POST, GRPC, "NewGids", "Begin", "Register", "Bind", "Decide",
+            .with(TRANSACTION, POST, GRPC, "NewGids", "Begin", "Register", "Bind", "Decide", "Prepare", "Resolve",
                     "Heartbeat", "Try", "VerifyContext", "Connect")
             .with(QUERY, POST, GRPC, "Get", "Wait", "Watch")
             .with(HANDSHAKE, POST, GRPC, "Hello")

@@ -37,7 +37,7 @@ final class RoutingCheck {
             case Command.Begin begin -> ofBegin(begin);
             case Command.Register register -> ofBranches(register.branches(), false);
             case Command.Bind bind -> ofDatabase(bind.address(), false);
-            case Command.Prepare prepare -> ofAddress(prepare.callback().url(), false);
+            case Command.Prepare prepare -> ofAddress(prepare.callback().url(), true);
             case Command.Decide decide -> ofHeaders(decide.calls().headers());
             case Command.Resolve resolve -> ofHeaders(resolve.calls().headers());
             default -> null;
@@ -82,7 +82,7 @@ final class RoutingCheck {
         return BranchAddress.hasOriginOrRoute(address) ? ofDatabase(address, isSender) : null;
     }
 
-    /** @param isSender whether the caller begins the transaction, and therefore receives its commit check */
+    /** @param isSender whether the caller begins or prepares the transaction, and therefore receives its commit check */
     private @Nullable String ofDatabase(String text, boolean isSender) {
         BranchAddress address = BranchAddress.tryParse(text);
         if (address != null

@@ -178,7 +178,7 @@ final class ConnectedServices {
         if (address == null) {
             return "";
         }
-        Audience audience = current.audience(address.name(), transaction.gid(), transaction.terms().attributes());
+        Audience audience = current.audience(address.name(), transaction.gid(), StreamPolicy.deliveryAttributes(transaction));
         if (audience.sender() != null) {
             return "token " + audience.sender();
         }

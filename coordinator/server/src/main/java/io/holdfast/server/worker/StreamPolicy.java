@@ -5,6 +5,8 @@ import io.holdfast.api.internal.TenantNames;
 import io.holdfast.config.Principal;
 import io.holdfast.config.Role;
 import io.holdfast.core.Attributes;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.Transaction;
 import io.holdfast.server.settings.NamedToken;
 import io.holdfast.server.settings.Settings;
 import java.util.HashMap;
@@ -100,6 +102,14 @@ final class StreamPolicy {
 
     Audience audienceOfNewTransactions(String branch, String tenant) {
         return new Audience(branch, tenant, owners.containsKey(new Reservation(branch, tenant)), null);
+    }
+
+    /** The attributes that select the receivers. The check of a TCC goes to the token that prepared it, which may not have begun it. */
+    static Attributes deliveryAttributes(Transaction transaction) {
+        Attributes attributes = transaction.terms().attributes();
+        return transaction.isPrepared() && transaction.terms().kindTerms() instanceof KindTerms.PreparedTcc tcc
+                ? attributes.withLabel(Principal.SERVICE_LABEL, tcc.callback().owner())
+                : attributes;
     }
 
     Audience audience(String branch, String gid, Attributes attributes) {

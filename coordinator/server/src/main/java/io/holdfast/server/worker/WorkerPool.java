@@ -102,7 +102,7 @@ public final class WorkerPool implements Participants {
 
     @Override
     public void callFor(Transaction transaction, Call call, Consumer<Result> whenDone) {
-        route(call, transaction.terms().attributes(), whenDone);
+        route(call, StreamPolicy.deliveryAttributes(transaction), whenDone);
     }
 
     private void route(Call call, Attributes attributes, Consumer<Result> whenDone) {

@@ -25,7 +25,9 @@ import io.holdfast.rpc.v1.NewGidsRequest;
 import io.holdfast.rpc.v1.OperateAllReply;
 import io.holdfast.rpc.v1.OperateAllRequest;
 import io.holdfast.rpc.v1.OperateRequest;
+import io.holdfast.rpc.v1.PrepareRequest;
 import io.holdfast.rpc.v1.RegisterRequest;
+import io.holdfast.rpc.v1.ResolveRequest;
 import io.holdfast.rpc.v1.ServerFrame;
 import io.holdfast.rpc.v1.Transaction;
 import io.holdfast.rpc.v1.TransactionStatus;
@@ -118,6 +120,16 @@ final class CoordinatorService extends CoordinatorImplBase {
     @Override
     public void decide(DecideRequest request, StreamObserver<TransactionStatus> observer) {
         answer(observer, coordinator -> operations.decide(coordinator, request, metadata()));
+    }
+
+    @Override
+    public void prepare(PrepareRequest request, StreamObserver<TransactionStatus> observer) {
+        answer(observer, coordinator -> operations.prepare(coordinator, request, metadata()));
+    }
+
+    @Override
+    public void resolve(ResolveRequest request, StreamObserver<TransactionStatus> observer) {
+        answer(observer, coordinator -> operations.resolve(coordinator, request, metadata()));
     }
 
     @Override

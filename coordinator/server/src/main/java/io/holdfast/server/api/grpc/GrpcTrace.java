@@ -2,7 +2,6 @@ package io.holdfast.server.api.grpc;
 
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.rpc.v1.BeginRequest;
-import io.holdfast.rpc.v1.DecideRequest;
 import io.holdfast.rpc.v1.TryRequest;
 import io.holdfast.server.participant.TraceContext;
 
@@ -21,10 +20,10 @@ final class GrpcTrace {
                 request.getXTraceId()).or(metadata).nestedIn(parent);
     }
 
-    static TraceContext of(DecideRequest request, TraceContext metadata) {
-        return request.getTraceparent().isEmpty()
+    static TraceContext ofDecision(String traceparent, String tracestate, TraceContext metadata) {
+        return traceparent.isEmpty()
                 ? metadata
-                : new TraceContext(request.getTraceparent(), request.getTracestate(), "", "").or(metadata);
+                : new TraceContext(traceparent, tracestate, "", "").or(metadata);
     }
 
     static TraceContext of(TryRequest request, TraceContext metadata) {

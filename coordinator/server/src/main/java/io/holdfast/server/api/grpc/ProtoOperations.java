@@ -14,7 +14,9 @@ import io.holdfast.rpc.v1.GetRequest;
 import io.holdfast.rpc.v1.HeartbeatReply;
 import io.holdfast.rpc.v1.HeartbeatRequest;
 import io.holdfast.rpc.v1.ListReply;
+import io.holdfast.rpc.v1.PrepareRequest;
 import io.holdfast.rpc.v1.RegisterRequest;
+import io.holdfast.rpc.v1.ResolveRequest;
 import io.holdfast.rpc.v1.Transaction;
 import io.holdfast.rpc.v1.TransactionStatus;
 import io.holdfast.rpc.v1.TransactionSummary;
@@ -59,16 +61,35 @@ final class ProtoOperations {
 
     CompletableFuture<TransactionStatus> decide(Coordinator coordinator, DecideRequest request, TraceContext metadata) {
         Bounds.number("wait_millis", request.getWaitMillis(), 0, Bounds.MAX_WAIT_MILLIS);
-        Coordinator traced = tracing.forRequest(coordinator, GrpcTrace.of(request, metadata));
-        return api.operations().decide(traced, ProtoRequests.decision(request)).thenCompose(done -> {
-            TransactionStatus decided = status(done);
-            return request.getWaitMillis() == 0 || decided.getFinished()
-                    ? CompletableFuture.completedFuture(decided)
-                    : api.waitForEnd(coordinator, request.getGid(), request.getWaitMillis())
-                            .thenApply(transaction -> ProtoViews.status(transaction, done.changed()))
-                            // The decision is durable, whatever happens to the wait.
-                            .exceptionally(failure -> decided);
-        });
+        Coordinator traced = tracing.forRequest(coordinator,
+                GrpcTrace.ofDecision(request.getTraceparent(), request.getTracestate(), metadata));
+        return api.operations().decide(traced, ProtoRequests.decision(request))
+                .thenCompose(done -> afterWait(coordinator, done, request.getWaitMillis()));
+    }
+
+    CompletableFuture<TransactionStatus> prepare(Coordinator coordinator, PrepareRequest request, TraceContext metadata) {
+        Coordinator traced = tracing.forRequest(coordinator,
+                GrpcTrace.ofDecision(request.getTraceparent(), request.getTracestate(), metadata));
+        return api.operations().prepare(traced, ProtoRequests.preparation(request)).thenApply(ProtoOperations::status);
+    }
+
+    CompletableFuture<TransactionStatus> resolve(Coordinator coordinator, ResolveRequest request, TraceContext metadata) {
+        Bounds.number("wait_millis", ProtoRequests.known(request).getWaitMillis(), 0, Bounds.MAX_WAIT_MILLIS);
+        Coordinator traced = tracing.forRequest(coordinator,
+                GrpcTrace.ofDecision(request.getTraceparent(), request.getTracestate(), metadata));
+        return api.operations()
+                .resolve(traced, request.getGid(), ProtoNames.decision(request.getDecision()), request.getReason())
+                .thenCompose(done -> afterWait(coordinator, done, request.getWaitMillis()));
+    }
+
+    private CompletableFuture<TransactionStatus> afterWait(Coordinator coordinator, Reply.Done done, int waitMillis) {
+        TransactionStatus decided = status(done);
+        return waitMillis == 0 || decided.getFinished()
+                ? CompletableFuture.completedFuture(decided)
+                : api.waitForEnd(coordinator, decided.getGid(), waitMillis)
+                        .thenApply(transaction -> ProtoViews.status(transaction, done.changed()))
+                        // The decision is durable, whatever happens to the wait.
+                        .exceptionally(failure -> decided);
     }
 
     CompletableFuture<Transaction> get(Coordinator coordinator, GetRequest request, Executor executor) {

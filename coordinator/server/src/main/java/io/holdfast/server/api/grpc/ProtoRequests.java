@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Attributes.Label;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.Payload;
 import io.holdfast.engine.Coordinator.ListQuery;
@@ -21,6 +22,7 @@ import io.holdfast.rpc.v1.DecideRequest;
 import io.holdfast.rpc.v1.ListRequest;
 import io.holdfast.rpc.v1.OperateAllRequest;
 import io.holdfast.rpc.v1.OperatorFilter;
+import io.holdfast.rpc.v1.PrepareRequest;
 import io.holdfast.rpc.v1.RegisterRequest;
 import io.holdfast.rpc.v1.TriedBranch;
 import io.holdfast.rpc.v1.TryResult;
@@ -102,12 +104,19 @@ final class ProtoRequests {
     static Command.Decide decision(DecideRequest from) {
         known(from);
         return new Command.Decide(from.getGid(), ProtoNames.decision(from.getDecision()), from.getReason(),
-                tryResults(from), Command.CallChanges.NONE, from.getGivenUpList());
+                tryResults(from.getTryResultsList()), Command.CallChanges.NONE, from.getGivenUpList());
     }
 
-    private static List<Command.TryResult> tryResults(DecideRequest from) {
-        List<Command.TryResult> results = new ArrayList<>(from.getTryResultsCount());
-        for (TryResult result : from.getTryResultsList()) {
+    static Command.Prepare preparation(PrepareRequest from) {
+        known(from);
+        long afterMillis = from.hasCheckAfterMillis() ? from.getCheckAfterMillis() : Bounds.DEFAULT_CHECK_AFTER_MILLIS;
+        return new Command.Prepare(from.getGid(), new Callback(from.getCallback(), afterMillis), from.getGivenUpList(),
+                tryResults(from.getTryResultsList()));
+    }
+
+    private static List<Command.TryResult> tryResults(List<TryResult> from) {
+        List<Command.TryResult> results = new ArrayList<>(from.size());
+        for (TryResult result : from) {
             known(result);
             results.add(new Command.TryResult(result.getBranchId(), payload(result.getResult())));
         }

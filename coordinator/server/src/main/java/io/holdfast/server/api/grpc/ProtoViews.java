@@ -39,7 +39,7 @@ final class ProtoViews {
                 .setBusinessKey(from.terms().attributes().businessKey()).setMode(ProtoNames.mode(from.mode()))
                 .setKind(ProtoNames.kind(from.kind()))
                 .setState(ProtoNames.state(from.state())).setDecision(ProtoNames.decision(Decisions.of(from)))
-                .setReason(from.reason()).setFinished(from.state().isFinished()).setChanged(changed).build();
+                .setReason(from.reason()).setFinished(from.state().isFinished()).setChanged(changed).setPrepared(from.isPrepared()).build();
     }
 
     static TransactionSummary summary(io.holdfast.core.Transaction from) {
@@ -58,7 +58,7 @@ final class ProtoViews {
                 .setDecidedUnixMillis(from.decidedWallMillis()).setFinishedUnixMillis(from.finishedWallMillis())
                 .setNeedsAttention(from.needsAttention()).setAttentionReason(from.attention())
                 .setPaused(from.isPaused()).setPausedReason(from.paused()).setBranches(from.branches().size())
-                .setBranchesDone(Diagnosis.branchesDone(from));
+                .setBranchesDone(Diagnosis.branchesDone(from)).setPrepared(from.isPrepared());
         Diagnosis diagnosis = Diagnosis.ofListed(from, calls);
         to.setStateText(diagnosis.stateText()).setTarget(diagnosis.owedTarget()).setLastError(diagnosis.lastError());
         terms.attributes().labels().forEach(label -> to.putLabels(label.name(), label.value()));

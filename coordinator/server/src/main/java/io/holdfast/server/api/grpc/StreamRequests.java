@@ -81,6 +81,10 @@ final class StreamRequests implements ConnectStream.Handler {
                     .thenApply(bound -> StreamReply.newBuilder().setBound(bound));
             case DECIDE -> operations.decide(coordinator, request.getDecide(), TraceContext.NONE)
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
+            case PREPARE -> operations.prepare(coordinator, request.getPrepare(), TraceContext.NONE)
+                    .thenApply(status -> StreamReply.newBuilder().setStatus(status));
+            case RESOLVE -> operations.resolve(coordinator, request.getResolve(), TraceContext.NONE)
+                    .thenApply(status -> StreamReply.newBuilder().setStatus(status));
             case HEARTBEAT -> operations.heartbeat(coordinator, request.getHeartbeat())
                     .thenApply(alive -> StreamReply.newBuilder().setHeartbeat(alive));
             case GET -> operations.get(coordinator, request.getGet(), executor)
@@ -90,7 +94,7 @@ final class StreamRequests implements ConnectStream.Handler {
             case PING -> CompletableFuture
                     .completedFuture(StreamReply.newBuilder().setPong(Ping.getDefaultInstance()));
             case REQUEST_NOT_SET -> throw ApiProblem.field("request", "missing",
-                    "begin, register, bind, decide, heartbeat, get, wait, ping");
+                    "begin, register, bind, decide, prepare, resolve, heartbeat, get, wait, ping");
         };
     }
 }

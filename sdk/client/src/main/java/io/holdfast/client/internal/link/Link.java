@@ -37,6 +37,23 @@ public interface Link extends AutoCloseable {
     /** Confirms or cancels. A confirm may have become a cancel: the status tells. */
     TransactionStatus decide(String gid, Choice choice);
 
+    /**
+     * Records the Try results and transfers the decision of a TCC to the caller's database transaction. From then on, {@link #decide},
+     * {@link #register} and {@link #bind} are refused with {@code MODE_CONFLICT}.
+     *
+     * @return prepared or, for a repetition, possibly confirmed. Unchanged also if this link has resent the request after a lost response
+     * @throws RefusedException with {@code WRONG_STATE} and the status if it is decided or prepared by another owner, or if a confirm would
+     *                          become a cancel: it then stays undecided. With {@code UNSUPPORTED} if the coordinator is too old
+     */
+    TransactionStatus prepare(String gid, Preparation preparation);
+
+    /**
+     * Decides a prepared TCC. Does not use the Try results and call paths of the choice.
+     *
+     * @throws RefusedException with {@code MODE_CONFLICT} and the status unless it is a TCC that was prepared
+     */
+    TransactionStatus resolve(String gid, Choice choice);
+
     /** The value of a label of a transaction; null if it has none of this name. */
     @Nullable
     String label(String gid, String name);

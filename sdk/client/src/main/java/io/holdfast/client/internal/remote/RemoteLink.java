@@ -20,6 +20,7 @@ import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.NodeStatus;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.link.Preparation;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.Timeline;
@@ -34,7 +35,9 @@ import io.holdfast.rpc.v1.DecideRequest;
 import io.holdfast.rpc.v1.GetRequest;
 import io.holdfast.rpc.v1.HeartbeatRequest;
 import io.holdfast.rpc.v1.Mode;
+import io.holdfast.rpc.v1.PrepareRequest;
 import io.holdfast.rpc.v1.RegisterRequest;
+import io.holdfast.rpc.v1.ResolveRequest;
 import io.holdfast.rpc.v1.StreamReply;
 import io.holdfast.rpc.v1.StreamRequest;
 import io.holdfast.rpc.v1.TransactionSummary;
@@ -54,6 +57,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -362,7 +366,7 @@ public final class RemoteLink implements Link {
 
     private static TransactionStatus status(io.holdfast.rpc.v1.TransactionStatus wire) {
         return new TransactionStatus(wire.getGid(), state(wire.getState()), wire.getReason(),
-                decision(wire.getDecision()), wire.getChanged());
+                decision(wire.getDecision()), wire.getChanged(), wire.getPrepared());
     }
 
     private static @Nullable Decision decision(io.holdfast.rpc.v1.Decision wire) {
@@ -426,28 +430,30 @@ public final class RemoteLink implements Link {
     @Override
     public String bind(String gid, String branchId, String address) {
         BindRequest bind = BindRequest.newBuilder().setGid(gid).setBranchId(branchId).setAddress(address).build();
+        return exchangeIfSupported(ANSWER_LIMIT, StreamRequest.newBuilder().setBind(bind), StreamReply::getBound,
+                stub -> stub.bind(bind)).getAddress();
+    }
+
+    /** As {@link #exchange}, for a request that an older server does not know. */
+    private <T> T exchangeIfSupported(Duration limit, StreamRequest.Builder request, Function<StreamReply, T> response,
+            Function<CoordinatorBlockingStub, T> single) {
         try {
-            return exchange(ANSWER_LIMIT, StreamRequest.newBuilder().setBind(bind), StreamReply::getBound,
-                    stub -> stub.bind(bind)).getAddress();
+            return exchange(limit, request, response, single);
         } catch (RefusedException e) {
             if (e.code() != ErrorCode.INVALID || e.transaction() != null) {
                 throw e;
             }
             // On a stream, an older server rejects an unknown request as invalid. A single call tells the two apart.
-            return ask(ANSWER_LIMIT, stub -> stub.bind(bind)).getAddress();
+            return ask(limit, single);
         }
     }
 
     @Override
     public TransactionStatus decide(String gid, Choice choice) {
         DecideRequest.Builder request = DecideRequest.newBuilder().setGid(gid).setReason(choice.reason())
-                .setDecision(choice.decision() == Decision.CONFIRM
-                        ? io.holdfast.rpc.v1.Decision.DECISION_CONFIRM
-                        : io.holdfast.rpc.v1.Decision.DECISION_CANCEL)
+                .setDecision(decision(choice)).addAllTryResults(tryResults(choice.tryResults()))
                 .addAllGivenUp(choice.givenUp())
-                .setWaitMillis((int) Math.min(MAX_WAIT_MILLIS, choice.waiting().toMillis()));
-        choice.tryResults().forEach((branchId, result) -> request.addTryResults(
-                TryResult.newBuilder().setBranchId(branchId).setResult(ByteString.copyFrom(result))));
+                .setWaitMillis(waitMillis(choice));
         TraceContext trace = choice.trace();
         DecideRequest plain = request.build();
         DecideRequest decide = !trace.traceparent().isEmpty() && traceSupport.isAccepted(choice.limit())
@@ -457,6 +463,42 @@ public final class RemoteLink implements Link {
                 StreamRequest.newBuilder().setDecide(decide), stub -> traceSupport.send(decide, plain, stub::decide));
         heartbeats.decided(gid);
         return decided;
+    }
+
+    @Override
+    public TransactionStatus prepare(String gid, Preparation preparation) {
+        PrepareRequest prepare = PrepareRequest.newBuilder().setGid(gid).setCallback(preparation.callback())
+                .setCheckAfterMillis(preparation.checkAfter().toMillis())
+                .addAllTryResults(tryResults(preparation.tryResults())).addAllGivenUp(preparation.givenUp())
+                .setTraceparent(preparation.trace().traceparent()).setTracestate(preparation.trace().tracestate()).build();
+        TransactionStatus prepared = status(exchangeIfSupported(preparation.limit(),
+                StreamRequest.newBuilder().setPrepare(prepare), StreamReply::getStatus, stub -> stub.prepare(prepare)));
+        heartbeats.decided(gid);
+        return prepared;
+    }
+
+    @Override
+    public TransactionStatus resolve(String gid, Choice choice) {
+        ResolveRequest resolve = ResolveRequest.newBuilder().setGid(gid).setDecision(decision(choice))
+                .setReason(choice.reason()).setWaitMillis(waitMillis(choice))
+                .setTraceparent(choice.trace().traceparent()).setTracestate(choice.trace().tracestate()).build();
+        return status(exchangeIfSupported(choice.limit().plus(choice.waiting()),
+                StreamRequest.newBuilder().setResolve(resolve), StreamReply::getStatus, stub -> stub.resolve(resolve)));
+    }
+
+    private static io.holdfast.rpc.v1.Decision decision(Choice choice) {
+        return choice.decision() == Decision.CONFIRM
+                ? io.holdfast.rpc.v1.Decision.DECISION_CONFIRM
+                : io.holdfast.rpc.v1.Decision.DECISION_CANCEL;
+    }
+
+    private static int waitMillis(Choice choice) {
+        return (int) Math.min(MAX_WAIT_MILLIS, choice.waiting().toMillis());
+    }
+
+    private static List<TryResult> tryResults(Map<String, byte[]> results) {
+        return results.entrySet().stream().map(result -> TryResult.newBuilder().setBranchId(result.getKey())
+                .setResult(ByteString.copyFrom(result.getValue())).build()).toList();
     }
 
     private List<String> heartbeat(List<String> gids) {
@@ -495,7 +537,7 @@ public final class RemoteLink implements Link {
 
     private static TransactionStatus summary(TransactionSummary summary) {
         return new TransactionStatus(summary.getGid(), state(summary.getState()), summary.getReason(),
-                decision(summary.getDecision()), false);
+                decision(summary.getDecision()), false, summary.getPrepared());
     }
 
     @Override
