@@ -99,7 +99,7 @@ public interface TransactionContext {
 
     /**
      * Runs part of a transaction body outside the transaction, for example to write an audit log. Its effects persist regardless of the
-     * outcome.
+     * outcome. An open database transaction is suspended, so the code needs a second connection.
      *
      * @throws IllegalStateException if called in a branch method, or if the code would also save entities that the body has modified
      */
@@ -112,7 +112,7 @@ public interface TransactionContext {
         Runnable block = () -> Scope.runIn(OutsideScope.INSTANCE, child);
         if (Scope.current() instanceof BodyScope body) {
             body.transaction().surroundings().beforeIndependentWrites();
-            body.transaction().checks().runIndependentBlock(block);
+            body.transaction().checks().runIndependentBlock(() -> body.transaction().surroundings().outsideLocalTransaction(block));
         } else {
             ListenerPhase.current().bind(block).run();
         }

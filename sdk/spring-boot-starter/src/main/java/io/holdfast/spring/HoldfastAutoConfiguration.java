@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.spring.internal.transaction.TransactionBoundary;
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
@@ -160,9 +161,14 @@ public class HoldfastAutoConfiguration {
     static class DatabaseTransactions {
 
         @Bean
-        static TransactionGuard holdfastTransactionGuard() {
-            return new TransactionGuard();
-        }
+        static TransactionGuard holdfastTransactionGuard(Environment environment) {
+return new TransactionGuard(ChecksBodyWrites.isOn(environment));
+}
+
+@Bean
+static TransactionBoundary.Installer holdfastTransactionBoundary() {
+return new TransactionBoundary.Installer();
+}
 
         @Bean
         static BeanFactoryPostProcessor holdfastCalledTransactions() {
@@ -258,7 +264,7 @@ public class HoldfastAutoConfiguration {
         @Lazy
         @ConditionalOnMissingBean
         Messages holdfastMessages(ObjectProvider<Holdfast> client, ParticipantFences fences) {
-            return fences.messages(ClientBean.resolve(client));
+            return fences.commitCheck(ClientBean.resolve(client));
         }
 
         @Bean

@@ -135,7 +135,7 @@ class OpenInViewTest {
             JpaTransactionManager manager = new JpaTransactionManager(
                     (EntityManagerFactory) TransactionSynchronizationManager.getResourceMap().keySet().iterator()
                             .next());
-            new TransactionGuard().postProcessAfterInitialization(manager, "manager");
+            new TransactionGuard(true).postProcessAfterInitialization(manager, "manager");
             TransactionTemplate notSupported = new TransactionTemplate(manager);
             notSupported.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
             new TransactionTemplate(manager).executeWithoutResult(outer -> {

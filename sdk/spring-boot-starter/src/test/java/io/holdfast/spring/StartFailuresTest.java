@@ -253,7 +253,7 @@ class StartFailuresTest {
 
     static class Till {
         @GlobalTransaction
-        @Transactional
+        @Transactional(readOnly = true)
         public void pay() {
         }
 
@@ -274,7 +274,7 @@ class StartFailuresTest {
     void whatTheCompilerDidNotCheckIsCheckedAtTheStart() {
         FailureAnalysis analysis = analysis(HasMistakes.class);
         assertThat(analysis.getDescription())
-                .contains("[holdfast T05] pay is also @Transactional, so its writes would remain")
+                .contains("[holdfast T05] pay has a read-only transaction")
                 .contains(
                         "[holdfast T09] deadline \"30\" has no unit. Use an integer and a unit, such as 500ms, 3s, 5min, 1h or 1d");
         assertThat(analysis.getAction()).contains("\nholdfast.checks=T0");

@@ -1,5 +1,6 @@
 package io.holdfast.test;
 
+import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.internal.BranchAddress;
@@ -159,7 +160,13 @@ final class Faults implements Deliveries {
     }
 
     private static <T extends @Nullable Object> T twice(Callable<T> delivery) throws Exception {
-        CompletableFuture<T> other = new CompletableFuture<>();
+        if (CallerConnection.isHeld()) {
+// Another thread would wait for the transaction of the caller.
+T first = delivery.call();
+delivery.call();
+return first;
+}
+CompletableFuture<T> other = new CompletableFuture<>();
         Callable<T> second = TransactionContext.propagating(delivery);
         Thread.ofPlatform().daemon().name("holdfast-second-delivery").start(() -> {
             try {

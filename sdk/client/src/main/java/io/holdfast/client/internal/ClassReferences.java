@@ -1,5 +1,6 @@
 package io.holdfast.client.internal;
 
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,10 +12,10 @@ public final class ClassReferences {
     }
 
     /** False if the class file cannot be read, as in a native image. */
-    public static boolean include(Class<?> owner, Class<?> referenced) {
+    public static boolean include(Class<?> owner, Class<?>... anyOf) {
         try (InputStream file = owner.getResourceAsStream("/" + internalName(owner) + ".class")) {
             return file != null
-                    && new String(file.readAllBytes(), StandardCharsets.ISO_8859_1).contains(internalName(referenced));
+                    && Stream.of(anyOf).map(ClassReferences::internalName).anyMatch(new String(file.readAllBytes(), StandardCharsets.ISO_8859_1)::contains);
         } catch (IOException unreadable) {
             return false;
         }

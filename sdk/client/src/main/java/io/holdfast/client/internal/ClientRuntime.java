@@ -444,7 +444,7 @@ public final class ClientRuntime extends Client {
     }
 
     /** Before phase 2 has ended, a reload would cache the very values that it changes, and a failure handler would write them back. */
-    private void awaitBranches(Outcome<?> outcome) {
+    public void awaitBranches(Outcome<?> outcome) {
         boolean isNeeded = outcome instanceof Outcome.Confirmed<?> confirmed
                 ? !confirmed.done() && surroundings.cachesRows()
                 : surroundings.cachesRows() || surroundings.writesWholeRows();
@@ -501,7 +501,7 @@ public final class ClientRuntime extends Client {
     }
 
     /** As {@link #messages(Fence)}, with the transactions of a framework. */
-    public Messages messages(Fence fence, Commits framework) {
+    public CommitCheck messages(Fence fence, Commits framework) {
         CommitCheck check = new CommitCheck(this, fence, framework);
         if (!commitCheck.compareAndSet(null, check)) {
             throw new IllegalStateException("messages(fence) can be called only once. Reuse the instance that it"

@@ -259,7 +259,7 @@ public final class FenceDatabase<R extends OwnTable> {
         return new Session() {
             @Override
             public <T extends @Nullable Object> T run(Use<T> use) throws SQLException {
-                try (Connection connection = source.getConnection()) {
+                try (Connection connection = CallerConnection.another(source)) {
                     return autoCommitted(connection, use);
                 }
             }

@@ -60,7 +60,11 @@ public final class IntentFence implements Fence, Routed {
         this.rows = rows;
     }
 
-    private static void add(Map<String, String> beginnings, Transition transition) {
+    IntentRows rows() {
+ return rows;
+}
+
+private static void add(Map<String, String> beginnings, Transition transition) {
         @Nullable
         BranchState found = transition.found();
         boolean runs = transition.result() == FenceResult.RAN;

@@ -91,7 +91,7 @@ public final class MessageMarkers {
         return found;
     }
 
-    private boolean insert(String gid, Connection transaction) throws SQLException {
+    boolean insert(String gid, Connection transaction) throws SQLException {
         try {
             return fence.enter(new BranchCall(gid, BRANCH_ID, Operation.TRY), transaction);
         } catch (CancelledBeforeException cancelled) {
@@ -104,7 +104,7 @@ public final class MessageMarkers {
         }
     }
 
-    private FenceResult confirm(String gid, String branchId, Connection transaction) throws SQLException {
+    FenceResult confirm(String gid, String branchId, Connection transaction) throws SQLException {
         try {
             return fence.enter(new BranchCall(gid, branchId, Operation.CONFIRM), transaction)
                     ? FenceResult.RAN

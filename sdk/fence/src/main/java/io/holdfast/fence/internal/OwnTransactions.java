@@ -19,7 +19,7 @@ public final class OwnTransactions implements Transactions {
     @Override
     public <T> T run(Duration timeout, Body<T> body) throws Exception {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        try (Connection connection = db.getConnection()) {
+        try (Connection connection = CallerConnection.another(db)) {
             return OwnTransactions.<T, Exception>commit(connection,
                     same -> BoundTransaction.during(db, same, deadlineNanos, body));
         }

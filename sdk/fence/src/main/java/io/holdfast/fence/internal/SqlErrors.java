@@ -82,7 +82,7 @@ public final class SqlErrors {
     }
 
     /** Whether a row with the same key exists. */
-    static boolean isDuplicate(SQLException error) {
+    public static boolean isDuplicate(SQLException error) {
         return DUPLICATE_STATE.equals(error.getSQLState()) || error.getErrorCode() == DUPLICATE;
     }
 

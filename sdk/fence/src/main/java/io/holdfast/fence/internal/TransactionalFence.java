@@ -99,7 +99,23 @@ public final class TransactionalFence extends InDatabase<BranchRows> implements 
         return Routes.of(database, transactions);
     }
 
-    @Override
+    /** Whether this thread has a transaction open on the database that it has selected. */
+boolean isOnOpenTransaction() throws SQLException {
+Connection open = transactions.currentConnection();
+Routes routes = routes();
+return open != null && (routes == null || !routes.isSelectable() || routes.routeOf(open).equals(routes.current()));
+}
+
+/** Whether a framework opens its transactions, and not code of the application. */
+public boolean isManaged() {
+return transactions instanceof ForwardingTransactions;
+}
+
+public boolean hasRow(BranchCall call, Connection transaction) throws SQLException {
+return database.rows().hasRow(transaction, call);
+}
+
+@Override
     public @Nullable BooleanSupplier watchWrites(BranchCall call) throws SQLException {
         Connection connection = transactions.currentConnection();
         if (connection == null) {

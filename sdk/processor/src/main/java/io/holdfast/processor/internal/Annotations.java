@@ -1,5 +1,7 @@
 package io.holdfast.processor.internal;
 
+import java.util.Objects;
+import java.util.Set;
 import java.util.Arrays;
 import javax.lang.model.element.AnnotationMirror;
 import javax.lang.model.element.AnnotationValue;
@@ -66,5 +68,20 @@ final class Annotations {
             return null;
         }
         return given == null ? "REQUIRED" : given;
+    }
+
+    /** Whether {@code @Transactional} on a method, or else on its class, gives it a database transaction. */
+    static boolean isTransactional(ExecutableElement method) {
+        String propagation = propagation(declaringTransaction(method));
+        return propagation != null && !Set.of("NOT_SUPPORTED", "NEVER", "SUPPORTS").contains(propagation);
+    }
+
+    static boolean isReadOnly(ExecutableElement method) {
+        AnnotationMirror spring = find(declaringTransaction(method), SPRING_TRANSACTIONAL);
+        return spring != null && "true".equals(member(spring, "readOnly"));
+    }
+
+    private static Element declaringTransaction(ExecutableElement method) {
+        return propagation(method) == null ? Objects.requireNonNull(method.getEnclosingElement()) : method;
     }
 }

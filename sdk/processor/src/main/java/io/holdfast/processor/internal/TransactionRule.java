@@ -50,9 +50,7 @@ public final class TransactionRule implements TypeRule {
     }
 
     private void checkNeighbours(TypeElement type, ExecutableElement method) {
-        String own = Annotations.propagation(method);
-        String propagation = own != null ? own : Annotations.propagation(type);
-        if (propagation != null && !propagation.equals("NOT_SUPPORTED") && !propagation.equals("NEVER")) {
+        if (Annotations.isTransactional(method) && Annotations.isReadOnly(method)) {
             report.at(method, Message.T05, method.getSimpleName());
         }
         if (Annotations.has(method, Annotations.ASYNC) || Annotations.has(type, Annotations.ASYNC)) {

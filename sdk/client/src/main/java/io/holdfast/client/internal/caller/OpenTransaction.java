@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.caller;
 
+import io.holdfast.client.internal.link.Preparation;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
@@ -92,6 +93,9 @@ public final class OpenTransaction {
     private volatile @Nullable HeldRequest heldRequest;
     private volatile TraceLocation trace = TraceLocation.NONE;
 
+/** The database transaction whose commit decides; null if the end of the body does. */
+private volatile @Nullable LocalTransaction deciding;
+
     /** What this process does in the transaction. */
     private enum Role {
         /** Begins and decides. */
@@ -172,7 +176,26 @@ public final class OpenTransaction {
         };
     }
 
-    public Surroundings surroundings() {
+    void decideBy(LocalTransaction local) {
+deciding = local;
+}
+
+/** Whether the commit of a database transaction decides. */
+public boolean isDecidedByCommit() {
+return deciding != null;
+}
+
+/** Whether that is the transaction of this thread, so that its writes share the outcome. */
+public boolean isDecidedHere() {
+LocalTransaction local = deciding;
+return local != null && local.isCurrent();
+}
+
+boolean hasBegun() {
+return hasBegun;
+}
+
+public Surroundings surroundings() {
         return client.surroundings();
     }
 
@@ -402,7 +425,7 @@ public final class OpenTransaction {
     @Nullable
     Object call(Contract contract, @Nullable Object input) throws Exception {
         return within(() -> {
-            client.surroundings().requireNoDatabaseTransaction("branch " + contract.name() + " is called");
+            LocalWork.beforeBranch(this);
             Planned planned = plan(contract, input);
             registerInBody(List.of(planned));
             return attempt(planned);
@@ -462,7 +485,7 @@ public final class OpenTransaction {
     /** Calls the Try of a registered branch. */
     @Nullable
     Object attempt(Planned planned) throws Exception {
-        Held held = new TryCall(client, gid, planned, this::remaining).run(trace);
+        Held held = new TryCall(client, this, planned).run(trace);
         byte[] kept = held.kept();
         if (reservations != null) {
             reservations.add(planned, kept);
@@ -512,7 +535,9 @@ public final class OpenTransaction {
 
     /** A request to another service, whose branches join this transaction. After the end it is expired. */
     OutgoingRequest outgoing() {
-        return request(nextCall(true));
+        OutgoingRequest request = request(nextCall(true));
+LocalWork.beforeRequest(this, request);
+return request;
     }
 
     /** A request for which the other service refuses every branch. */
@@ -664,7 +689,19 @@ public final class OpenTransaction {
         return outcome;
     }
 
-    private <T extends @Nullable Object> Outcome<T> confirm(T value, Duration wait) {
+    /** From now on only {@link #resolve} or the commit check decides. */
+void prepare(String check, Duration checkAfter) {
+if (role == Role.HOLDER) {
+requireHeld();
+}
+client.link().prepare(gid, new Preparation(check, checkAfter, tryResults, requests.unsuccessful(), terms.limit(), trace.context()));
+}
+
+void resolve(Decision decision, String reason, Duration wait) {
+client.link().resolve(gid, new Choice(decision, reason, Map.of(), List.of(), wait, terms.limit(), trace.context()));
+}
+
+private <T extends @Nullable Object> Outcome<T> confirm(T value, Duration wait) {
         client.surroundings().beforeWaiting();
         TransactionStatus status;
         try {

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.caller;
 
+import java.util.function.Supplier;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
@@ -105,14 +106,28 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
             return join(met, body);
         }
         refuseStray();
-        requireNothingOpen();
-        OpenTransaction transaction = open(scope, true);
+LocalTransaction local = scope == null ? client.surroundings().localTransaction() : null;
+if (local != null) {
+return decideByCommit(local, body);
+}
+requireNothingOpen();
+OpenTransaction transaction = open(scope, () -> HeldRequest.deciding(Fingerprint.of(Arrays.asList(input, payloads()))));
         Outcome<T> outcome = client.awaited(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
         transaction.afterOutcome(outcome);
         return outcome;
     }
 
-    @SuppressWarnings("NullAway") // the value is read only if the body has returned one
+    private <T extends @Nullable Object> Outcome<T> decideByCommit(LocalTransaction local, Callable<T> body) {
+if (gid != null && held == null) {
+throw new IllegalStateException("gid(...) is not allowed while a database transaction is open: a repeated call would skip"
++ " the branches, but not the writes around them. Remove it, and store the id in a unique column instead");
+}
+OpenTransaction transaction = open(null, HeldRequest::committing);
+return new CommitDecision(client, transaction, local, wait == null ? client.settings().waiting() : wait)
+.run(() -> prepare(transaction, held != null), () -> asBody(transaction, body));
+}
+
+@SuppressWarnings("NullAway") // the value is read only if the body has returned one
     private <T extends @Nullable Object> Outcome<T> execute(OpenTransaction transaction, Callable<T> body,
             boolean hasValue) {
         transaction.traceFrom(TraceScope.current());
@@ -187,24 +202,18 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
         client.surroundings().requireNoDatabaseTransaction("a global transaction begins");
     }
 
-    /** @param decides whether this plan takes the decision */
-    private OpenTransaction open(@Nullable Scope scope, boolean decides) {
+    /** @param request is needed if the plan resumes a transaction */
+private OpenTransaction open(@Nullable Scope scope, Supplier<HeldRequest> request) {
         if (held != null && gid != null && !gid.equals(held)) {
             throw new IllegalStateException("this plan resumes transaction " + held + ", so gid(...) is not allowed");
         }
-        if (held != null && deadline != null && !decides) {
-            throw new IllegalStateException("the deadline of transaction " + held
-                    + " cannot be changed. Set deadline(...) before the first hold()");
-        }
+        
         markIfAfterCommit();
         OpenTransaction.Terms terms = new OpenTransaction.Terms(gid != null || scope instanceof BranchScope,
                 deadline == null ? client.settings().deadline() : deadline, labels, answerLimit());
         return held != null
                 ? OpenTransaction.held(client, held, terms,
-                        decides
-                                ? HeldRequest.deciding(Fingerprint
-                                        .of(Arrays.asList(input, payloads())))
-                                : HeldRequest.adding())
+                        request.get())
                 : OpenTransaction.begin(client, awaitedGidFor(scope), terms);
     }
 
@@ -271,7 +280,7 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
             return new Outcomes.Joined<>(met.gid(), met.within(() -> {
                 List<Planned> all = plan(met);
                 if (!all.isEmpty()) {
-                    client.surroundings().requireNoDatabaseTransaction("a branch is called");
+                    LocalWork.beforeBranch(met);
                     met.registerInBody(all);
                 }
                 T value = inOrder(met, body);
@@ -295,7 +304,11 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
                     + " one");
         }
         requireNothingOpen();
-        OpenTransaction transaction = open(scope, false);
+        if (held != null && deadline != null) {
+throw new IllegalStateException("the deadline of transaction " + held
++ " cannot be changed. Set deadline(...) before the first hold()");
+}
+OpenTransaction transaction = open(scope, HeldRequest::adding);
         TraceScope trace = client.tracing().transaction(Tracing.Type.TCC, transaction.gid());
         try {
             transaction.traceFrom(trace.location());

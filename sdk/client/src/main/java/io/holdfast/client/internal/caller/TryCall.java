@@ -21,7 +21,6 @@ import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The Try of one branch, called until it has an answer, in this process or in the service that does the branch. */
@@ -32,7 +31,7 @@ public final class TryCall {
     private final ClientRuntime client;
     private final String gid;
     private final Planned planned;
-    private final Supplier<Duration> remaining;
+    private final OpenTransaction caller;
 
     /** A branch that is registered and not tried yet. */
     public record Planned(Contract contract, NewBranch branch, @Nullable Object input) {}
@@ -47,12 +46,11 @@ public final class TryCall {
         static final Held NOTHING = new Held(null, null);
     }
 
-    /** @param remaining the time left until the deadline */
-    TryCall(ClientRuntime client, String gid, Planned planned, Supplier<Duration> remaining) {
+    TryCall(ClientRuntime client, OpenTransaction caller, Planned planned) {
         this.client = client;
-        this.gid = gid;
+        this.gid = caller.gid();
         this.planned = planned;
-        this.remaining = remaining;
+        this.caller = caller;
     }
 
     Held run(TraceLocation transaction) throws Exception {
@@ -71,7 +69,7 @@ public final class TryCall {
     private Held untilAnswered(TraceContext trace) throws Exception {
         NewBranch branch = planned.branch();
         while (true) {
-            Duration timeout = shorter(planned.contract().timeout(), remaining.get());
+            Duration timeout = shorter(planned.contract().timeout(), caller.remaining());
             if (timeout.isZero()) {
                 throw new CancelledException(gid, "the deadline expired before the Try of branch "
                         + branch.branchId() + " was called", null);
@@ -83,7 +81,7 @@ public final class TryCall {
                 return offer == null ? elsewhere(request) : here(request, offer);
             } catch (OngoingException e) {
                 Duration askAgain = e.askAgain();
-                pause(shorter(askAgain == null ? ONGOING : askAgain, remaining.get()));
+                pause(shorter(askAgain == null ? ONGOING : askAgain, caller.remaining()));
             }
         }
     }
@@ -102,10 +100,15 @@ public final class TryCall {
     }
 
     private Held here(BranchRequest request, Offer offer) throws Exception {
-        Passage passage;
+        if (caller.isDecidedByCommit() && !caller.isDecidedHere()) {
+throw new CancelledException(gid, "branch " + planned.contract().name() + " is implemented in this application, and is"
++ " called outside the database transaction of its caller, whose connection or locks it could wait for. Call it"
++ " on the thread of that transaction, and not in a REQUIRES_NEW or NOT_SUPPORTED method", null);
+}
+Passage passage;
         try {
             client.surroundings().beforeWaiting();
-            passage = client.surroundings().apart(() -> offer.tryHere(request));
+            passage = client.surroundings().runTry(offer.access().fence(), () -> offer.tryHere(request));
         } catch (RejectedException | OngoingException | CancelledException e) {
             throw e;
         } catch (Exception e) {

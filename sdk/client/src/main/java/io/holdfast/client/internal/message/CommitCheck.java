@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.message;
 
+import io.holdfast.fence.internal.DecisionMarker;
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.Message;
@@ -33,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first step of each message: tells whether its database transaction has committed. The row of the fence is part of that transaction.
- * Every instance of the service can answer. Thread-safe.
+ * The first step of each message, and the callback of a prepared TCC: tells whether its database transaction has committed. The row of
+ * the fence is part of that transaction. Every instance of the service can answer. Thread-safe.
  */
 public final class CommitCheck implements Participant, Messages {
 
@@ -78,18 +79,32 @@ public final class CommitCheck implements Participant, Messages {
         }
     }
 
-    Commits framework() {
+    public Commits framework() {
         return framework;
     }
 
-    void open(String gid) {
+    /** Until {@link #close}, checks of this gid are postponed without using a connection. */
+public void open(String gid) {
         open.add(gid);
     }
 
-    void ended(String gid) {
-        unchecked.add(gid);
-        open.remove(gid);
-    }
+    public void close(String gid) {
+open.remove(gid);
+}
+
+void ended(String gid) {
+unchecked.add(gid);
+close(gid);
+}
+
+/** Where the coordinator reaches the check for a marker in this transaction. */
+public String addressWithin(Connection transaction) throws SQLException {
+return access.addressWithin(transaction).toString();
+}
+
+public DecisionMarker decisionMarker(String gid, Connection transaction) {
+return new DecisionMarker(fence, gid, transaction);
+}
 
     /** Called before this process stops taking calls. */
     public void awaitChecks() {
@@ -107,7 +122,7 @@ public final class CommitCheck implements Participant, Messages {
      */
     NewBranch step(String digest, Connection transaction) throws SQLException {
         String payload = (ClientRuntime.operation() == Operation.TRY ? FROM_TRY : "\"") + digest + "\"";
-        return new NewBranch(STEP, access.addressWithin(transaction).toString(),
+        return new NewBranch(STEP, addressWithin(transaction),
                 payload.getBytes(StandardCharsets.UTF_8), List.of());
     }
 
@@ -215,7 +230,7 @@ public final class CommitCheck implements Participant, Messages {
             return new Answer.Ongoing(LOCKED);
         }
         LOG.atWarn().setCause(why)
-                .log("Cannot determine whether the database transaction of message {} committed", request.gid());
+                .log("Cannot determine whether the database transaction of {} committed", request.gid());
         return new Answer.Failed(why.toString());
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.message;
 
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.Message;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.BodyScope;
@@ -55,8 +56,10 @@ final class MessagePlan extends CallList<Message> implements Message {
     @Override
     public String send() {
         begin();
-        requireNoBody();
-        return commits.framework().send((transaction, phase) -> write(transaction, phase, phase == Phase.CALLBACK));
+        if (!CurrentScope.isDecidedHere()) {
+requireNoBody();
+}
+return commits.framework().send((transaction, phase) -> write(transaction, phase, phase == Phase.CALLBACK));
     }
 
     @Override
@@ -77,7 +80,7 @@ final class MessagePlan extends CallList<Message> implements Message {
     private static void requireNoBody() {
         if (Scope.current() instanceof BodyScope body) {
             throw new IllegalStateException("a message cannot join transaction " + body.gid() + ", which is"
-                    + " undecided. Call the branches in that transaction, or send from a Confirm instead of"
+                    + " undecided. Make its outermost caller @Transactional, call the branches in that transaction, or send from a Confirm instead of"
                     + " the body or its listeners");
         }
     }

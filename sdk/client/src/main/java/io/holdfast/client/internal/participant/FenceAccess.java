@@ -129,7 +129,11 @@ public final class FenceAccess {
         return inScope(scope, () -> routes.follow(action, scope.tenant(), read, Optional::isEmpty));
     }
 
-    public String fenceKind() {
+    public Fence fence() {
+return fence;
+}
+
+public String fenceKind() {
         return fence.kind();
     }
 

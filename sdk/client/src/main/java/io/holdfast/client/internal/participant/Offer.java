@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.participant;
 
+import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
@@ -301,7 +302,7 @@ public final class Offer implements Participant {
     private Passage passFence(Delivery delivery, BranchScope scope, Callable<@Nullable Object> method)
             throws Exception {
         EmptyWaits waits = emptyWaits;
-        return waits == null || !scope.isForward()
+        return waits == null || !scope.isForward() || CallerConnection.isUsedBy(fence)
                 ? fence.pass(delivery, method)
                 : EmptyWaits.deliver(() -> fence.pass(delivery, () -> waits.watch(scope, delivery.call(), method)));
     }

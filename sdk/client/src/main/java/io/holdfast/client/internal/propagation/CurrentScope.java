@@ -87,7 +87,12 @@ public final class CurrentScope {
         return Scope.current() instanceof BranchScope branch && branch.isOfWorkflow();
     }
 
-    /** Whether this thread runs a body, or a task of one. */
+    /** Whether this thread runs a body in the database transaction whose commit decides. */
+public static boolean isDecidedHere() {
+return Scope.current() instanceof BodyScope body && body.transaction().isDecidedHere();
+}
+
+/** Whether this thread runs a body, or a task of one. */
     public static boolean isInBody() {
         return Scope.current() instanceof BodyScope;
     }

@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.caller;
 
+import io.holdfast.spring.internal.settings.Library;
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.UnknownOutcomeException;
@@ -65,13 +67,23 @@ public final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPo
     public Object postProcessBeforeInitialization(Object bean, String name) {
         Class<?> type = ClassUtils.getUserClass(bean);
         if (isEligible(type)) {
-            ReflectionUtils.doWithMethods(type, GlobalTransactions::requireBlocking,
+            ReflectionUtils.doWithMethods(type, method -> {
+requireBlocking(method);
+requireRollback(method, type);
+},
                     method -> AnnotatedElementUtils.hasAnnotation(method, GlobalTransaction.class));
         }
         return bean;
     }
 
-    private static void requireBlocking(Method method) {
+    private static void requireRollback(Method method, Class<?> type) {
+if (Library.TRANSACTIONS.isPresent() && TransactionalMethods.commitsAfterException(method, type)) {
+throw new WrongSetupException(type.getSimpleName() + "." + method.getName() + " has noRollbackFor, but every exception"
++ " cancels its global transaction and rolls back its writes.", "Remove noRollbackFor, and record the failure in the calling method.");
+}
+}
+
+private static void requireBlocking(Method method) {
         String where = "[holdfast T07] " + method.getDeclaringClass().getSimpleName() + "." + method.getName();
         if (ReturnedValues.isSuspending(method)) {
             throw new WrongSetupException(where + " is a suspending function: it would run outside its transaction.",

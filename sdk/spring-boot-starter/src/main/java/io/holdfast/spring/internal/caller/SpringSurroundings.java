@@ -1,5 +1,16 @@
 package io.holdfast.spring.internal.caller;
 
+import org.springframework.util.function.SingletonSupplier;
+import io.holdfast.spring.internal.settings.CheckSwitches;
+import io.holdfast.spring.internal.participant.ParticipantFences;
+import io.holdfast.spring.internal.transaction.ThreadResources;
+import io.holdfast.spring.internal.transaction.LocalTry;
+import io.holdfast.spring.internal.transaction.DatabaseTransaction;
+import io.holdfast.spring.internal.jdbc.BodyWrites;
+import io.holdfast.fence.Fence;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.message.CommitCheck;
+import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.participant.ListenerPhase;
@@ -14,10 +25,7 @@ import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.transaction.DynamicTransactions;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,73 +35,63 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * What Spring binds to threads: the EntityManager of a web request, for example. A Try on the same thread must not see it, because it has a
- * database transaction of its own.
+ * What Spring binds to threads: the EntityManager of a web request, for example. A Try on the same thread must not see it, because it has
+ * sessions of its own.
  */
 public final class SpringSurroundings extends TenantSurroundings {
 
     private final LaterWrites callers;
+private final SingletonSupplier<ParticipantFences> fences;
+private final boolean checksWrites;
 
     public SpringSurroundings(ObjectProvider<TenantSource> tenants, ConfigurableListableBeanFactory beans) {
         super(tenants);
         this.callers = new LaterWrites(beans);
+this.fences = SingletonSupplier.of(() -> beans.getBean(ParticipantFences.class));
+this.checksWrites = CheckSwitches.isOn(beans, BodyWrites.CODE);
     }
 
     @Override
-    public <T extends @Nullable Object> T apart(Callable<T> work) throws Exception {
-        Runnable resume = suspend();
-        try {
-            return work.call();
-        } finally {
-            resume.run();
-        }
-    }
+    public <T extends @Nullable Object> T runTry(Fence fence, Callable<T> work) throws Exception {
+if (Library.JDBC.isPresent() && TransactionSynchronizationManager.isActualTransactionActive()
+&& !DynamicTransactions.isOpen() && (localTransaction() != null || TransactionSynchronizationManager.isCurrentTransactionReadOnly())) {
+return LocalTry.run(fence, work);
+}
+requireNoDatabaseTransaction("it is called");
+return ThreadResources.without(work);
+}
 
-    /** Returns the action that binds everything again. */
-    private static Runnable suspend() {
-        List<TransactionSynchronization> synchronizations = suspendSynchronizations();
-        Map<Object, Object> resources = new LinkedHashMap<>();
-        for (Object key : new ArrayList<>(TransactionSynchronizationManager.getResourceMap().keySet())) {
-            resources.put(key, TransactionSynchronizationManager.unbindResource(key));
-        }
-        return () -> {
-            resources.forEach(TransactionSynchronizationManager::bindResource);
-            resumeSynchronizations(synchronizations);
-        };
-    }
+@Override
+public @Nullable LocalTransaction localTransaction() {
+return Library.JDBC.isPresent() && !DynamicTransactions.isOpen() ? DatabaseTransaction.current() : null;
+}
 
-    private static @Nullable List<TransactionSynchronization> suspendSynchronizations() {
-        if (!TransactionSynchronizationManager.isSynchronizationActive()) {
-            return null;
-        }
-        List<TransactionSynchronization> active = TransactionSynchronizationManager.getSynchronizations();
-        active.forEach(TransactionSynchronization::suspend);
-        TransactionSynchronizationManager.clearSynchronization();
-        return active;
-    }
+@Override
+public CommitCheck commitCheck(ClientRuntime client) {
+return fences.obtain().commitCheck(client);
+}
 
-    private static void resumeSynchronizations(@Nullable List<TransactionSynchronization> suspended) {
-        if (suspended != null) {
-            TransactionSynchronizationManager.initSynchronization();
-            for (TransactionSynchronization one : suspended) {
-                one.resume();
-                TransactionSynchronizationManager.registerSynchronization(one);
-            }
-        }
-    }
+@Override
+public void outsideLocalTransaction(Runnable code) {
+if (localTransaction() instanceof DatabaseTransaction open) {
+open.runSuspended(code);
+} else {
+code.run();
+}
+}
 
-    /** With the propagation {@code NOT_SUPPORTED} or {@code SUPPORTS}, Spring keeps connections and sessions without a transaction. */
+/** With the propagation {@code NOT_SUPPORTED} or {@code SUPPORTS}, Spring keeps connections and sessions without a transaction. */
     @Override
     public <T> T around(Supplier<T> transaction) {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             return TransactionProgress.isBetweenTransactions() ? afterCompletion(transaction) : transaction.get();
         }
         clearMapperCaches();
-        List<TransactionSynchronization> synchronizations = suspendSynchronizations();
+        List<TransactionSynchronization> synchronizations = ThreadResources.suspendSynchronizations();
         try {
             return transaction.get();
         } finally {
-            resumeSynchronizations(synchronizations);
+            ThreadResources.resumeSynchronizations(synchronizations);
         }
     }
 
@@ -106,7 +104,7 @@ public final class SpringSurroundings extends TenantSurroundings {
     /** Spring keeps the connection of a transaction bound until its last callback has returned. */
     private static <T> T afterCompletion(Supplier<T> transaction) {
         requireNoLostEntity();
-        Runnable resume = suspend();
+        Runnable resume = ThreadResources.suspend();
         TransactionSynchronizationManager.setActualTransactionActive(false);
         try {
             return transaction.get();
@@ -130,6 +128,9 @@ public final class SpringSurroundings extends TenantSurroundings {
 
     @Override
     public void beforeBody(@Nullable Object input) {
+if (checksWrites && localTransaction() instanceof DatabaseTransaction open) {
+open.checkOtherConnections();
+}
         if (Library.HIBERNATE.isPresent()) {
             EntitiesInBody.beforeBody(input, callers);
         }
@@ -199,7 +200,8 @@ public final class SpringSurroundings extends TenantSurroundings {
             throw new IllegalStateException(what + " while a database transaction is open"
                     + (name == null ? "" : " (" + name + ")") + ": it could still roll back after the decision."
                     + (ClientRuntime.operation() == null
-                            ? " Remove @Transactional from that method, or set propagation = NOT_SUPPORTED"
+                            ? " Only a TCC that is run in a read-write JDBC or JPA transaction can follow its commit. Send a message instead of a Saga."
++ " Remove @Transactional from that method, or set propagation = NOT_SUPPORTED"
                             : " Send a message, or use the intent fence for this branch. In a workflow, start() a"
                                     + " Saga and query its outcome"));
         }

@@ -51,7 +51,7 @@ public final class OwnConnectionCheck {
     }
 
     /** A data source that start-up cannot see may join the transaction. */
-    private static boolean opensConnection(Call call) {
+    static boolean opensConnection(Call call) {
         return call.methodName().equals("getConnection") && (call.type() == DriverManager.class
                 || call.receiver() instanceof DataSource && !JOINING.contains(call.type().getSimpleName()));
     }

@@ -1,5 +1,8 @@
 package io.holdfast.spring.internal.instrumentation;
 
+import org.apache.ibatis.session.Configuration;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.spring.internal.jdbc.StatementChecks;
 import java.sql.Statement;
 import org.apache.ibatis.executor.statement.StatementHandler;
@@ -18,14 +21,14 @@ public final class BodyWritesOfMyBatis implements BeanPostProcessor {
     public Object postProcessAfterInitialization(Object bean, String name) {
         // A mock has no configuration.
         if (bean instanceof SqlSessionFactory sessions && sessions.getConfiguration() != null) {
-            sessions.getConfiguration().addInterceptor(new Check());
+            sessions.getConfiguration().addInterceptor(new Check(sessions.getConfiguration()));
         }
         return bean;
     }
 
     /** Unlike {@code prepare}, {@code parameterize} is also called for a statement that is reused. */
     @Intercepts(@Signature(type = StatementHandler.class, method = "parameterize", args = Statement.class))
-    private static final class Check implements Interceptor {
+    private record Check(Configuration configuration) implements Interceptor {
 
         @Override
         public Object plugin(Object target) {
@@ -34,7 +37,8 @@ public final class BodyWritesOfMyBatis implements BeanPostProcessor {
 
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
-            StatementChecks.run(((StatementHandler) invocation.getTarget()).getBoundSql().getSql());
+            StatementChecks.run(((StatementHandler) invocation.getTarget()).getBoundSql().getSql(), CurrentScope.isDecidedHere()
+&& DatabaseTransaction.decidesWritesTo(configuration.getEnvironment().getDataSource()));
             return invocation.proceed();
         }
     }

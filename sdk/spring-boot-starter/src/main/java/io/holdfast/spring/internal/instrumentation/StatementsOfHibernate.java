@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.instrumentation;
 
+import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.client.internal.propagation.ExpectedTenant;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.jdbc.BetweenSteps;
@@ -33,7 +34,7 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
             StatementInspector own = inspector(properties.get(AvailableSettings.STATEMENT_INSPECTOR),
                     factory.getBeanClassLoader());
             properties.put(AvailableSettings.STATEMENT_INSPECTOR, (StatementInspector) sql -> {
-                if (checksWrites) {
+                if (checksWrites && !DatabaseTransaction.decidesWritesTo(factory.getDataSource())) {
                     checkWrite(sql);
                 }
                 ExpectedTenant.verify();

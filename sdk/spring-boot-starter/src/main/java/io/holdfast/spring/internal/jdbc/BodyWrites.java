@@ -7,7 +7,7 @@ import java.lang.reflect.Method;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
-/** Refuses a {@link StrayWrite} that is a single statement, without a writing database transaction around it. */
+/** Refuses the statement of a {@link StrayWrite}. */
 public final class BodyWrites {
 
     /** The code of the compiler's warning about the same mistake. */
@@ -17,14 +17,30 @@ public final class BodyWrites {
     private static final boolean HAS_PROCESSOR = ClassUtils.isPresent("io.holdfast.processor.internal.IntendedWrites",
             BodyWrites.class.getClassLoader());
 
-    private BodyWrites() {
+    private static final ThreadLocal<Long> INTENDED = ThreadLocal.withInitial(() -> 0L);
+
+private BodyWrites() {
     }
 
     /** @throws IllegalStateException before a statement that is refused */
     public static void check(String sql) {
-        StrayWrite stray = StrayWrite.isPossible() && SqlText.mayChangeData(sql) && !isIntended()
-                ? StrayWrite.ofCurrentThread()
-                : null;
+        if (StrayWrite.isPossible() && SqlText.mayChangeData(sql)) {
+checkWrite();
+}
+}
+
+/** How many writes of this thread were allowed because their method has suppressed the check. */
+public static long intendedOnThread() {
+return INTENDED.get();
+}
+
+/** As {@link #check}, for a write that is certain. */
+public static void checkWrite() {
+if (isIntended()) {
+INTENDED.set(INTENDED.get() + 1);
+return;
+}
+StrayWrite stray = StrayWrite.ofCurrentThread();
         if (stray != null) {
             throw stray.refusal("[holdfast " + CODE + "] a statement writes " + stray.explanation());
         }
@@ -33,7 +49,7 @@ public final class BodyWrites {
     /** Whether a method of the body has suppressed the warning. */
     private static boolean isIntended() {
         return HAS_PROCESSOR && WALKER
-                .walk(frames -> frames.anyMatch(frame -> isIntended(frame.getDeclaringClass(), frame.getMethodName())));
+                .walk(frames -> frames.anyMatch(frame -> isIntended(ClassUtils.getUserClass(frame.getDeclaringClass()), frame.getMethodName())));
     }
 
     public static boolean areRefused(ListableBeanFactory beans, Class<?> type, Method body) {

@@ -61,6 +61,9 @@ public final class EntitiesInBody implements BodyChecks.Check {
     }
 
     private static void add(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
+if (CurrentScope.isDecidedHere() && session.isTransactionInProgress()) {
+return;
+}
         EntitiesInBody body = BodyChecks.current(EntitiesInBody.class, EntitiesInBody::new);
         if (body != null) {
             body.watch(entity, () -> new LoadedEntity(entity, persister, session));
@@ -101,7 +104,7 @@ public final class EntitiesInBody implements BodyChecks.Check {
                 .ifPresent(attribute -> {
                     throw new IllegalStateException("[holdfast " + CODE + "] " + attribute
                             + " was changed in a global transaction, which is not a database transaction and does"
-                            + " not save it. Change it in a branch. If other code saves it, set "
+                            + " not save it. Change it in a branch, or make the outermost caller @Transactional. If other code saves it, set "
                             + CheckSwitches.SETTING + "=" + CODE);
                 });
     }

@@ -1,5 +1,8 @@
 package io.holdfast.spring.internal.participant;
 
+import io.holdfast.fence.internal.InDatabase;
+import io.holdfast.client.internal.message.CommitCheck;
+import org.jspecify.annotations.Nullable;
 import io.holdfast.api.internal.Durations;
 import io.holdfast.client.Messages;
 import io.holdfast.client.TenantSource;
@@ -57,6 +60,7 @@ public final class ParticipantFences {
     private final Map<Fence, Fence> all = new ConcurrentHashMap<>();
     private final Map<String, Fence> ofBranches = new ConcurrentSkipListMap<>();
     private final DatabaseChecks checks;
+private volatile @Nullable CommitCheck commitCheck;
 
     public ParticipantFences(HoldfastSettings settings, ListableBeanFactory beans) {
         this.settings = settings;
@@ -86,8 +90,35 @@ public final class ParticipantFences {
         return fence;
     }
 
-    /** Messages that belong to the transactions of the database that the fence is on. */
-    public Messages messages(ClientRuntime client) {
+    /** Ties messages and TCC transactions to the transactions of the database that its fence is on. */
+public CommitCheck commitCheck(ClientRuntime client) {
+CommitCheck known = commitCheck;
+return known != null ? known : createCommitCheck(client);
+}
+
+/** Whether {@link #commitCheck} has a fence with a table. An application that never needs it may have neither. */
+public boolean canCheckCommits() {
+try {
+Fence fence = chosen(MESSAGES, false);
+if (!(fence instanceof InDatabase<?> table) || fence.kind().equals(XA)) {
+return false;
+}
+if (!all.containsKey(fence)) {
+fence.id();
+checks.add(fence, table.database.source(), false);
+checks.verify(fence, DatabaseCheck.DEFAULT_ROUTE, null);
+}
+return true;
+} catch (Exception e) {
+LOG.debug("No fence is available for the markers of @Transactional callers", e);
+return false;
+}
+}
+
+private synchronized CommitCheck createCommitCheck(ClientRuntime client) {
+if (commitCheck != null) {
+return commitCheck;
+}
         Fence shared = chosen(MESSAGES, false);
         List<DataSource> databases = new ArrayList<>();
         Fence fence = shared.within(database -> {
@@ -95,7 +126,7 @@ public final class ParticipantFences {
             return transactionsOn(database, SecondTransaction.ALLOWED);
         });
         if (databases.isEmpty() || fence.kind().equals(XA)) {
-            throw new WrongSetupException("Messages require a fence that takes part in the database transaction, and"
+            throw new WrongSetupException("Messages and @Transactional callers require a fence that takes part in the database transaction, and"
                     + " the " + fence.kind() + " fence does not.",
                     "Select a fence for messages:\n\n"
                             + HoldfastSettings.fenceKey(MESSAGES) + "=local");
@@ -103,7 +134,9 @@ public final class ParticipantFences {
         all.putIfAbsent(shared, fence);
         ofBranches.put(MESSAGES, fence);
         checks.add(fence, databases.get(0), false);
-        return client.messages(fence, new SpringCommits(databases.get(0)));
+        CommitCheck check = client.messages(fence, new SpringCommits(databases.get(0)));
+commitCheck = check;
+return check;
     }
 
     /** Which fence each branch of this application has. */

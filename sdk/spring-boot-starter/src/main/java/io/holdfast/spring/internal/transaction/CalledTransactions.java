@@ -328,7 +328,14 @@ public final class CalledTransactions implements AutoCloseable {
             TransactionInterceptor transactions = (TransactionInterceptor) advisor.getAdvice();
             return call -> {
                 CalledTransactions calls = CURRENT.get();
-                return calls == null ? call.proceed() : calls.run(TransactionalCall.of(call, transactions), call);
+                try {
+return calls == null ? call.proceed() : calls.run(TransactionalCall.of(call, transactions), call);
+} catch (Throwable e) {
+if (Library.JDBC.isPresent()) {
+DatabaseTransaction.rollBackIfCancelled();
+}
+throw e;
+}
             };
         }
     }

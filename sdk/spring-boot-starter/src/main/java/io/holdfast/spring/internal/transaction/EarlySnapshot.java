@@ -56,7 +56,15 @@ public final class EarlySnapshot implements CallObserver {
         this.onFound = onFound;
     }
 
-    @Override
+    /** For a Try in the transaction of its caller, which may have taken the snapshot. The whole Try counts as one call. */
+static EarlySnapshot ofCaller(Supplier<RuntimeException> onFound) {
+EarlySnapshot snapshot = new EarlySnapshot(onFound);
+snapshot.isTaken = true;
+snapshot.beginCall();
+return snapshot;
+}
+
+@Override
     public void beforeCachedQuery() {
         isNextQueryCached = true;
     }

@@ -1,5 +1,9 @@
 package io.holdfast.spring.internal.transaction;
 
+import java.lang.reflect.Proxy;
+import java.util.function.Supplier;
+import java.util.HashMap;
+import java.util.Map;
 import jakarta.persistence.EntityManager;
 import java.util.List;
 import javax.sql.DataSource;
@@ -41,5 +45,22 @@ public final class EntityTransactions {
             }
         }
         return null;
+    }
+
+    /** For each factory with an open transaction, a resource whose entity manager throws when it is used. */
+    static Map<Object, Object> refusing(Supplier<RuntimeException> refusal) {
+        EntityManager closed = (EntityManager) Proxy.newProxyInstance(EntityManager.class.getClassLoader(),
+                new Class<?>[]{EntityManager.class}, (proxy, method, arguments) -> switch (method.getName()) {
+                    case "isOpen", "isJoinedToTransaction" -> false;
+                    case "toString", "getDelegate" -> "the entity manager of the caller";
+                    default -> throw refusal.get();
+                });
+        Map<Object, Object> resources = new HashMap<>();
+        TransactionSynchronizationManager.getResourceMap().forEach((factory, resource) -> {
+            if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().getDelegate() instanceof EntityManager own && own.isJoinedToTransaction()) {
+                resources.put(factory, new EntityManagerHolder(closed));
+            }
+        });
+        return resources;
     }
 }

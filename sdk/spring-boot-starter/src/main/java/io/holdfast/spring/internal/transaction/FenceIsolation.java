@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import io.holdfast.fence.internal.ShardedConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -50,7 +51,16 @@ final class FenceIsolation {
         return level;
     }
 
-    boolean canChangeLevel() {
+    /** The level of the transaction that Spring has open on this thread. */
+int ofOpenTransaction(Connection connection) throws SQLException {
+Integer declared = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
+if (declared != null) {
+return declared;
+}
+return ofPool == TransactionDefinition.ISOLATION_DEFAULT ? ShardedConnections.isolationOfShard(connection) : ofPool;
+}
+
+boolean canChangeLevel() {
         return !isResetWrongly;
     }
 

@@ -41,7 +41,11 @@ public final class SpringCommits implements Commits {
         SeparateTransactions.observeAllOn(this.database);
     }
 
-    @Override
+    DataSource database() {
+return database;
+}
+
+@Override
     public String send(Sender sender) {
         TransactionProgress progress = TransactionProgress.ofCurrentThread();
         if (!TransactionSynchronizationManager.isActualTransactionActive() && RunningListeners.isAfterOutcome()) {
@@ -49,7 +53,7 @@ public final class SpringCommits implements Commits {
         }
         // After the completion, an earlier callback that has joined the transaction has cleared this flag.
         if (!TransactionSynchronizationManager.isActualTransactionActive()
-                && !(progress == TransactionProgress.COMPLETED && isBoundByManager())) {
+                && !(progress == TransactionProgress.COMPLETED && isBoundByManager(database))) {
             throw new IllegalStateException("no database transaction is open, and a message is sent only when one"
                     + " commits. Add @Transactional to the sending method, and call it from another bean. It must"
                     + " not be a suspending function"
@@ -58,7 +62,7 @@ public final class SpringCommits implements Commits {
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             throw new IllegalStateException("a read-only transaction cannot send a message. Remove readOnly = true");
         }
-        if (!isBoundByManager() && !isEnlisted()) {
+        if (!isBoundByManager(database) && !isEnlisted()) {
             throw otherDatabase();
         }
         MyBatisBatches.register();
@@ -150,10 +154,10 @@ public final class SpringCommits implements Commits {
      * The auto-commit mode does not tell: a pool may switch it off, and Spring also binds connections that it never commits, when they are
      * used in a transaction on another database. It flags those as synchronized, which the JPA and Hibernate managers do not.
      */
-    private boolean isBoundByManager() {
+    static boolean isBoundByManager(DataSource database) {
         return TransactionSynchronizationManager
                 .getResource(database) instanceof ConnectionHolder holder
-                && (jdbc.isActive() || !holder.isSynchronizedWithTransaction());
+                && (new JdbcTransactions(database).isActive() || !holder.isSynchronizedWithTransaction());
     }
 
     /** JTA binds no connection. JDBC lets a connection in a distributed transaction refuse auto-commit mode. */
@@ -183,7 +187,7 @@ public final class SpringCommits implements Commits {
                 + " of that database, or set holdfast.branches.messages.fence to a fence on the same DataSource");
     }
 
-    private static void requireNoLostWrite(Connection connection) throws SQLException {
+    static void requireNoLostWrite(Connection connection) throws SQLException {
         AbortedTransactions.refuseMessage(connection);
         VersionConflicts.sending();
     }
@@ -218,7 +222,7 @@ public final class SpringCommits implements Commits {
      * joined that transaction or begun a new one, the marker shares the fate of what it writes, when the innermost scope ends.
      */
     private String afterCompletion(Sender sender, Connection connection) throws SQLException {
-        boolean hasJpaEnded = Library.JPA.isPresent() && isBoundByManager() && !jdbc.isActive()
+        boolean hasJpaEnded = Library.JPA.isPresent() && isBoundByManager(database) && !jdbc.isActive()
                 && (EntityTransactions.hasEnded(database)
                         || Library.HIBERNATE.isPresent() && CallAfterCommit.isRunning());
         if (hasJpaEnded && TransactionProgress.isInScopeOfCallback()) {

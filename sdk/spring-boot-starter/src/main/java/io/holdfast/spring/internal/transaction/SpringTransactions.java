@@ -120,20 +120,43 @@ public final class SpringTransactions implements Transactions {
     }
 
     @Override
-    @SuppressWarnings("try") // the other databases stay closed while the body runs
+    
     public <T> T run(Duration timeout, Body<T> body) throws Exception {
         DeclaredTransaction declared = DeclaredTransaction.opening();
         declared.requireManagersOn(database);
-        PlatformTransactionManager chosen = isPrepared
+        DefaultTransactionDefinition definition = definition(declared.attributes(), timeout);
+JoiningTransactions joining = LocalTry.joining();
+if (joining != null) {
+return inCaller(joining, declared, definition, body);
+}
+LocalTry.requireOtherPool(database);
+PlatformTransactionManager chosen = isPrepared
                 ? manager
                 : Objects.requireNonNullElse(declared.manager(), manager);
-        DefaultTransactionDefinition definition = definition(declared.attributes(), timeout);
         definition.setIsolationLevel(isolation.levelFor(declared, chosen, definition));
-        boolean isRepeatableRead = isolation.isRepeatableRead(definition);
+        return run(chosen, declared, definition, Stream.ofNullable(isolation.isRepeatableRead(definition)
+? declared.calledIsolation().watchSnapshot(isolation.canChangeLevel()) : null), body);
+}
+
+private <T> T inCaller(JoiningTransactions joining, DeclaredTransaction declared, DefaultTransactionDefinition definition, Body<T> body) throws Exception {
+definition.setIsolationLevel(joining.admit(declared, isolation));
+try {
+return run(joining, declared, definition, Stream.of(joining, isolation.isRepeatableRead(definition) && !declared.isTransactional()
+? new EarlySnapshot(JoiningTransactions::staleSnapshot) : null), body);
+} catch (Throwable e) {
+joining.failed(e);
+throw e;
+} finally {
+joining.registerCallbacks();
+}
+}
+
+@SuppressWarnings("try") // the other databases stay closed while the body runs
+private <T> T run(PlatformTransactionManager chosen, DeclaredTransaction declared, TransactionDefinition definition, Stream<@Nullable CallObserver> ofIsolation, Body<T> body) throws Exception {
         TransactionStatus transaction = chosen.getTransaction(definition);
         try (OtherDatabases closed = OtherDatabases.closed(database, others(),
                 declared.requiresAtomicity() ? SecondTransaction.REFUSED_IN_OPERATION : second);
-                CalledTransactions calls = CalledTransactions.open(observers(declared, isRepeatableRead),
+                CalledTransactions calls = CalledTransactions.open(observers(declared, ofIsolation),
                         declared.isTransactional())) {
             MyBatisCaches.register(isPrepared);
             MyBatisBatches.register();
@@ -164,13 +187,11 @@ public final class SpringTransactions implements Transactions {
         }
     }
 
-    private List<CallObserver> observers(DeclaredTransaction declared, boolean isRepeatableRead) {
-        return Stream
-                .<@Nullable CallObserver>of(
-                        isRepeatableRead ? declared.calledIsolation().watchSnapshot(isolation.canChangeLevel()) : null,
+    private List<CallObserver> observers(DeclaredTransaction declared, Stream<@Nullable CallObserver> ofIsolation) {
+return Stream.concat(ofIsolation, Stream.<@Nullable CallObserver>of(
                         declared.isTransactional() ? null : UncommittedTables.register(),
                         checksLocks ? new ReleasedSessionLocks() : null,
-                        partitions == null ? null : partitions.observer())
+                        partitions == null ? null : partitions.observer()))
                 .<CallObserver>flatMap(Stream::ofNullable).toList();
     }
 

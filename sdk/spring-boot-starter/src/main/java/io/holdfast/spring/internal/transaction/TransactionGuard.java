@@ -1,5 +1,10 @@
 package io.holdfast.spring.internal.transaction;
 
+import org.springframework.util.ReflectionUtils;
+import java.lang.reflect.Method;
+import java.util.Optional;
+import io.holdfast.spring.internal.jdbc.BodyWrites;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
@@ -10,8 +15,6 @@ import io.holdfast.spring.internal.routing.ShardingHints;
 import io.holdfast.spring.internal.settings.Library;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.BeanWrapper;
-import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -31,22 +34,40 @@ public final class TransactionGuard implements BeanPostProcessor {
     private static final boolean HAS_SHARDS = Library.JDBC.isPresent()
             && ClassUtils.isPresent(ShardingHints.MANAGER, TransactionGuard.class.getClassLoader());
 
-    @Override
+    private static final ClassValue<Optional<Method>> DATA_SOURCE = new ClassValue<>() {
+@Override
+protected Optional<Method> computeValue(Class<?> type) {
+return Optional.ofNullable(ClassUtils.getMethodIfAvailable(type, "getDataSource")).filter(Method::trySetAccessible);
+}
+};
+
+private final boolean checksWrites;
+
+/** @param checksWrites whether {@link BodyWrites} is switched on */
+public TransactionGuard(boolean checksWrites) {
+this.checksWrites = checksWrites;
+}
+
+@Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof ConfigurableTransactionManager manager) {
-            manager.addListener(new Listener(manager));
+            manager.addListener(new Listener(manager, checksWrites));
         }
         return bean;
     }
 
-    private record Listener(TransactionManager manager) implements TransactionExecutionListener {
+    private record Listener(TransactionManager manager, boolean checksWrites) implements TransactionExecutionListener {
 
         @Override
         public void beforeBegin(TransactionExecution transaction) {
-            if (transaction.isReadOnly()) {
+            if (Library.JDBC.isPresent() && transaction.isNewTransaction()) {
+LocalTry.requireOtherPool(databaseOf(manager));
+}
+if (transaction.isReadOnly()) {
                 return;
             }
-            StrayWrite stray = StrayWrite.ofCurrentThread();
+            // In a body, the statements of a JDBC or JPA transaction are checked instead.
+StrayWrite stray = CurrentScope.isInBody() && Library.JDBC.isPresent() && DatabaseTransaction.isPossible(manager) ? null : StrayWrite.ofCurrentThread();
             if (stray != null) {
                 throw stray.refusal(nameOf(transaction) + " writes " + stray.explanation()
                         + ". If it only reads, use @Transactional(readOnly = true)");
@@ -73,6 +94,9 @@ public final class TransactionGuard implements BeanPostProcessor {
             if (Library.JDBC.isPresent() && failure == null && transaction.isNewTransaction()
                     && !transaction.isReadOnly()) {
                 SeparateTransactions.observe(manager);
+if (transaction instanceof TransactionStatus status && manager instanceof PlatformTransactionManager platform) {
+DatabaseTransaction.begun(platform, status, checksWrites);
+}
             } else if (Library.JDBC.isPresent() && failure == null && transaction.isNewTransaction()) {
                 SeparateTransactions.observeReads(manager);
             }
@@ -98,22 +122,28 @@ public final class TransactionGuard implements BeanPostProcessor {
             if (!transaction.getTransactionName().isEmpty()) {
                 SilentRollbacks.committed(transaction.getTransactionName());
             }
+if (Library.JDBC.isPresent()) {
+DatabaseTransaction.prepare(transaction);
+}
         }
 
         @Override
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-            ended(transaction);
+ended(transaction, failure);
         }
 
         @Override
         public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-            ended(transaction);
+ended(transaction, failure);
         }
 
-        private static void ended(TransactionExecution transaction) {
+        private static void ended(TransactionExecution transaction, @Nullable Throwable failure) {
             if (Library.JPA.isPresent()) {
                 SuspendedSessions.ended(transaction);
             }
+if (Library.JDBC.isPresent()) {
+DatabaseTransaction.requireKnownOutcome(transaction, failure);
+}
         }
 
         @Override
@@ -136,9 +166,7 @@ public final class TransactionGuard implements BeanPostProcessor {
 
     /** The database that a manager opens transactions on; null if it has none. */
     static @Nullable DataSource databaseOf(TransactionManager manager) {
-        BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(manager);
-        return properties.isReadableProperty("dataSource")
-                ? (DataSource) properties.getPropertyValue("dataSource")
-                : null;
+        Method getter = DATA_SOURCE.get(manager.getClass()).orElse(null);
+return getter == null ? null : (DataSource) ReflectionUtils.invokeMethod(getter, manager);
     }
 }

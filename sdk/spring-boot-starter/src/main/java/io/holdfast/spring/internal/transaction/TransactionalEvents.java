@@ -31,7 +31,7 @@ public final class TransactionalEvents {
 
     /** Returns false if the event is left to Spring. */
     public static <E extends ApplicationEvent> boolean defer(TransactionalApplicationListener<E> listener, E event) {
-        return CurrentScope.isInBody()
+        return CurrentScope.isInBody() && !CurrentScope.isDecidedHere()
                 && CurrentScope.register("a transactional listener of " + nameOf(event),
                         new Deferred<>(listener, event));
     }
@@ -44,7 +44,7 @@ public final class TransactionalEvents {
      */
     static void refuseSkipped(ApplicationEvent event, boolean hasFallback) {
         boolean hasTransaction = TransactionSynchronizationManager.isActualTransactionActive();
-        if (ReachableCode.isLibrary(nameOf(event)) || hasFallback && !hasTransaction) {
+        if (ReachableCode.isLibrary(nameOf(event)) || CurrentScope.isDecidedHere() || hasFallback && !hasTransaction) {
             return;
         }
         String problem = "a transactional listener of " + nameOf(event) + " would never run";

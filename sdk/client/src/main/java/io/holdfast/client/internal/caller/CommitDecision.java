@@ -1,0 +1,249 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.client.internal.trace.Tracing;
+import io.holdfast.client.internal.trace.TraceScope;
+import io.holdfast.client.internal.link.TransactionStatus;
+import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.message.CommitCheck;
+import io.holdfast.client.internal.caller.LocalTransaction.Ending;
+import io.holdfast.client.internal.Watchers;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.api.NoTransactionException;
+import io.holdfast.api.Mode;
+import io.holdfast.api.Decision;
+import io.holdfast.api.CancelledException;
+import io.holdfast.fence.internal.DecisionMarker;
+import io.holdfast.fence.internal.CallerConnection;
+import io.holdfast.client.Outcome;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.Callable;
+import java.util.Objects;
+import java.time.Duration;
+import java.sql.SQLException;
+import java.sql.Connection;
+import org.jspecify.annotations.Nullable;
+/**
+ * Makes the commit of the caller's database transaction the decision of a TCC (ADR 0027). The marker row is the only authority: this class
+ * reports what it knows about that row, and leaves every doubt to the commit check. For the thread of the caller.
+ */
+final class CommitDecision implements LocalTransaction.Member {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CommitDecision.class);
+
+    /** How long the coordinator waits for the report before it checks the marker. */
+    private static final Duration CHECK_AFTER = Duration.ofSeconds(2);
+
+    private final ClientRuntime client;
+    private final OpenTransaction transaction;
+    private final LocalTransaction local;
+    private final Duration wait;
+    private final String gid;
+
+    private @Nullable Marked marked;
+    private @Nullable RuntimeException veto;
+    private Progress progress = Progress.NOT_OWNED;
+
+    private record Marked(CommitCheck check, DecisionMarker marker, String address, Watchers.Run run) {}
+
+    private enum Progress {
+        /** Another request may own the transaction, so this one must not decide it. */
+        NOT_OWNED,
+        IN_BODY,
+        AWAITING_COMMIT,
+        PREPARED,
+        CANCELLED
+    }
+
+    CommitDecision(ClientRuntime client, OpenTransaction transaction, LocalTransaction local, Duration wait) {
+        this.client = client;
+        this.transaction = transaction;
+        this.local = local;
+        this.wait = wait;
+        this.gid = transaction.gid();
+    }
+
+    /**
+     * @param register returns false if the transaction is already decided
+     * @return a cancellation, after which the database transaction cannot commit, or else the value of the body
+     */
+    <T extends @Nullable Object> Outcome<T> run(BooleanSupplier register, Callable<T> body) {
+        local.enlist(this);
+        veto = new IllegalStateException("the database transaction is rolled back, because transaction " + gid
+                + " could not begin or has not ended");
+        transaction.decideBy(local);
+        mark();
+        progress = Progress.IN_BODY;
+        try (TraceScope trace = client.tracing().transaction(Tracing.Type.TCC, gid)) {
+            transaction.traceFrom(trace.location());
+            Throwable failure;
+            try {
+                if (!register.getAsBoolean()) {
+                    throw decidedElsewhere();
+                }
+                T value = body.call();
+                failure = transaction.finish();
+                if (failure == null) {
+                    veto = null;
+                    progress = Progress.AWAITING_COMMIT;
+                    return new Outcomes.Joined<>(gid, value);
+                }
+            } catch (Throwable e) {
+                failure = e;
+            }
+            trace.threw(failure);
+            return cancel(failure);
+        }
+    }
+
+    private void mark() {
+        try {
+            marked = CallerConnection.whileHeld(this::writeMarker);
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new CancelledException(gid, "cannot record the transaction in the database: " + e.getMessage(), e);
+        }
+    }
+
+    private Marked writeMarker() throws SQLException {
+        CommitCheck check = client.surroundings().commitCheck(client);
+        Connection connection = local.connectionFor(check);
+        String address = check.addressWithin(connection);
+        DecisionMarker marker = check.decisionMarker(gid, connection);
+        if (!marker.write()) {
+            throw decidedElsewhere();
+        }
+        return new Marked(check, marker, address, client.watchers().begin(gid, Mode.TCC));
+    }
+
+    private RuntimeException decidedElsewhere() {
+        progress = Progress.NOT_OWNED;
+        return client.outcome(gid, Duration.ZERO) instanceof Outcome.Cancelled<?> cancelled
+                ? new CancelledException(gid, "cancelled: " + cancelled.reason(), null)
+                : new IllegalStateException("another request has already decided transaction " + gid
+                        + ", so the database transaction of this request is rolled back");
+    }
+
+    private <T extends @Nullable Object> Outcome<T> cancel(Throwable cause) {
+        transaction.discard();
+        veto = new CancelledException(gid, "the database transaction is rolled back, because transaction " + gid
+                + " was cancelled: " + Reasons.of(cause), cause);
+        if (cause instanceof NoTransactionException none && none.gid().equals(gid)) {
+            progress = Progress.NOT_OWNED;
+        }
+        if (progress == Progress.NOT_OWNED && cause instanceof RuntimeException misuse
+                && !(cause instanceof CancelledException)) {
+            // It may be confirmed.
+            throw misuse;
+        }
+        if (progress != Progress.NOT_OWNED && transaction.hasBegun()) {
+            progress = Progress.CANCELLED;
+            transaction.cancel(cause);
+        }
+        return new Outcomes.Cancelled<>(gid, Reasons.of(cause), cause);
+    }
+
+    @Override
+    public boolean preventsCommit() {
+        return veto != null;
+    }
+
+    @Override
+    public void verify() {
+        if (veto != null) {
+            throw veto;
+        }
+        SQLException failure = null;
+        try {
+            if (Objects.requireNonNull(marked).marker().complete()) {
+                return;
+            }
+        } catch (SQLException e) {
+            failure = e;
+        }
+        throw new CancelledException(gid, "the database has aborted the transaction of the caller"
+                + (failure == null ? "" : " (" + failure.getMessage() + ")")
+                + ". Do not continue a transaction after an SQL error", failure);
+    }
+
+    @Override
+    public void prepare() {
+        if (!transaction.hasBegun()) {
+            return;
+        }
+        Marked known = Objects.requireNonNull(marked);
+        known.check().open(gid);
+        try {
+            transaction.prepare(known.address(), CHECK_AFTER);
+            progress = Progress.PREPARED;
+        } catch (RefusedException e) {
+            TransactionStatus now = e.transaction();
+            throw new CancelledException(gid, "cancelled: " + transaction.requests()
+                    .explain(now == null || now.reason().isEmpty() ? String.valueOf(e.getMessage()) : now.reason()), e);
+        } catch (NoAnswerException e) {
+            // If it is prepared after all, the check finds no marker.
+            throw new CancelledException(gid, "the coordinator did not respond before the commit: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void ended(Ending ending) {
+        Marked known = marked;
+        if (known == null) {
+            return;
+        }
+        Outcome<Void> outcome;
+        if (ending == Ending.COMMITTED) {
+            outcome = new Outcomes.Confirmed<>(gid, Outcomes.nothing(), false);
+        } else if (ending == Ending.ROLLED_BACK || known.marker().exclude()) {
+            outcome = new Outcomes.Cancelled<>(gid, "its database transaction was rolled back", null);
+            transaction.abort(new CancelledException(gid, "its database transaction was rolled back", null));
+            transaction.discard();
+        } else {
+            outcome = new Outcomes.Pending<>(gid, "the database did not acknowledge the commit");
+            local.report(new LocalTransaction.UnknownCommit(gid, this::isCancelled));
+        }
+        known.check().close(gid);
+        known.run().end(outcome);
+        local.afterwards(mayWait -> {
+            report(outcome, mayWait);
+            transaction.afterOutcome(outcome);
+        });
+    }
+
+    private boolean isCancelled() {
+        return transaction.hasBegun() && client.outcome(gid, CHECK_AFTER.plus(wait)) instanceof Outcome.Cancelled;
+    }
+
+    private void report(Outcome<Void> outcome, boolean mayWait) {
+        if (!transaction.hasBegun() || progress == Progress.NOT_OWNED) {
+            return;
+        }
+        client.surroundings().beforeWaiting();
+        if (outcome instanceof Outcome.Confirmed) {
+            resolve(Decision.CONFIRM, "", mayWait ? wait : Duration.ZERO);
+            client.surroundings().afterBranches();
+        } else if (outcome instanceof Outcome.Cancelled<Void> cancelled) {
+            if (progress == Progress.PREPARED) {
+                resolve(Decision.CANCEL, cancelled.reason(), Duration.ZERO);
+            } else if (progress == Progress.AWAITING_COMMIT) {
+                transaction.cancel(new CancelledException(gid, cancelled.reason(), null));
+            }
+            if (mayWait) {
+                client.awaitBranches(outcome);
+            }
+        }
+    }
+
+    private void resolve(Decision decision, String reason, Duration waiting) {
+        try {
+            transaction.resolve(decision, reason, waiting);
+        } catch (RefusedException | NoAnswerException e) {
+            LOG.warn("The decision to {} transaction {} was not acknowledged, so the coordinator has to read it from"
+                    + " the database: {}", decision, gid, e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.holdfast.client.internal.caller;
+
+import io.holdfast.client.internal.message.CommitCheck;
+import java.util.function.BooleanSupplier;
+import java.sql.SQLException;
+import java.sql.Connection;
+/** A read-write database transaction that a framework has opened for a caller. For its thread, unless a method says otherwise. */
+public interface LocalTransaction {
+
+    /** How the work of a member has ended. */
+    enum Ending {
+        COMMITTED,
+        /** With the transaction, or to an earlier savepoint. */
+        ROLLED_BACK,
+        /** The commit was attempted and has failed, so it may have taken effect. */
+        IN_DOUBT
+    }
+
+    /** Work of a global transaction that depends on this one. */
+    interface Member {
+
+        /** Whether {@link #verify} is certain to throw. */
+        default boolean preventsCommit() {
+            return false;
+        }
+
+        /** Called after the last statement of the application. An exception rolls the transaction back. */
+        default void verify() {
+        }
+
+        /** Called when all members are verified, immediately before the commit. An exception rolls the transaction back. */
+        default void prepare() {
+        }
+
+        /** Called once, while the connection is still held. */
+        void ended(Ending ending);
+    }
+
+    /** Work that follows the transaction. */
+    interface FollowUp {
+
+        /** @param mayWait false if waiting for participants could keep them from getting a connection */
+        void run(boolean mayWait);
+    }
+
+    /** @param isCancelled queries whether the work may be repeated */
+    record UnknownCommit(String gid, BooleanSupplier isCancelled) {}
+
+    /** Whether the statements of the calling thread belong to it. For any thread. */
+    boolean isCurrent();
+
+    void enlist(Member member);
+
+    /**
+     * Readies the transaction for a marker, and returns its connection.
+     *
+     * @throws IllegalStateException if it is not on the database of the check
+     */
+    Connection connectionFor(CommitCheck check) throws SQLException;
+
+    /** Runs after the listeners of the transaction and, if possible, after the release of its connection. */
+    void afterwards(FollowUp work);
+
+    /** Replaces the exception of a commit that is {@link Ending#IN_DOUBT}. */
+    void report(UnknownCommit commit);
+}

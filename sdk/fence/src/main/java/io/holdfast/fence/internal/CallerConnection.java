@@ -1,0 +1,61 @@
+package io.holdfast.fence.internal;
+
+import io.holdfast.fence.internal.routing.RoutingDataSource;
+import io.holdfast.fence.internal.routing.Routes;
+import io.holdfast.fence.Fence;
+import javax.sql.DataSource;
+import java.sql.SQLException;
+import java.sql.Connection;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+/**
+ * Marks a thread that uses a fence while its own database transaction holds a connection. It must not wait for a second one: every
+ * connection of the pool may belong to such a thread.
+ */
+public final class CallerConnection {
+
+    private static final ThreadLocal<Boolean> IS_HELD = ThreadLocal.withInitial(() -> false);
+
+    private CallerConnection() {
+    }
+
+    public static <T extends @Nullable Object> T whileHeld(Callable<T> work) throws Exception {
+        boolean outer = IS_HELD.get();
+        IS_HELD.set(true);
+        try {
+            return work.call();
+        } finally {
+            IS_HELD.set(outer);
+        }
+    }
+
+    public static boolean isHeld() {
+        return IS_HELD.get();
+    }
+
+    /** Whether a Try behind this fence would now run in the transaction of its caller. */
+    public static boolean isUsedBy(Fence fence) throws SQLException {
+        return isHeld() && fence instanceof TransactionalFence local && local.isOnOpenTransaction();
+    }
+
+    /** The data source with the rows of a fence; null if it has none, or is an XA or custom fence. */
+    public static @Nullable DataSource databaseOf(Fence fence) {
+        Object rows = fence instanceof IntentFence intent ? intent.rows() : fence;
+        return rows instanceof InDatabase<?> table ? table.database.source() : null;
+    }
+
+    /** Whether a fence gets a connection for its own statements while this pool is exhausted. */
+    public static boolean canBypass(DataSource source) {
+        return poolOf(source) != null;
+    }
+
+    static Connection another(DataSource source) throws SQLException {
+        HikariAccess pool = isHeld() ? poolOf(source) : null;
+        return pool == null ? source.getConnection() : pool.connectNow();
+    }
+
+    private static @Nullable HikariAccess poolOf(DataSource source) {
+        DataSource target = source instanceof RoutingDataSource router ? router.currentRoutingTarget() : source;
+        return target == null || Routes.mayRoute(target) ? null : HikariAccess.behind(target);
+    }
+}

@@ -1,0 +1,35 @@
+package io.holdfast.spring.internal.analysis;
+
+import java.util.Set;
+import java.lang.reflect.Method;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
+import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.jspecify.annotations.Nullable;
+/** Reads {@code @Transactional} annotations. Needs Spring's transaction module. */
+public final class TransactionalMethods {
+
+    private static final Set<Integer> WITH_TRANSACTION = Set.of(TransactionDefinition.PROPAGATION_REQUIRED,
+            TransactionDefinition.PROPAGATION_REQUIRES_NEW, TransactionDefinition.PROPAGATION_MANDATORY, TransactionDefinition.PROPAGATION_NESTED);
+
+    private TransactionalMethods() {
+    }
+
+    /** Whether a method always runs in a read-write transaction. */
+    public static boolean isReadWrite(Method method, Class<?> type) {
+        TransactionAttribute declared = of(method, type);
+        return declared != null && !declared.isReadOnly() && WITH_TRANSACTION.contains(declared.getPropagationBehavior());
+    }
+
+    /** Whether it names an exception after which its writes should commit. */
+    public static boolean commitsAfterException(Method method, Class<?> type) {
+        return isReadWrite(method, type) && of(method, type) instanceof RuleBasedTransactionAttribute rules
+                && rules.getRollbackRules().stream().anyMatch(NoRollbackRuleAttribute.class::isInstance);
+    }
+
+    private static @Nullable TransactionAttribute of(Method method, Class<?> type) {
+        return new AnnotationTransactionAttributeSource(false).getTransactionAttribute(method, type);
+    }
+}

@@ -1,0 +1,283 @@
+package io.holdfast.spring.internal.transaction;
+
+import java.util.function.Consumer;
+import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.message.CommitCheck;
+import io.holdfast.client.internal.caller.LocalTransaction;
+import org.springframework.jdbc.datasource.SmartDataSource;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.NoTransactionException;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import java.util.concurrent.Callable;
+import java.util.IdentityHashMap;
+import java.util.Objects;
+import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import java.sql.SQLException;
+import java.sql.Connection;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+/** Follows a read-write transaction of a JDBC or JPA manager, for the global transactions that depend on it. For its thread. */
+public final class DatabaseTransaction implements LocalTransaction, TransactionSynchronization {
+
+    /** Spring has cleared the synchronizations when it reports a failed commit to its listeners. */
+    private static final ThreadLocal<@Nullable DatabaseTransaction> IN_DOUBT = new ThreadLocal<>();
+
+    private final PlatformTransactionManager manager;
+    private final TransactionStatus status;
+    private final DataSource database;
+    private final ConnectionHolder holder;
+    private final List<Member> members = new ArrayList<>(0);
+    private final List<FollowUp> followUps = new ArrayList<>(0);
+
+    /** The number of members when each savepoint was set. */
+    private final Map<Object, Integer> savepoints = new IdentityHashMap<>(0);
+
+    private Phase phase = Phase.OPEN;
+    private @Nullable UnknownCommit unknown;
+    private @Nullable UncheckedWrites writes;
+
+    private enum Phase {
+        OPEN, COMMITTING, ENDED
+    }
+
+    private DatabaseTransaction(PlatformTransactionManager manager, TransactionStatus status, DataSource database,
+            ConnectionHolder holder) {
+        this.manager = manager;
+        this.status = status;
+        this.database = database;
+        this.holder = holder;
+    }
+
+    /** Whether the transactions of a manager can be followed. */
+    static boolean isPossible(TransactionManager manager) {
+        DataSource database = TransactionGuard.databaseOf(manager);
+        return database != null && !(database instanceof SmartDataSource);
+    }
+
+    static void begun(PlatformTransactionManager manager, TransactionStatus status, boolean checksWrites) {
+        DataSource database = TransactionGuard.databaseOf(manager);
+        if (database != null && status instanceof DefaultTransactionStatus own && own.isNewSynchronization()
+                && TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder) {
+            DatabaseTransaction transaction = new DatabaseTransaction(manager, status, database, holder);
+            TransactionSynchronizationManager.registerSynchronization(transaction);
+            if (checksWrites && CurrentScope.isInBody() && isPossible(manager)) {
+                transaction.writes = new UncheckedWrites(holder);
+                transaction.enlist(transaction.writes);
+            }
+        }
+    }
+
+    /** The one to which the statements of this thread belong. */
+    public static @Nullable DatabaseTransaction current() {
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
+                if (callback instanceof DatabaseTransaction transaction) {
+                    return transaction.phase == Phase.OPEN ? transaction : null;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Whether a write of this thread's body through a data source is committed if and only if the global transaction is confirmed. */
+    public static boolean decidesWritesTo(@Nullable DataSource source) {
+        DatabaseTransaction transaction = source != null && CurrentScope.isDecidedHere() ? current() : null;
+        return transaction != null && source != null && transaction.isOn(source);
+    }
+
+    boolean isOn(DataSource source) {
+        return OtherDatabases.sharesTransaction(source, database);
+    }
+
+    ConnectionHolder holder() {
+        return holder;
+    }
+
+    TransactionStatus status() {
+        return status;
+    }
+
+    /** Runs the statements that JPA and MyBatis have queued. */
+    void runQueued() {
+        MyBatisBatches.runQueued();
+        status.flush();
+    }
+
+    /** Runs a branch, which may write where its caller may not. */
+    <T extends @Nullable Object> T runBranch(Callable<T> branch) throws Exception {
+        runQueued();
+        return writes == null ? branch.call() : writes.excluding(branch);
+    }
+
+    public void runSuspended(Runnable code) {
+        TransactionTemplate outside = new TransactionTemplate(manager);
+        outside.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+        outside.executeWithoutResult(none -> code.run());
+    }
+
+    @Override
+    public boolean isCurrent() {
+        return equals(current());
+    }
+
+    @Override
+    public void enlist(Member member) {
+        members.add(member);
+    }
+
+    @Override
+    public Connection connectionFor(CommitCheck check) throws SQLException {
+        if (!(check.framework() instanceof SpringCommits commits && isOn(commits.database()))) {
+            throw new IllegalStateException("the database transaction " + status.getTransactionName() + " cannot decide a"
+                    + " global transaction, because it is not on the fence's database. Use the transaction manager of that"
+                    + " database, or set holdfast.branches.messages.fence to a fence on the same DataSource");
+        }
+        Connection connection = holder.getConnection();
+        SpringCommits.requireNoLostWrite(connection);
+        MyBatisBatches.register();
+        MyBatisCaches.register(false);
+        FailedCommits.arm();
+        return connection;
+    }
+
+    /** The caller may already have used other databases, through connections that nothing checks. */
+    public void checkOtherConnections() {
+        TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
+            if (resource instanceof ConnectionHolder other && !other.equals(holder) && other.getConnectionHandle() != null
+                    && !(key instanceof SmartDataSource)) {
+                UncheckedWrites.checkStatements(other);
+            }
+        });
+    }
+
+    @Override
+    public void afterwards(FollowUp work) {
+        followUps.add(work);
+    }
+
+    @Override
+    public void report(UnknownCommit commit) {
+        unknown = commit;
+    }
+
+    /** Called when a {@code @Transactional} method throws. Its rollback rules would otherwise lead to a commit, whose veto hides the exception. */
+    static void rollBackIfCancelled() {
+        DatabaseTransaction transaction = current();
+        if (transaction != null && transaction.members.stream().anyMatch(Member::preventsCommit)) {
+            try {
+                TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+            } catch (NoTransactionException ofTemplate) {
+                // A template rolls back after any exception.
+            }
+        }
+    }
+
+    /** Called after all synchronizations, immediately before the commit. */
+    static void prepare(TransactionExecution committing) {
+        DatabaseTransaction transaction = current();
+        if (transaction != null && transaction.status.equals(committing)) {
+            transaction.prepare();
+        }
+    }
+
+    private void prepare() {
+        if (!members.isEmpty()) {
+            members.stream().filter(Member::preventsCommit).forEach(Member::verify);
+            runQueued();
+            SpringTransactions.refuseRollbackOnly(status.isRollbackOnly(), "a caller");
+            members.forEach(Member::verify);
+            members.forEach(Member::prepare);
+        }
+        phase = Phase.COMMITTING;
+    }
+
+    /** Called when the manager has finished, whatever the outcome. */
+    static void requireKnownOutcome(TransactionExecution ended, @Nullable Throwable failure) {
+        DatabaseTransaction transaction = IN_DOUBT.get();
+        if (transaction != null && transaction.status.equals(ended)) {
+            IN_DOUBT.remove();
+            UnknownCommit commit = Objects.requireNonNull(transaction.unknown);
+            UnknownOutcomeException exception = new UnknownOutcomeException(commit.gid(), "the database did not acknowledge the"
+                    + " commit. The branches are confirmed if it took effect: query your data or the status of "
+                    + commit.gid() + " later", failure);
+            TransactionBoundary.noteUnknown(commit, exception);
+            throw exception;
+        }
+    }
+
+    /** Before other callbacks can use the connection or throw. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void savepoint(Object savepoint) {
+        if (!members.isEmpty()) {
+            savepoints.put(savepoint, members.size());
+        }
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+        end(Math.min(savepoints.getOrDefault(savepoint, 0), members.size()), Ending.ROLLED_BACK);
+        // The rest of the transaction may need the reservations.
+        runFollowUps(work -> work.run(false));
+    }
+
+    @Override
+    public void beforeCompletion() {
+        if (!members.isEmpty()) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int outcome) {
+                    if (unknown != null) {
+                        IN_DOUBT.set(DatabaseTransaction.this);
+                    }
+                    runFollowUps(TransactionBoundary::afterRelease);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void afterCommit() {
+        phase = Phase.ENDED;
+        end(0, Ending.COMMITTED);
+    }
+
+    /** Spring also reports a rollback after a commit whose response was lost. */
+    @Override
+    public void afterCompletion(int outcome) {
+        Ending ending = outcome == STATUS_COMMITTED
+                ? Ending.COMMITTED
+                : phase == Phase.COMMITTING ? Ending.IN_DOUBT : Ending.ROLLED_BACK;
+        phase = Phase.ENDED;
+        end(0, ending);
+    }
+
+    private void end(int first, Ending ending) {
+        List<Member> tail = members.subList(first, members.size());
+        List<Member> ended = List.copyOf(tail);
+        tail.clear();
+        ended.forEach(member -> member.ended(ending));
+    }
+
+    private void runFollowUps(Consumer<FollowUp> runner) {
+        List<FollowUp> due = List.copyOf(followUps);
+        followUps.clear();
+        due.forEach(runner);
+    }
+}

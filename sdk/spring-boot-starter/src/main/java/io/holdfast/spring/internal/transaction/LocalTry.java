@@ -1,0 +1,142 @@
+package io.holdfast.spring.internal.transaction;
+
+import io.holdfast.spring.internal.jdbc.ReadingConnection;
+import io.holdfast.fence.internal.routing.RoutingDataSource;
+import io.holdfast.fence.internal.routing.Routes;
+import io.holdfast.fence.internal.IntentFence;
+import io.holdfast.fence.internal.TransactionalFence;
+import io.holdfast.fence.internal.CallerConnection;
+import io.holdfast.fence.Fence;
+import io.holdfast.spring.internal.settings.Library;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import java.util.concurrent.Callable;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+/**
+ * A Try in this application whose caller has a database transaction open. It either runs in that transaction, or takes no connection from
+ * its pool: callers that each wait for a second connection would deadlock. For the thread of the caller.
+ */
+public final class LocalTry {
+
+    private static final ThreadLocal<@Nullable LocalTry> CURRENT = new ThreadLocal<>();
+
+    private final Fence fence;
+    private final Map<DataSource, ConnectionHolder> held = new LinkedHashMap<>();
+    private @Nullable JoiningTransactions joining;
+    private boolean isOnOtherTarget;
+
+    private LocalTry(Fence fence) {
+        this.fence = fence;
+        TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
+            if (key instanceof DataSource database && resource instanceof ConnectionHolder holder
+                    && SpringCommits.isBoundByManager(database)) {
+                held.put(database, holder);
+            }
+        });
+    }
+
+    public static <T extends @Nullable Object> T run(Fence fence, Callable<T> work) throws Exception {
+        LocalTry outer = CURRENT.get();
+        LocalTry call = new LocalTry(fence);
+        CURRENT.set(call);
+        try {
+            return CallerConnection.whileHeld(() -> call.run(work));
+        } finally {
+            CURRENT.set(outer);
+        }
+    }
+
+    private <T extends @Nullable Object> T run(Callable<T> work) throws Exception {
+        DataSource database = CallerConnection.databaseOf(fence);
+        if (database == null || !isHeld(database) || fence instanceof IntentFence && CallerConnection.canBypass(database)) {
+            return beside(work);
+        }
+        DatabaseTransaction caller = DatabaseTransaction.current();
+        if (caller == null || !caller.isOn(database)) {
+            throw secondConnection("it is called in a transaction that is read-only, or of another transaction manager",
+                    "Use a read-write transaction on the database of the branch");
+        }
+        if (!(fence instanceof TransactionalFence local && local.isManaged())) {
+            throw secondConnection("it has a separate transaction under the " + fence.kind() + " fence",
+                    "Use the local fence, or a Fence bean with its own pool");
+        }
+        if (!(database instanceof RoutingDataSource) && Routes.mayRoute(database)) {
+            throw secondConnection("it cannot tell which database " + database.getClass().getName() + " selects",
+                    "Use a pool or a bean of AbstractRoutingDataSource as the data source");
+        }
+        JoiningTransactions transactions = new JoiningTransactions(caller, local);
+        joining = transactions;
+        return caller.runBranch(() -> {
+            T result = work.call();
+            transactions.refreshCaller();
+            return result;
+        });
+    }
+
+    private boolean isHeld(DataSource database) {
+        return held.keySet().stream().anyMatch(one -> OtherDatabases.isSame(one, database));
+    }
+
+    /** JDBC queries share the connection of the caller. Any other use of its database is refused. */
+    private <T extends @Nullable Object> T beside(Callable<T> work) throws Exception {
+        Map<Object, Object> substitutes = new LinkedHashMap<>();
+        held.forEach((database, holder) -> {
+            ConnectionHolder reading = new ConnectionHolder(new ReadingConnection(holder::getConnection, LocalTry::separateAccess).handle());
+            reading.setSynchronizedWithTransaction(true);
+            substitutes.put(database, reading);
+        });
+        if (Library.JPA.isPresent()) {
+            substitutes.putAll(EntityTransactions.refusing(LocalTry::separateAccess));
+        }
+        return ThreadResources.without(() -> {
+            boolean isReadOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+            String name = TransactionSynchronizationManager.getCurrentTransactionName();
+            Integer isolation = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
+            TransactionSynchronizationManager.clear();
+            substitutes.forEach(TransactionSynchronizationManager::bindResource);
+            try {
+                return work.call();
+            } finally {
+                substitutes.keySet().forEach(TransactionSynchronizationManager::unbindResourceIfPossible);
+                TransactionSynchronizationManager.setActualTransactionActive(true);
+                TransactionSynchronizationManager.setCurrentTransactionReadOnly(isReadOnly);
+                TransactionSynchronizationManager.setCurrentTransactionName(name);
+                TransactionSynchronizationManager.setCurrentTransactionIsolationLevel(isolation);
+            }
+        });
+    }
+
+    /** The manager for the fence that is about to begin its transaction on this thread; null if it needs one of its own. */
+    static @Nullable JoiningTransactions joining() throws SQLException {
+        LocalTry call = CURRENT.get();
+        if (call == null || call.joining == null) {
+            return null;
+        }
+        boolean joins = CallerConnection.isUsedBy(call.fence);
+        call.isOnOtherTarget = !joins && CallerConnection.databaseOf(call.fence) instanceof RoutingDataSource;
+        return joins ? call.joining : null;
+    }
+
+    /** Called before a manager takes a connection. */
+    static void requireOtherPool(@Nullable DataSource database) {
+        LocalTry call = CURRENT.get();
+        
+        if (call != null && !call.isOnOtherTarget && database != null && call.isHeld(database)) {
+            throw separateAccess();
+        }
+    }
+
+    private static IllegalStateException separateAccess() {
+        return secondConnection("it uses the database of its caller outside the caller's transaction",
+                "Move that work into the caller, or into a branch with the local fence and without REQUIRES_NEW");
+    }
+
+    private static IllegalStateException secondConnection(String reason, String advice) {
+        return new IllegalStateException("this Try needs a second connection while its caller holds one, because " + reason
+                + ". Concurrent callers would exhaust the pool. " + advice + ", or remove @Transactional from the caller");
+    }
+}

@@ -1,0 +1,59 @@
+package io.holdfast.spring.internal.transaction;
+
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import java.util.concurrent.Callable;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+/** Hides what Spring has bound to a thread. */
+public final class ThreadResources {
+
+    private ThreadResources() {
+    }
+
+    public static <T extends @Nullable Object> T without(Callable<T> work) throws Exception {
+        Runnable resume = suspend();
+        try {
+            return work.call();
+        } finally {
+            resume.run();
+        }
+    }
+
+    /** Returns the action that binds everything again. */
+    public static Runnable suspend() {
+        List<TransactionSynchronization> synchronizations = suspendSynchronizations();
+        Map<Object, Object> resources = new LinkedHashMap<>();
+        for (Object key : new ArrayList<>(TransactionSynchronizationManager.getResourceMap().keySet())) {
+            resources.put(key, TransactionSynchronizationManager.unbindResource(key));
+        }
+        return () -> {
+            resources.forEach(TransactionSynchronizationManager::bindResource);
+            resumeSynchronizations(synchronizations);
+        };
+    }
+
+    public static @Nullable List<TransactionSynchronization> suspendSynchronizations() {
+        if (!TransactionSynchronizationManager.isSynchronizationActive()) {
+            return null;
+        }
+        List<TransactionSynchronization> active = TransactionSynchronizationManager.getSynchronizations();
+        active.forEach(TransactionSynchronization::suspend);
+        TransactionSynchronizationManager.clearSynchronization();
+        return active;
+    }
+
+    public static void resumeSynchronizations(@Nullable List<TransactionSynchronization> suspended) {
+        if (suspended != null) {
+            TransactionSynchronizationManager.initSynchronization();
+            for (TransactionSynchronization one : suspended) {
+                one.resume();
+                TransactionSynchronizationManager.registerSynchronization(one);
+            }
+        }
+    }
+
+}

@@ -1,0 +1,115 @@
+package io.holdfast.spring.internal.transaction;
+
+import org.springframework.util.ReflectionUtils;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.aopalliance.intercept.MethodInvocation;
+import io.holdfast.spring.internal.listener.TransactionProgress;
+import io.holdfast.client.internal.caller.LocalTransaction.UnknownCommit;
+import io.holdfast.client.internal.caller.LocalTransaction.FollowUp;
+import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.client.internal.caller.LocalTransaction;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import java.util.concurrent.Semaphore;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import org.jspecify.annotations.Nullable;
+/**
+ * Spring's interceptor, with a step after the release of the connection, for which Spring has no callback. Callers wait for their Confirms
+ * there, because those need connections of the same pool.
+ */
+public final class TransactionBoundary extends TransactionInterceptor {
+
+    private static final long serialVersionUID = 1L;
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionBoundary.class);
+    private static final String PREVIOUS_ATTEMPT = Unknown.class.getName();
+    private static final ThreadLocal<@Nullable Call> CURRENT = new ThreadLocal<>();
+
+    /** For callers that still hold a connection, as those of a template do. The rest of the pool stays available. */
+    private static final Semaphore WAITING_WITH_CONNECTION = new Semaphore(1);
+
+    private record Unknown(UnknownCommit commit, UnknownOutcomeException exception) {}
+
+    /** A call of a transactional method. */
+    private static final class Call {
+        private final List<FollowUp> followUps = new ArrayList<>(0);
+        private @Nullable Unknown unknown;
+    }
+
+    /** Replaces the interceptors that are beans. */
+    public static final class Installer implements BeanPostProcessor, PriorityOrdered {
+
+        @Override
+        public int getOrder() {
+            return HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public Object postProcessAfterInitialization(Object bean, String name) {
+            if (!(bean instanceof TransactionInterceptor original) || bean.getClass() != TransactionInterceptor.class) {
+                return bean;
+            }
+            TransactionBoundary boundary = new TransactionBoundary();
+            ReflectionUtils.shallowCopyFieldState(original, boundary);
+            return boundary;
+        }
+    }
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+        // All attempts of a retry share these attributes.
+        ProxyMethodInvocation attempts = invocation instanceof ProxyMethodInvocation shared ? shared : null;
+        if (attempts != null && attempts.getUserAttribute(PREVIOUS_ATTEMPT) instanceof Unknown previous
+                && !previous.commit().isCancelled().getAsBoolean()) {
+            throw previous.exception();
+        }
+        Call outer = CURRENT.get();
+        Call call = new Call();
+        CURRENT.set(call);
+        try {
+            return super.invoke(invocation);
+        } finally {
+            CURRENT.set(outer);
+            if (attempts != null && call.unknown != null) {
+                attempts.setUserAttribute(PREVIOUS_ATTEMPT, call.unknown);
+            }
+            call.followUps.forEach(TransactionBoundary::run);
+        }
+    }
+
+    static void noteUnknown(UnknownCommit commit, UnknownOutcomeException exception) {
+        Call call = CURRENT.get();
+        if (call != null) {
+            call.unknown = new Unknown(commit, exception);
+        }
+    }
+
+    /** Called in the last callback of a transaction. */
+    static void afterRelease(FollowUp work) {
+        Call call = CURRENT.get();
+        if (call != null && TransactionProgress.isCompletedByInterceptor()) {
+            call.followUps.add(work);
+        } else {
+            run(work);
+        }
+    }
+
+    private static void run(FollowUp work) {
+        boolean holdsConnection = TransactionSynchronizationManager.isActualTransactionActive();
+        boolean hasPermit = holdsConnection && WAITING_WITH_CONNECTION.tryAcquire();
+        try {
+            work.run(!holdsConnection || hasPermit);
+        } catch (RuntimeException e) {
+            // The caller has to learn the outcome of its commit.
+            LOG.error("A global transaction could not be completed after its database transaction", e);
+        } finally {
+            if (hasPermit) {
+                WAITING_WITH_CONNECTION.release();
+            }
+        }
+    }
+}

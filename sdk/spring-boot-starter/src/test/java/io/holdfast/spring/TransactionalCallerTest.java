@@ -1,0 +1,368 @@
+package io.holdfast.spring;
+
+import org.junit.jupiter.api.Test;
+import com.zaxxer.hikari.HikariDataSource;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import java.sql.Connection;
+import io.holdfast.api.Branch;
+import org.junit.jupiter.api.BeforeEach;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.retry.annotation.EnableRetry;
+import java.io.IOException;
+import java.time.Duration;
+import org.springframework.context.ConfigurableApplicationContext;
+import io.holdfast.api.GlobalTransaction;
+import io.holdfast.api.Confirm;
+import java.util.List;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.api.Tag;
+import io.holdfast.api.CancelledException;
+import javax.sql.DataSource;
+import io.holdfast.client.Messages;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.sql.SQLException;
+import org.springframework.retry.annotation.Backoff;
+import io.holdfast.client.Holdfast;
+import org.springframework.transaction.annotation.Propagation;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.event.TransactionalApplicationListener;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.holdfast.api.Cancel;
+import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.fence.internal.TimedConnection;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.api.Try;
+import org.springframework.retry.annotation.Retryable;
+import org.springframework.transaction.annotation.Transactional;
+/** The commit of a caller's database transaction decides its TCC. */
+class TransactionalCallerTest {
+
+    interface Code {
+        void run() throws Exception;
+    }
+
+    static class Shop {
+        @GlobalTransaction
+        @Transactional
+        public void order(Code code) throws Exception {
+            code.run();
+        }
+
+        @GlobalTransaction
+        @Transactional
+        @Retryable(backoff = @Backoff(1))
+        public void retried(Code code) throws Exception {
+            code.run();
+        }
+
+        @GlobalTransaction
+        public void global(Code code) throws Exception {
+            code.run();
+        }
+
+        @Transactional
+        public void local(Code code) throws Exception {
+            code.run();
+        }
+
+        @Transactional(propagation = Propagation.NESTED)
+        public void nested(Code code) throws Exception {
+            code.run();
+        }
+
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void separate(Code code) throws Exception {
+            code.run();
+        }
+    }
+
+    @EnableRetry
+    static class Retries {}
+
+    @Branch("gateway")
+    interface Gateway {
+        @Try
+        void authorize(int amount);
+
+        @Confirm
+        void capture(int amount);
+
+        @Cancel
+        void release(int amount);
+    }
+
+    /** Stands for another system, which no rollback reaches. */
+    class Provider implements Gateway {
+        @Override
+        public void authorize(int amount) {
+            inGateway.run();
+            calls.add("try");
+        }
+
+        @Override
+        public void capture(int amount) {
+            calls.add("confirm");
+        }
+
+        @Override
+        public void release(int amount) {
+            calls.add("cancel");
+        }
+    }
+
+    interface Commit {
+        void run(Connection connection) throws SQLException;
+    }
+
+    final HikariDataSource pool = new HikariDataSource();
+    final List<String> calls = new CopyOnWriteArrayList<>();
+    final ThreadLocal<Commit> nextCommit = ThreadLocal.withInitial(() -> Connection::commit);
+    final DataSource database = Banks.database();
+    Runnable inGateway = () -> {
+    };
+
+    @SuppressWarnings("NullAway.Init")
+    ApplicationContext context;
+
+    @SuppressWarnings("NullAway.Init")
+    Shop shop;
+
+    @BeforeEach
+    void open() {
+        new JdbcTemplate(database).execute("create table orders (id int)");
+        pool.setMaximumPoolSize(1);
+        pool.setDataSource(new DelegatingDataSource(database) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection real = super.getConnection();
+                return TimedConnection.proxy((proxy, method, arguments) -> {
+                    if (!method.getName().equals("commit")) {
+                        return TimedConnection.call(real, method, arguments);
+                    }
+                    Commit commit = nextCommit.get();
+                    nextCommit.remove();
+                    commit.run(real);
+                    return null;
+                });
+            }
+        });
+    }
+
+    void run(Code test) {
+        Banks.on(pool, Banks.Bank.class, Banks.Till.class, Shop.class, Retries.class).withBean(Provider.class, Provider::new)
+                .withBean("jdbc", JdbcTemplate.class, () -> new JdbcTemplate(pool))
+                .withBean("other", JdbcTemplate.class, () -> new JdbcTemplate(database))
+                .withPropertyValues("holdfast.branches.gateway.fence=intent").run(started -> {
+                    context = started.getSourceApplicationContext();
+                    shop = context.getBean(Shop.class);
+                    test.run();
+                });
+    }
+
+    JdbcTemplate jdbc() {
+        return context.getBean("jdbc", JdbcTemplate.class);
+    }
+
+    void save() {
+        jdbc().update("insert into orders values (1)");
+    }
+
+    void reserve() {
+        context.getBean(Banks.Money.class).hold(30);
+        context.getBean(Gateway.class).authorize(30);
+    }
+
+    void buy() {
+        save();
+        reserve();
+    }
+
+    void buyAndFail() {
+        buy();
+        throw new ArithmeticException();
+    }
+
+    String state() {
+        return new JdbcTemplate(database).queryForObject("select count(*) from orders", Integer.class) + " "
+                + Banks.account(database) + " " + calls;
+    }
+
+    void expect(String state) throws InterruptedException {
+long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+while (!state().equals(state) && System.nanoTime() < deadline) {
+Thread.sleep(5);
+}
+assertThat(state()).isEqualTo(state);
+    }
+
+    static final String CONFIRMED = "1 70/0/30 [try, confirm]";
+    static final String CANCELLED = "0 100/0/0 [try, cancel]";
+
+    @Test
+    void oneConnectionSufficesEvenIfTheCallerHasLockedTheRow() {
+        run(() -> {
+            shop.order(() -> {
+                jdbc().queryForList("select * from account for update");
+                buy();
+            });
+            assertThat(state()).isEqualTo(CONFIRMED);
+        });
+    }
+
+    @Test
+    void everyKindOfFailureCancelsAndRollsBack() {
+        run(() -> {
+            List<Code> failures = List.of(() -> assertThatThrownBy(() -> shop.order(() -> {
+                buy();
+                throw new IOException();
+            })).isInstanceOf(IOException.class), () -> assertThatThrownBy(() -> shop.local(() -> {
+                shop.global(this::buy);
+                throw new ArithmeticException();
+            })).isInstanceOf(ArithmeticException.class),
+                    () -> assertThatThrownBy(() -> shop.local(() -> assertThatThrownBy(() -> shop.global(this::buyAndFail))
+                            .isInstanceOf(ArithmeticException.class))).isInstanceOf(CancelledException.class),
+                    () -> assertThatThrownBy(() -> shop.order(() -> assertThatThrownBy(() -> shop.nested(this::buyAndFail))
+                            .isInstanceOf(ArithmeticException.class))).isInstanceOf(CancelledException.class),
+                    () -> shop.order(() -> {
+                        buy();
+                        TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+                    }), () -> assertThatThrownBy(() -> shop.order(() -> {
+                        buy();
+                        context.getBean(Holdfast.class).cancel(TransactionContext.current().gid());
+                    })).isInstanceOf(CancelledException.class), () -> assertThatThrownBy(() -> shop.order(() -> {
+                        buy();
+                        DataSourceUtils.getConnection(pool).rollback();
+                    })).hasMessageContaining("aborted"), () -> assertThatThrownBy(() -> shop.order(() -> {
+                        buy();
+                        nextCommit.set(connection -> {
+                            throw new SQLException("serialization failure", "40001");
+                        });
+                    })).hasMessageContaining("serialization failure"));
+            for (Code failure : failures) {
+                calls.clear();
+                failure.run();
+                expect(CANCELLED);
+            }
+        });
+    }
+
+    @Test
+    void aSavepointRollbackCancelsOnlyTheTransactionAfterIt() {
+        run(() -> {
+            shop.local(() -> {
+                save();
+                assertThatThrownBy(() -> shop.nested(() -> {
+                    shop.global(this::buy);
+                    throw new ArithmeticException();
+                })).isInstanceOf(ArithmeticException.class);
+            });
+            expect("1 100/0/0 [try, cancel]");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("extended")
+    void aRetryAfterALostCommitOrdersOnce(boolean takesEffect) {
+        run(() -> {
+            Code order = () -> shop.retried(() -> {
+                boolean isFirst = calls.isEmpty();
+                buy();
+                if (isFirst) {
+                    nextCommit.set(connection -> {
+                        if (takesEffect) {
+                            connection.commit();
+                        }
+                        connection.close();
+                        throw new SQLException("connection reset", "08006");
+                    });
+                }
+            });
+            if (takesEffect) {
+                assertThatThrownBy(order::run).isInstanceOf(UnknownOutcomeException.class);
+                expect(CONFIRMED);
+            } else {
+                order.run();
+                assertThat(state()).startsWith("1 70/0/30");
+            }
+        });
+    }
+
+    @Test
+    void aHeldTransactionCommitsWithOneCheckoutOnly() {
+        run(() -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            String gid = holdfast.tcc().then(context.getBean(Gateway.class)::authorize, 30).hold();
+            Code checkout = () -> shop.local(() -> {
+                save();
+                holdfast.resume(gid).then(context.getBean(Banks.Money.class)::hold, 30).run().get();
+            });
+            checkout.run();
+            assertThatThrownBy(checkout::run).hasMessageContaining("already decided");
+            assertThat(state()).isEqualTo(CONFIRMED);
+        });
+    }
+
+    @Test
+    void aBodySendsMessagesAndItsListenerStartsASaga() {
+        run(() -> {
+            Banks.Payment payment = context.getBean(Banks.Payment.class);
+            ((ConfigurableApplicationContext) context).addApplicationListener(TransactionalApplicationListener
+                    .forPayload(event -> context.getBean(Holdfast.class).saga().then(payment::pay, 1).start()));
+            shop.order(() -> {
+                buy();
+                context.getBean(Messages.class).then(payment::pay, 2).send();
+                context.publishEvent("ordered");
+            });
+            expect("1 67/0/33 [try, confirm]");
+        });
+    }
+
+    @Test
+    void workOutsideTheDecidingTransactionIsRefusedUnlessItIsIndependent() {
+        pool.setMaximumPoolSize(3);
+        run(() -> {
+            assertThatThrownBy(() -> shop.order(() -> shop.separate(this::save))).hasMessageContaining("T13");
+            assertThatThrownBy(() -> shop.order(() -> context.getBean("other", JdbcTemplate.class)
+                    .update("insert into orders values (1)"))).hasMessageContaining("T13");
+            assertThatThrownBy(() -> shop.order(() -> shop.separate(this::reserve))).hasMessageContaining("outside the database transaction");
+            assertThatThrownBy(() -> shop.order(() -> {
+                TransactionContext.independently(this::save);
+                buyAndFail();
+            })).isInstanceOf(ArithmeticException.class);
+            expect("1 100/0/0 [try, cancel]");
+        });
+    }
+
+    @Test
+    void aTryWithASeparateTransactionOnlyReadsTheDatabaseOfItsCaller() {
+        run(() -> {
+            inGateway = () -> assertThat(jdbc().queryForList("select * from orders")).hasSize(1);
+            shop.order(this::buy);
+            inGateway = this::save;
+            assertThatThrownBy(() -> shop.order(this::buy)).hasMessageContaining("second connection");
+            expect("1 70/0/30 [try, confirm, cancel]");
+        });
+    }
+
+    @Test
+    void aTransactionInsideABodyReadsAndReservesButDoesNotWrite() {
+        run(() -> {
+            assertThatThrownBy(() -> shop.global(() -> shop.local(this::save))).hasMessageContaining("T13");
+            assertThatThrownBy(() -> shop.global(() -> shop.local(() -> {
+                reserve();
+                TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+            }))).hasMessageContaining("rolled back");
+            expect(CANCELLED);
+            shop.global(() -> shop.local(() -> {
+                jdbc().queryForList("select * from orders");
+                reserve();
+            }));
+            expect("0 70/0/30 [try, cancel, try, confirm]");
+        });
+    }
+}

@@ -1,0 +1,92 @@
+package io.holdfast.spring;
+
+import org.junit.jupiter.api.Test;
+import io.holdfast.api.RejectedException;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
+import jakarta.persistence.Id;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.Entity;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.jdbc.core.JdbcTemplate;
+import static org.assertj.core.api.Assertions.assertThat;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.LockModeType;
+import org.springframework.transaction.annotation.Transactional;
+/** A caller and its local Try share a database transaction, but no entities. */
+class TransactionalJpaCallerTest extends JpaApplication {
+
+    @Entity(name = "Article")
+    static class Article {
+        @Id
+        public long id = 1;
+        public int free = 100;
+        public int sold;
+        public String note = "";
+    }
+
+    static class Articles implements Banks.Money {
+        private final EntityManager entities;
+
+        Articles(EntityManagerFactory factory) {
+            entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
+        }
+
+        private Article locked() {
+            return entities.createQuery("from Article", Article.class).setLockMode(LockModeType.PESSIMISTIC_WRITE).getSingleResult();
+        }
+
+        @Override
+        @Transactional
+        public void hold(int amount) {
+            Article article = locked();
+            article.free -= amount;
+            if (article.free < 0) {
+                throw new RejectedException("sold out");
+            }
+        }
+
+        @Override
+        public void take(int amount) {
+            locked().sold += amount;
+        }
+
+        @Override
+        public void release(int amount) {
+            locked().free += amount;
+        }
+    }
+
+    @Test
+    void neitherOverwritesNewerValues() {
+        application(Article.class).withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
+                .withPropertyValues("holdfast.wait=30s").withBean(Articles.class).withBean(TransactionalCallerTest.Shop.class).run(context -> {
+                    TransactionalCallerTest.Shop shop = context.getBean(TransactionalCallerTest.Shop.class);
+                    Banks.Money articles = context.getBean(Banks.Money.class);
+                    EntityManager entities = entities(context);
+                    JdbcTemplate other = new JdbcTemplate(pool.getDataSource());
+                    shop.local(() -> entities.persist(new Article()));
+                    EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+                    TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(factory.createEntityManager()));
+
+                    shop.order(() -> {
+                        Article article = entities.find(Article.class, 1L);
+                        other.update("update Article set free = 90");
+                        articles.hold(30);
+                        article.note = "ordered";
+                    });
+                    shop.local(() -> entities.find(Article.class, 1L).note += " and seen");
+                    assertThatThrownBy(() -> shop.order(() -> {
+                        entities.find(Article.class, 1L).note = "rejected";
+                        articles.hold(1);
+                        articles.hold(100);
+                    })).isInstanceOf(RejectedException.class);
+
+                    assertThat(other.queryForMap("select free, sold, note from Article").values()).containsExactly(60, 30, "ordered and seen");
+                });
+    }
+}
