@@ -22,6 +22,11 @@ public final class KindCheck {
             case Command.Resolve resolve -> isOwned && resolve.kind() == terms.kind();
             case Command.RecordStep record -> terms instanceof KindTerms.Workflow;
         };
+        if (command instanceof Command.Resolve resolve && resolve.kind() == TransactionKind.TCC
+                && terms.equals(KindTerms.TCC)) {
+            return Reply.refused(ErrorCode.MODE_CONFLICT,
+                    "transaction " + transaction.gid() + " was not prepared: send a decision instead", transaction);
+        }
         return applies ? null : conflict(transaction);
     }
 

@@ -35,6 +35,7 @@ class StatesPageTest {
             | Kind | Mode | Decided by |
             |---|---|---|
             | `tcc`, `xa` | TCC | The caller, an operator or the deadline |
+            | `tcc` after [`prepare`](api.md#prepare-and-resolve) | TCC | Only the owner, according to the commit of its database transaction |
             | `saga` | SAGA | The results of its actions, a cancel request or the deadline |
             | `message`, `workflow` of dtm's clients | TCC | Only the owner, which is the client that prepared it |
             | `message` of the Java SDK | SAGA | As for a Saga |
@@ -44,7 +45,7 @@ class StatesPageTest {
 
             An undecided transaction that only its owner can decide is *prepared*. Its state is `TRYING`, and it has no deadline. The native
             API rejects decisions and registrations for it with `mode_conflict`. If the owner does not report a decision in time, the
-            coordinator calls it back; see [messages](dtm.md#messages) and [workflows](dtm.md#workflows).
+            coordinator calls it back; see [prepare and resolve](api.md#prepare-and-resolve), [messages](dtm.md#messages) and [workflows](dtm.md#workflows).
 
             ## The deadline
 

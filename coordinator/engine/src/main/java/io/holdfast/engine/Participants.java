@@ -79,6 +79,11 @@ public interface Participants {
     record Call(String gid, Mode mode, String branchId, Operation operation, String url, Payload body,
             List<Header> headers, int timeoutMillis, String traceparent, String wire, String epoch) {
 
+        /** Whether it asks the owner of a prepared TCC for its decision. A TCC has no other action. */
+        public boolean isCommitCheck() {
+            return mode == Mode.TCC && operation == Operation.ACTION;
+        }
+
         /** The same attempt at another address. */
         public Call at(String address) {
             return new Call(gid, mode, branchId, operation, address, body, headers, timeoutMillis, traceparent, wire,

@@ -143,6 +143,7 @@ final class FaultSchedule {
             case 0 -> Command.OperatorAction.SETTLE;
             case 1, 2, 3 -> Command.OperatorAction.PAUSE;
             case 4, 5, 6 -> Command.OperatorAction.RESUME;
+            case 7 -> Command.OperatorAction.CANCEL;
             default -> Command.OperatorAction.RETRY;
         };
         world.say("operator: " + action + " " + gid);

@@ -26,6 +26,9 @@ final class SimClient {
     private static final int TRY_ATTEMPTS = 3;
     private static final int MIN_ASK_MILLIS = 300;
     private static final int MAX_ASK_MILLIS = 3_000;
+    private static final int GIVES_UP_ONE_IN = 6;
+    private static final int OPERATOR_CANCELS_ONE_IN = 4;
+    private static final int MAX_RACE_MILLIS = 200;
 
     final SimTransaction deal;
     private final World world;
@@ -93,6 +96,15 @@ final class SimClient {
     }
 
     private void prepare() {
+        if (random.nextInt(OPERATOR_CANCELS_ONE_IN) == 0) {
+            race(new Command.Operate(deal.gid, Command.OperatorAction.CANCEL, "sim", "looks stuck"));
+        }
+        if (random.nextInt(GIVES_UP_ONE_IN) == 0) {
+            // Without a reply, the caller rolls back and cancels. Its prepare may arrive before or after that.
+            race(deal.prepare());
+            world.schedule.after(random.nextInt(MAX_RACE_MILLIS), () -> decide(false));
+            return;
+        }
         send(deal.prepare(), reply -> {
             if (reply instanceof Reply.Done done) {
                 startOwner(done.transaction());
@@ -100,6 +112,12 @@ final class SimClient {
                 decide(false);
             }
         });
+    }
+
+    /** Sends a command soon, and ignores the reply. */
+    private void race(Command command) {
+        world.schedule.after(random.nextInt(MAX_RACE_MILLIS), () -> requests.submit(random, command, reply -> {
+        }));
     }
 
     private void register(int index) {

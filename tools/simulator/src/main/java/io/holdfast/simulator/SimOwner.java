@@ -7,7 +7,7 @@ import java.util.Set;
 /** The service that decides one prepared transaction. Its state survives the crashes of its processes. */
 sealed interface SimOwner permits SimSender, SimWorkflow {
 
-    /** The branch id of a callback. */
+    /** The branch ids of a callback: for dtm's kinds, and for a TCC. */
     Set<String> CALLBACK_IDS = Set.of("00", "commit");
 
     /** Starts a process that has learned that the transaction is prepared. */

@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
 final class SimSender implements SimOwner {
 
     private static final int MAX_WORK_MILLIS = 1_000;
+    /** Longer than the deadline and the wait for the callback. */
+    private static final int MAX_STALL_MILLIS = 10_000;
+    private static final int STALLED_ONE_IN = 4;
+    private static final int SESSION_LOST_ONE_IN = 4;
     private static final int ROLLBACK_ONE_IN = 4;
     private static final int UNREPORTED_ONE_IN = 4;
 
@@ -19,6 +23,7 @@ final class SimSender implements SimOwner {
     private final RandomGenerator random;
     private @Nullable Decision marker;
     private boolean wasCalledBack;
+    private int openTransactions;
 
     SimSender(World world, Requests requests, SimTransaction plan) {
         this.world = world;
@@ -30,11 +35,14 @@ final class SimSender implements SimOwner {
     @Override
     public void start(Transaction prepared) {
         if (!world.faults.strikes(Fault.CLIENT_DIES)) {
-            world.schedule.after(random.nextInt(MAX_WORK_MILLIS), this::endLocalTransaction);
+            openTransactions++;
+            int maxMillis = random.nextInt(STALLED_ONE_IN) == 0 ? MAX_STALL_MILLIS : MAX_WORK_MILLIS;
+            world.schedule.after(random.nextInt(maxMillis), this::endLocalTransaction);
         }
     }
 
     private void endLocalTransaction() {
+        openTransactions--;
         Decision decision = mark(random.nextInt(ROLLBACK_ONE_IN) == 0 ? Decision.CANCEL : Decision.CONFIRM);
         if (random.nextInt(UNREPORTED_ONE_IN) == 0) {
             world.say("the owner of " + plan.gid + " crashes before it reports " + decision);
@@ -54,6 +62,9 @@ final class SimSender implements SimOwner {
 
     @Override
     public Result callback() {
+        if (marker == null && openTransactions > 0 && random.nextInt(SESSION_LOST_ONE_IN) > 0) {
+            return new Result.Ongoing("the marker is locked");
+        }
         Decision decision = mark(Decision.CANCEL);
         if (!wasCalledBack) {
             wasCalledBack = true;

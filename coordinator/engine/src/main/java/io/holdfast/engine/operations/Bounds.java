@@ -34,7 +34,7 @@ public final class Bounds {
     /** Long enough for a commit and its report, so that a healthy caller is not asked. */
     public static final int DEFAULT_CHECK_AFTER_MILLIS = 2_000;
     /** Nothing else releases the reservations of a caller that has crashed. */
-    static final int MAX_CHECK_AFTER_MILLIS = 3_600_000;
+    public static final int MAX_CHECK_AFTER_MILLIS = 3_600_000;
     static final int MAX_CALL_TIMEOUT_MILLIS = 3_600_000;
     static final int MAX_RETRY_MILLIS = 86_400_000;
     static final int MAX_RETRY_LIMIT = 1_000_000;

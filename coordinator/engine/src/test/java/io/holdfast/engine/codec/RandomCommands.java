@@ -61,7 +61,8 @@ final class RandomCommands {
                             1 + random.nextInt(1_000), random.nextInt(10)));
             case 9 -> new Command.Heartbeat(some(this::gid));
             case 10 -> new Command.PutValue("topics", gid(), text(), random.nextInt(3) * random.nextLong());
-            case 11 -> new Command.Prepare(gid(), kinds().callback(), some(this::text));
+            case 11 -> new Command.Prepare(gid(), kinds().callback(), some(this::text),
+                    some(() -> new Command.TryResult(text(), payload()))).ownedBy(text());
             case 12 -> new Command.Resolve(gid(), pick(TransactionKind.values()), pick(Decision.values()), text(),
                     new Command.CallChanges(random.nextInt(3), random.nextInt(3),
                             some(() -> new Attributes.Header(text(), text()))),

@@ -186,7 +186,7 @@ final class Exchange implements Attempt {
             return;
         }
         result.complete(CallFailure.unwrapped(thrown) instanceof ContentTooLargeException && head != null
-                && url.protocol() == Protocol.HTTP && !isOfDtm(call)
+                && url.protocol() == Protocol.HTTP && !isOfDtm(call) && !call.isCommitCheck()
                         // The status is sufficient, so the length of the body does not matter.
                         ? Interpretation.of(head.status(), "", head.isAlreadyDone(), false)
                         : unknown);
@@ -207,6 +207,9 @@ final class Exchange implements Attempt {
 
     private Result interpret(HttpAnswer answer) {
         String text = AnswerText.of(answer);
+        if (call.isCommitCheck()) {
+            return Interpretation.ofCommitCheck(answer.status(), text == null ? "" : text);
+        }
         if (text == null && answer.status() == HttpStatus.OK.code() && isOfDtm(call)) {
             return new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
                     "status 200, but its body is encoded in a way that was not"

@@ -56,6 +56,8 @@ public final class PhaseLog {
             CompletableFuture<Reply> result = next.submit(command);
             if (command instanceof Command.Begin) {
                 log("begin", result);
+            } else if (command instanceof Command.Prepare) {
+                log("prepare", result);
             } else if (command instanceof Command.Decide || command instanceof Command.Resolve) {
                 log("decide", result);
             }

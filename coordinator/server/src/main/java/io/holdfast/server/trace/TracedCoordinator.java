@@ -18,7 +18,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Records the begin or decision of one request. Callers get the engine's own future, so tracing cannot change a reply. */
+/** Records the begin, prepare or decision of one request. Callers get the engine's own future, so tracing cannot change a reply. */
 final class TracedCoordinator extends ForwardingCoordinator {
 
     private final Spans spans;
@@ -36,8 +36,9 @@ final class TracedCoordinator extends ForwardingCoordinator {
     public CompletableFuture<Reply> submit(Command command) {
         return switch (command) {
             case Command.Begin begin when begin.imported() == null -> begin(begin);
-            case Command.Decide decide -> decide(decide, decide.decision());
-            case Command.Resolve resolve -> decide(resolve, resolve.decision());
+            case Command.Decide decide -> traced(decide, "decide", decide.decision());
+            case Command.Resolve resolve -> traced(resolve, "decide", resolve.decision());
+            case Command.Prepare prepare -> traced(prepare, "prepare", null);
             default -> next.submit(command);
         };
     }
@@ -67,7 +68,7 @@ final class TracedCoordinator extends ForwardingCoordinator {
     }
 
     /** Creates the span afterwards, because only the reply has the kind and the trace of the transaction. */
-    private CompletableFuture<Reply> decide(Command.OfKind command, Decision decision) {
+    private CompletableFuture<Reply> traced(Command.OfKind command, String phase, @Nullable Decision decision) {
         Instant start = Instant.now();
         CompletableFuture<Reply> result = next.submit(command);
         var unused = result.whenComplete((reply, failure) -> {
@@ -75,17 +76,19 @@ final class TracedCoordinator extends ForwardingCoordinator {
             if (transaction != null && spans.isUnsampled(caller, transaction)) {
                 return;
             }
-            String name = transaction == null ? "decide" : transaction.kind().wireName() + " decide";
+            String name = transaction == null ? phase : transaction.kind().wireName() + " " + phase;
             SpanBuilder builder = spans.builder(name, SpanKind.SERVER).setStartTimestamp(start);
             Span span;
             if (transaction == null) {
-                span = spans.start(builder, caller).setAttribute("txn.id", command.gid()).setAttribute("txn.phase",
-                        "decide");
+                span = spans.start(builder, caller).setAttribute("txn.id", command.gid()).setAttribute("txn.phase", phase);
             } else {
                 span = spans.start(builder, caller, transaction).setAttribute("txn.state", transaction.state().name());
-                Spans.describe(span, "decide", transaction);
+                Spans.describe(span, phase, transaction);
             }
-            end(span.setAttribute("txn.decision", decision == Decision.CONFIRM ? "confirm" : "cancel"), reply, failure);
+            if (decision != null) {
+                span.setAttribute("txn.decision", decision == Decision.CONFIRM ? "confirm" : "cancel");
+            }
+            end(span, reply, failure);
         });
         return result;
     }

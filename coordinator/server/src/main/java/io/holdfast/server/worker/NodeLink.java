@@ -21,6 +21,7 @@ import io.holdfast.rpc.v1.WorkerHello;
 import io.holdfast.rpc.v1.WorkerPing;
 import io.holdfast.rpc.v1.WorkerResult;
 import io.holdfast.rpc.v1.WorkersGrpc;
+import io.holdfast.server.process.Version;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -158,7 +159,7 @@ final class NodeLink implements AutoCloseable {
         Stream next = new Stream();
         stream = next;
         var unused = stub.work(next);
-        next.send(WorkerFrame.newBuilder().setHello(WorkerHello.newBuilder().setName(name).setSlots(slots)).build());
+        next.send(WorkerFrame.newBuilder().setHello(WorkerHello.newBuilder().setName(name).setSlots(slots).setClientVersion(Version.CURRENT)).build());
         next.ping();
     }
 

@@ -114,11 +114,14 @@ public final class WorkerPool implements Participants {
             services.call(call, attributes, new Reported(whenDone));
             return;
         }
-        WorkerSession session = freest();
+        WorkerSession session = freest(call);
         if (session != null) {
             session.give(call, new Reported(whenDone));
         } else if (ownCalls()) {
             own.call(call, whenDone);
+        } else if (sessions.stream().anyMatch(one -> one.free() > 0 && !one.canMake(call))) {
+            whenDone.accept(new Result.Unknown(Trouble.WORKER_LOST,
+                    "the available workers are too old to make a commit check: upgrade them"));
         } else {
             whenDone.accept(new Result.HandedBack());
         }
@@ -148,13 +151,13 @@ public final class WorkerPool implements Participants {
     }
 
     /** Finds the session with the most free slots and reserves one; null if there is none. */
-    private @Nullable WorkerSession freest() {
+    private @Nullable WorkerSession freest(Call call) {
         while (true) {
             WorkerSession freest = null;
             int most = 0;
             for (WorkerSession session : sessions) {
                 int free = session.free();
-                if (free > most) {
+                if (free > most && session.canMake(call)) {
                     most = free;
                     freest = session;
                 }

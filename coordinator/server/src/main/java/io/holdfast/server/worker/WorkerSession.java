@@ -263,6 +263,11 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         return !clientVersion.isEmpty();
     }
 
+    /** An earlier worker, which names no version, would take any status 200 for a commit. */
+    boolean canMake(Call call) {
+        return !call.isCommitCheck() || !clientVersion.isEmpty();
+    }
+
     /** Empty if the client reports none. */
     String clientVersion() {
         return clientVersion;

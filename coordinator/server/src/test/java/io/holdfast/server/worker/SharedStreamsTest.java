@@ -21,6 +21,7 @@ import io.holdfast.rpc.v1.DecideRequest;
 import io.holdfast.rpc.v1.Decision;
 import io.holdfast.rpc.v1.Mode;
 import io.holdfast.rpc.v1.OfferedBranch;
+import io.holdfast.rpc.v1.PrepareRequest;
 import io.holdfast.rpc.v1.RegisterRequest;
 import io.holdfast.rpc.v1.TryReply;
 import io.holdfast.rpc.v1.TryRequest;
@@ -441,6 +442,23 @@ class SharedStreamsTest {
             assertThat(sender.succeed(sender.next()).getGid()).startsWith("m");
         }
         assertThat(other.calls).isEmpty();
+    }
+
+    @Test
+    void commitCheckOfATccGoesToTheTokenThatPreparedIt() throws Exception {
+        grant("acme", Role.SERVICE, "acme");
+        String check = "branch:holdfast-commit@a";
+        ScriptedStream beginner = open("orders", check);
+        ScriptedStream owner = open("acme", check);
+        ScriptedStream stock = open("shared", STOCK + "@a");
+        tcc("acme:g");
+
+        CoordinatorGrpc.newBlockingStub(as("acme")).prepare(
+                PrepareRequest.newBuilder().setGid("acme:g").setCallback(check + "/db").setCheckAfterMillis(1).build());
+
+        assertThat(owner.succeed(owner.next()).getUrl()).isEqualTo(check + "/db");
+        assertThat(stock.succeed(stock.next()).getOperation().name()).isEqualTo("OPERATION_CONFIRM");
+        assertThat(beginner.calls).isEmpty();
     }
 
     @Test

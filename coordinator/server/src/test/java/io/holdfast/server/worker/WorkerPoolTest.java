@@ -125,6 +125,26 @@ class WorkerPoolTest {
     }
 
     @Test
+    void commitCheckGoesOnlyToAWorkerThatNamesItsVersion() throws Exception {
+        Call check = new Call("g", Mode.TCC, "commit", Operation.ACTION, server.server.url(), Payload.EMPTY, List.of(),
+                TIMEOUT_MILLIS, "", "native", "1.1");
+        Puppet earlier = new Puppet().hello(3);
+        TestServer.eventually(() -> server.workers.room() == 3);
+        CompletableFuture<Result> result = new CompletableFuture<>();
+        server.workers.call(check, result::complete);
+        assertThat(await(result).toString()).contains("Unknown", "upgrade them");
+
+        Puppet current = new Puppet();
+        current.to.onNext(WorkerFrame.newBuilder()
+                .setHello(WorkerHello.newBuilder().setName("current").setSlots(1).setClientVersion("1")).build());
+        earlier.ping(1);
+        TestServer.eventually(() -> server.workers.room() == 4);
+        server.workers.call(check, result::complete);
+        TestServer.eventually(() -> current.got.size() == 1);
+        assertThat(earlier.got).isEmpty();
+    }
+
+    @Test
     void aCallReachesTheWorkerAsItIsAndItsResultComesBack() throws Exception {
         Puppet puppet = new Puppet().hello(3);
         puppet.ping(1);

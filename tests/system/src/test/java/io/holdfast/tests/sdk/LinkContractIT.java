@@ -12,8 +12,10 @@ import io.holdfast.client.internal.link.LinkProvider;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.link.Preparation;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
+import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.components.FreePort;
 import io.holdfast.tests.process.Eventually;
@@ -50,6 +52,7 @@ class LinkContractIT {
     private static final String TOO_LARGE = "too_large";
     private static final String NOT_FOUND = "not_found";
     private static final String STOCK = "branch:stock";
+    private static final String CHECK = "branch:holdfast-commit@a";
     private static final AtomicInteger GIDS = new AtomicInteger();
     /** The link to the server comes first. */
     private static final List<Link> LINKS = new ArrayList<>();
@@ -100,7 +103,7 @@ class LinkContractIT {
     }
 
     @ParameterizedTest
-    @MethodSource({"transactions", "branches", "decisions", "queries"})
+    @MethodSource({"transactions", "branches", "decisions", "preparations", "queries"})
     void codeMessageAndStateAreEqual(Case contract) {
         List<Result> results = results(contract);
         assertThat(results).containsOnly(results.getFirst());
@@ -155,6 +158,39 @@ class LinkContractIT {
                 inTcc("bind to a malformed address", INVALID, (link, gid) -> link.bind(gid, "a", "stock")),
                 relay("Try", OK, "a", "yes"), relay("rejected Try", OK, "a", "no"),
                 relay("Try of an unregistered branch", INVALID, "b", "yes"));
+    }
+
+    static Stream<Case> preparations() {
+        Choice confirm = new Choice(Decision.CONFIRM, "", Map.of(), List.of(), LIMIT, LIMIT);
+        Registration joined = new Registration(List.of(branch("2.1", 0)), true, List.of(), LIMIT);
+        return Stream.of(inTcc("prepare", OK, (link, gid) -> prepare(link, gid, CHECK, MAX_RESULT)),
+                inTcc("prepare with too large a result", TOO_LARGE, (link, gid) -> prepare(link, gid, CHECK, MAX_RESULT + 1)),
+                inTcc("check without a fence", INVALID, (link, gid) -> prepare(link, gid, "branch:holdfast-commit", 0)),
+                inTcc("check at another branch", INVALID, (link, gid) -> prepare(link, gid, STOCK + "@a", 0)),
+                inTcc("prepare without a Try", "wrong_state", (link, gid) -> {
+                    link.register(gid, joined);
+                    return prepare(link, gid, CHECK, 0);
+                }),
+                inTcc("resolve before prepare", "mode_conflict", (link, gid) -> link.resolve(gid, confirm)),
+                prepared("repeated prepare", OK, (link, gid) -> prepare(link, gid, CHECK, 0)),
+                prepared("prepare by another owner", "wrong_state", (link, gid) -> prepare(link, gid, CHECK + "b", 0)),
+                prepared("find after prepare", OK, Link::find),
+                prepared("decide after prepare", "mode_conflict", (link, gid) -> link.decide(gid, confirm)),
+                prepared("register after prepare", "mode_conflict", (link, gid) -> link.register(gid, joined)),
+                prepared("resolve to confirm", OK, (link, gid) -> link.resolve(gid, confirm)),
+                prepared("resolve to cancel", OK, (link, gid) -> link.resolve(gid, Choice.cancel("no", LIMIT))));
+    }
+
+    private static Case prepared(String name, String expected, BiFunction<Link, String, Object> request) {
+        return inTcc(name, expected, (link, gid) -> {
+            assertThat(prepare(link, gid, CHECK, 0).isPrepared()).isTrue();
+            return request.apply(link, gid);
+        });
+    }
+
+    private static TransactionStatus prepare(Link link, String gid, String callback, int resultBytes) {
+        return link.prepare(gid,
+                new Preparation(callback, HOUR, Map.of("a", new byte[resultBytes]), List.of(), LIMIT, TraceContext.NONE));
     }
 
     static Stream<Case> decisions() {

@@ -8,6 +8,7 @@ import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Attributes.Label;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Payload;
@@ -41,6 +42,8 @@ final class RequestJson {
             "after");
     static final Set<String> REGISTER = Set.of("branches", "joined", "tried");
     static final Set<String> DECISION = Set.of("decision", "reason", "tryResults", "givenUp");
+    static final Set<String> PREPARE = Set.of("callback", "checkAfterMillis", "tryResults", "givenUp");
+    static final Set<String> RESOLVE = Set.of("decision", "reason");
     static final Set<String> HEARTBEAT = Set.of("gids");
     static final Set<String> OPERATOR = Set.of("reason", "actor", "confirmGid", "force");
     static final Set<String> BATCH = Set.of("filter", "gids", "dryRun", "reason", "actor", "confirmCount", "cursor");
@@ -152,16 +155,32 @@ final class RequestJson {
 
     static Command.Decide decision(String gid, byte[] bytes) {
         JsonBody body = JsonBody.parse(bytes, DECISION);
+        return new Command.Decide(gid, decision(body), body.text("reason"), tryResults(body), Command.CallChanges.NONE,
+                body.texts("givenUp"));
+    }
+
+    static Command.Prepare preparation(String gid, byte[] bytes) {
+        JsonBody body = JsonBody.parse(bytes, PREPARE);
+        Long afterMillis = body.number("checkAfterMillis", 1, Bounds.MAX_CHECK_AFTER_MILLIS);
+        return new Command.Prepare(gid,
+                new Callback(body.text("callback"), afterMillis == null ? Bounds.DEFAULT_CHECK_AFTER_MILLIS : afterMillis),
+                body.texts("givenUp"), tryResults(body));
+    }
+
+    static Decision decision(JsonBody body) {
         Decision decision = body.oneOf("decision", Decision.class, true);
         if (decision == null) {
             throw ApiProblem.field("decision", "missing", "confirm, cancel");
         }
+        return decision;
+    }
+
+    private static List<Command.TryResult> tryResults(JsonBody body) {
         List<Command.TryResult> results = new ArrayList<>();
         for (Map.Entry<String, JsonNode> entry : body.entries("tryResults")) {
             results.add(result("tryResults", entry));
         }
-        return new Command.Decide(gid, decision, body.text("reason"), results, Command.CallChanges.NONE,
-                body.texts("givenUp"));
+        return results;
     }
 
     static List<String> heartbeat(byte[] bytes) {

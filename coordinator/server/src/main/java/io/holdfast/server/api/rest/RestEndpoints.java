@@ -41,6 +41,8 @@ public final class RestEndpoints {
         endpoints.post("/api/v1/sagas", "beginSaga", on(handlers::beginSaga));
         endpoints.post(ONE + "/branches", "registerBranches", on(handlers::register));
         endpoints.post(ONE + "/decision", "decide", on(handlers::decide));
+        endpoints.post(ONE + "/prepare", "prepare_tcc", on(handlers::prepare));
+        endpoints.post(ONE + "/resolve", "resolve_tcc", on(handlers::resolve));
         endpoints.post(ONE + "/block", "blockGid", on(handlers::block));
         endpoints.post("/api/v1/heartbeats", "heartbeat", on(handlers::heartbeat));
         endpoints.post(ONE + "/operator/{action}", "operate", on(handlers::operate));

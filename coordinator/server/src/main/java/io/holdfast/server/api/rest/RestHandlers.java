@@ -72,6 +72,21 @@ final class RestHandlers {
                 done -> RestAnswers.state(done.transaction(), status(done)));
     }
 
+    CompletableFuture<AggregatedHttpResponse> prepare(RestRequest request) {
+        request.requireNoQuery();
+        return answer(request,
+                api.operations().prepare(request.coordinator(), RequestJson.preparation(request.gid(), request.body())),
+                done -> RestAnswers.ok(status(done)));
+    }
+
+    CompletableFuture<AggregatedHttpResponse> resolve(RestRequest request) {
+        request.requireNoQuery();
+        JsonBody body = JsonBody.parse(request.body(), RequestJson.RESOLVE);
+        return answer(request,
+                api.operations().resolve(request.coordinator(), request.gid(), RequestJson.decision(body), body.text("reason")),
+                done -> RestAnswers.state(done.transaction(), status(done)));
+    }
+
     CompletableFuture<AggregatedHttpResponse> block(RestRequest request) {
         request.requireNoQuery();
         return answer(request, api.operations().block(request.coordinator(), request.gid()), RestHandlers::begun);

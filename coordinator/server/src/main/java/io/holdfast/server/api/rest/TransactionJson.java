@@ -46,6 +46,9 @@ final class TransactionJson {
             json.put("decision", Names.of(decision));
         }
         putText(json, "reason", transaction.reason());
+        if (transaction.isPrepared()) {
+            json.put("prepared", true);
+        }
         return json.put("finished", transaction.state().isFinished());
     }
 

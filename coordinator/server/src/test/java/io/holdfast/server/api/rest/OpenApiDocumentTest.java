@@ -28,7 +28,7 @@ class OpenApiDocumentTest {
 
     private static final Set<String> REQUESTS = Set.of("BeginRequest", "SagaRequest", "CallPolicy", "Branch",
             "RegisterRequest", "SignInRequest",
-            "DecisionRequest", "HeartbeatRequest", "OperatorRequest", "OperatorBatchRequest", "OperatorFilter");
+            "DecisionRequest", "PrepareRequest", "ResolveRequest", "HeartbeatRequest", "OperatorRequest", "OperatorBatchRequest", "OperatorFilter");
 
     @Test
     void everyOperationOfTheDocumentIsServed() {
@@ -55,6 +55,8 @@ class OpenApiDocumentTest {
         assertThat(TestServer.CONTRACT.fields("Branch")).isEqualTo(sorted(RequestJson.BRANCH));
         assertThat(TestServer.CONTRACT.fields("RegisterRequest")).isEqualTo(sorted(RequestJson.REGISTER));
         assertThat(TestServer.CONTRACT.fields("DecisionRequest")).isEqualTo(sorted(RequestJson.DECISION));
+        assertThat(TestServer.CONTRACT.fields("PrepareRequest")).isEqualTo(sorted(RequestJson.PREPARE));
+        assertThat(TestServer.CONTRACT.fields("ResolveRequest")).isEqualTo(sorted(RequestJson.RESOLVE));
         assertThat(TestServer.CONTRACT.fields("HeartbeatRequest")).isEqualTo(sorted(RequestJson.HEARTBEAT));
         assertThat(TestServer.CONTRACT.fields("OperatorRequest")).isEqualTo(sorted(RequestJson.OPERATOR));
         assertThat(TestServer.CONTRACT.fields("OperatorBatchRequest")).isEqualTo(sorted(RequestJson.BATCH));
