@@ -1,5 +1,9 @@
 package io.holdfast.spring;
 
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import java.util.ArrayList;
+import org.springframework.transaction.support.TransactionSynchronization;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import org.junit.jupiter.api.Test;
 import com.zaxxer.hikari.HikariDataSource;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
@@ -365,4 +369,23 @@ assertThat(state()).isEqualTo(state);
             expect("0 70/0/30 [try, cancel, try, confirm]");
         });
     }
+
+@Test
+void aRequestFromACommitCallbackCannotReserve() {
+run(() -> {
+List<Boolean> carriesHeader = new ArrayList<>();
+shop.order(() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+@Override
+public void beforeCommit(boolean isReadOnly) {
+carriesHeader.add(OutgoingRequest.begin() != null);
+}
+
+@Override
+public void afterCommit() {
+carriesHeader.add(OutgoingRequest.begin() != null);
+}
+}));
+assertThat(carriesHeader).containsExactly(true, false);
+});
+}
 }

@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import jakarta.persistence.Version;
 import org.junit.jupiter.api.Test;
 import io.holdfast.api.RejectedException;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -17,15 +18,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.LockModeType;
 import org.springframework.transaction.annotation.Transactional;
-/** A caller and its local Try share a database transaction, but no entities. */
+/** A caller and its local Try share a database transaction, and its session. */
 class TransactionalJpaCallerTest extends JpaApplication {
 
-    @Entity(name = "Article")
+    static final int BY_QUERY = 7;
+
+@Entity(name = "Article")
     static class Article {
         @Id
         public long id = 1;
         public int free = 100;
         public int sold;
+@Version
+public int version;
         public String note = "";
     }
 
@@ -43,7 +48,11 @@ class TransactionalJpaCallerTest extends JpaApplication {
         @Override
         @Transactional
         public void hold(int amount) {
-            Article article = locked();
+            if (amount == BY_QUERY) {
+entities.createQuery("update Article set free = free - 7").executeUpdate();
+return;
+}
+Article article = locked();
             article.free -= amount;
             if (article.free < 0) {
                 throw new RejectedException("sold out");
@@ -73,12 +82,21 @@ class TransactionalJpaCallerTest extends JpaApplication {
                     EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
                     TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(factory.createEntityManager()));
 
-                    shop.order(() -> {
-                        Article article = entities.find(Article.class, 1L);
-                        other.update("update Article set free = 90");
-                        articles.hold(30);
-                        article.note = "ordered";
-                    });
+                    assertThatThrownBy(() -> shop.order(() -> {
+entities.find(Article.class, 1L);
+other.update("update Article set free = 90, version = version + 1");
+articles.hold(30);
+})).hasStackTraceContaining("OptimisticLock");
+assertThatThrownBy(() -> shop.order(() -> {
+Article article = entities.find(Article.class, 1L);
+articles.hold(BY_QUERY);
+article.note = "stale";
+})).hasMessageContaining("before a Try updated");
+shop.order(() -> {
+Article article = entities.find(Article.class, 1L);
+articles.hold(30);
+article.note = "ordered";
+});
                     shop.local(() -> entities.find(Article.class, 1L).note += " and seen");
                     assertThatThrownBy(() -> shop.order(() -> {
                         entities.find(Article.class, 1L).note = "rejected";

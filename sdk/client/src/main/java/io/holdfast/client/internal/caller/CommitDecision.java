@@ -29,20 +29,23 @@ import org.jspecify.annotations.Nullable;
  * Makes the commit of the caller's database transaction the decision of a TCC (ADR 0027). The marker row is the only authority: this class
  * reports what it knows about that row, and leaves every doubt to the commit check. For the thread of the caller.
  */
-final class CommitDecision implements LocalTransaction.Member {
+public final class CommitDecision implements LocalTransaction.Member {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommitDecision.class);
 
     /** How long the coordinator waits for the report before it checks the marker. */
     private static final Duration CHECK_AFTER = Duration.ofSeconds(2);
 
-    private final ClientRuntime client;
+    private static final ThreadLocal<@Nullable CommitDecision> COMMITTING = new ThreadLocal<>();
+
+private final ClientRuntime client;
     private final OpenTransaction transaction;
     private final LocalTransaction local;
     private final Duration wait;
     private final String gid;
 
     private @Nullable Marked marked;
+private @Nullable CommitDecision outer;
     private @Nullable RuntimeException veto;
     private Progress progress = Progress.NOT_OWNED;
 
@@ -151,7 +154,21 @@ final class CommitDecision implements LocalTransaction.Member {
         return veto != null;
     }
 
-    @Override
+    /** The transaction whose body has ended, and whose commit callbacks this thread runs. Their requests must not reserve independently. */
+public static @Nullable OpenTransaction committingHere() {
+CommitDecision decision = COMMITTING.get();
+return decision != null && decision.local.isCurrent() ? decision.transaction : null;
+}
+
+@Override
+public void committing() {
+if (committingHere() == null) {
+outer = COMMITTING.get();
+COMMITTING.set(this);
+}
+}
+
+@Override
     public void verify() {
         if (veto != null) {
             throw veto;
@@ -191,7 +208,10 @@ final class CommitDecision implements LocalTransaction.Member {
 
     @Override
     public void ended(Ending ending) {
-        Marked known = marked;
+        if (equals(COMMITTING.get())) {
+COMMITTING.set(outer);
+}
+Marked known = marked;
         if (known == null) {
             return;
         }

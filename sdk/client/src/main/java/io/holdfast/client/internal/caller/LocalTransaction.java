@@ -24,7 +24,11 @@ public interface LocalTransaction {
             return false;
         }
 
-        /** Called after the last statement of the application. An exception rolls the transaction back. */
+        /** Called before the callbacks of the commit. */
+default void committing() {
+}
+
+/** Called after the last statement of the application. An exception rolls the transaction back. */
         default void verify() {
         }
 

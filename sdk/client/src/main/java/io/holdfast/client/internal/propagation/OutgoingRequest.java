@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.propagation;
 
+import io.holdfast.client.internal.caller.CommitDecision;
 import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.OpenTransaction;
@@ -43,7 +44,7 @@ public final class OutgoingRequest {
     /** Whether {@link #begin()} may return a request on this thread. */
     public static boolean isPossible() {
         return Capture.isRunning() || (Scope.bound() == null
-                ? Strays.origin() != null
+                ? unjoinable() != null
                 : Scope.bound() instanceof BodyScope body && body.sendsHeader());
     }
 
@@ -66,7 +67,7 @@ public final class OutgoingRequest {
      */
     public static @Nullable OutgoingRequest begin(@Nullable Object scope) {
         if (scope == null) {
-            OpenTransaction origin = Strays.origin();
+            OpenTransaction origin = unjoinable();
             return origin == null ? null : origin.expiredRequest();
         }
         return scope instanceof BodyScope body ? body.request() : null;
@@ -125,5 +126,11 @@ public final class OutgoingRequest {
         if (!header.remaining().isZero()) {
             transaction.abandon(header.path());
         }
+    }
+
+    /** A transaction for which this thread works without being able to join it. */
+    private static @Nullable OpenTransaction unjoinable() {
+        OpenTransaction committing = CommitDecision.committingHere();
+        return committing != null ? committing : Strays.origin();
     }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.instrumentation;
 
+import io.holdfast.spring.internal.transaction.LocalTry;
+import io.holdfast.spring.internal.transaction.CalledTransactions;
 import org.apache.ibatis.session.Configuration;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
@@ -32,12 +34,17 @@ public final class BodyWritesOfMyBatis implements BeanPostProcessor {
 
         @Override
         public Object plugin(Object target) {
-            return StatementChecks.areNeeded() ? Interceptor.super.plugin(target) : target;
+            return StatementChecks.areNeeded() || LocalTry.isJoining() ? Interceptor.super.plugin(target) : target;
         }
 
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
-            StatementChecks.run(((StatementHandler) invocation.getTarget()).getBoundSql().getSql(), CurrentScope.isDecidedHere()
+            String sql = ((StatementHandler) invocation.getTarget()).getBoundSql().getSql();
+if (LocalTry.isJoining()) {
+// The session of the caller keeps a connection that the fence does not observe.
+CalledTransactions.beforeStatement(sql);
+}
+StatementChecks.run(sql, CurrentScope.isDecidedHere()
 && DatabaseTransaction.decidesWritesTo(configuration.getEnvironment().getDataSource()));
             return invocation.proceed();
         }

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.instrumentation;
 
+import io.holdfast.spring.internal.transaction.LocalTry;
 import io.holdfast.spring.internal.jpa.EntityState;
 import io.holdfast.spring.internal.jpa.StoredCopies;
 import io.holdfast.spring.internal.transaction.VerifiedTransactions;
@@ -48,7 +49,7 @@ final class LateLocks implements FlushEntityEventListener {
     public void onFlushEntity(FlushEntityEvent event) {
         EntityEntry entry = event.getEntityEntry();
         if (VerifiedTransactions.isRunning() && isLocked(entry) && EntityState.isLoaded(entry)
-                && current().add(event.getEntity())) {
+                && !LocalTry.isLockedByCaller(event.getEntity()) && current().add(event.getEntity())) {
             requireCurrent(entry, event.getSession());
         }
     }

@@ -1,5 +1,9 @@
 package io.holdfast.spring.internal.jpa;
 
+import java.util.Collections;
+import org.hibernate.LockMode;
+import java.util.Set;
+import java.util.IdentityHashMap;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceException;
 import java.util.Collection;
@@ -51,5 +55,16 @@ public final class OpenSessions {
                 .map(holder -> ((EntityManagerHolder) holder).getEntityManager()).filter(EntityManager::isOpen)
                 .map(EntityManager::getDelegate).filter(SharedSessionContractImplementor.class::isInstance)
                 .map(SharedSessionContractImplementor.class::cast).toList();
+    }
+
+    /** The entities of this thread's sessions whose rows are locked. */
+    public static Set<Object> lockedEntities() {
+        Set<Object> locked = Collections.newSetFromMap(new IdentityHashMap<>());
+        ofThread().forEach(session -> StaleEntities.loadedBy(session).forEach((entity, entry) -> {
+            if (entry.getLockMode().greaterThan(LockMode.OPTIMISTIC_FORCE_INCREMENT)) {
+                locked.add(entity);
+            }
+        }));
+        return locked;
     }
 }

@@ -1,7 +1,5 @@
 package io.holdfast.spring.internal.jpa;
 
-import org.hibernate.type.CollectionType;
-import java.util.function.Predicate;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityNotFoundException;
 import jakarta.persistence.PersistenceException;
@@ -44,28 +42,7 @@ public final class StaleEntities {
         sessions(resources).forEach(manager -> reload(manager, false));
     }
 
-    /** Reloads the entities of some tables in the open transaction, which has no unsaved changes. */
-public static void reloadTables(Predicate<String> isWritten) {
-for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
-List<Loaded> loaded = loadedBy(session).entrySet().stream()
-.filter(one -> tablesOf(one.getValue().getPersister(), session).anyMatch(isWritten))
-.map(one -> new Loaded(one.getKey(), one.getValue())).toList();
-if (session.isTransactionInProgress() && !loaded.isEmpty()) {
-try (StoredCopies other = new StoredCopies(session)) {
-reload(loaded, (Session) session, session, other, null);
-}
-}
-}
-}
-
-/** Including those of its collections. */
-private static Stream<String> tablesOf(EntityPersister persister, SharedSessionContractImplementor session) {
-return Stream.concat(Stream.of(persister.getPropertySpaces()), Stream.of(persister.getPropertyTypes())
-.filter(CollectionType.class::isInstance).flatMap(type -> Stream.of(session.getFactory().getMappingMetamodel()
-.getCollectionDescriptor(((CollectionType) type).getRole()).getCollectionSpaces())));
-}
-
-/** Whether a session has loaded entities. */
+    /** Whether a session has loaded entities. */
     public static boolean arePossible(Collection<Object> resources) {
         return sessions(resources).stream().anyMatch(manager -> manager.getDelegate() instanceof Session session
                 && session.getStatistics().getEntityCount() > 0);

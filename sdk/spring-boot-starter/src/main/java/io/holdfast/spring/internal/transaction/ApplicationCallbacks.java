@@ -20,7 +20,7 @@ final class ApplicationCallbacks {
             "org.springframework.orm.", "org.springframework.transaction.support.");
     private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class,
             MyBatisBatches.class, MyBatisCaches.class, SpringCaches.class, CalledTransactions.class,
-            FailedCommits.class, DatabaseTransaction.class, UncommittedTables.class, ListenerWrites.class,
+            FailedCommits.class, DatabaseTransaction.class, JoiningTransactions.class, UncommittedTables.class, ListenerWrites.class,
             OtherDatabases.class, VerifiedTransactions.class, VersionConflicts.class);
 
     private ApplicationCallbacks() {

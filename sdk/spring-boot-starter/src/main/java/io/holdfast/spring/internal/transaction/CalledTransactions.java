@@ -117,7 +117,7 @@ public final class CalledTransactions implements AutoCloseable {
     }
 
     /** For a statement that bypasses Hibernate. */
-    static void beforeStatement(String sql) {
+    public static void beforeStatement(String sql) {
         CalledTransactions calls = CURRENT.get();
         if (calls != null && calls.stage == Stage.OPEN) {
             if (calls.templateOfEntities != null && !calls.isInCall) {

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import java.util.function.Consumer;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.propagation.CurrentScope;
@@ -63,7 +64,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     /** Whether the transactions of a manager can be followed. */
     static boolean isPossible(TransactionManager manager) {
         DataSource database = TransactionGuard.databaseOf(manager);
-        return database != null && !(database instanceof SmartDataSource);
+        return database != null && !(database instanceof SmartDataSource) && manager instanceof AbstractPlatformTransactionManager known
+&& known.getTransactionSynchronization() != AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER;
     }
 
     static void begun(PlatformTransactionManager manager, TransactionStatus status, boolean checksWrites) {
@@ -238,6 +240,11 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     }
 
     @Override
+public void beforeCommit(boolean isReadOnly) {
+members.forEach(Member::committing);
+}
+
+@Override
     public void beforeCompletion() {
         if (!members.isEmpty()) {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {

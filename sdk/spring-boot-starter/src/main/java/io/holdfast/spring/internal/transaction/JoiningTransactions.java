@@ -1,9 +1,11 @@
 package io.holdfast.spring.internal.transaction;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.ArrayList;
+import io.holdfast.spring.internal.jpa.BypassedEntities;
 import org.springframework.transaction.annotation.Isolation;
 import io.holdfast.client.internal.caller.LocalTransaction.Ending;
-import io.holdfast.spring.internal.jpa.StaleEntities;
-import io.holdfast.spring.internal.jpa.TrySessions;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.fence.internal.SqlErrors;
@@ -23,14 +25,13 @@ import org.springframework.transaction.TransactionDefinition;
 import java.util.stream.Stream;
 import java.util.Objects;
 import java.util.Set;
-import java.util.HashSet;
 import java.util.List;
 import java.sql.SQLException;
 import org.slf4j.LoggerFactory;
 import org.jspecify.annotations.Nullable;
 /**
- * Runs one Try on the connection of its caller. The Try still has its own JPA and MyBatis sessions and its own callbacks before the commit,
- * so it sees no cached rows. Its commit takes effect with that of the caller, and its failure fails the caller. For the thread of the caller.
+ * Runs one Try on the connection and in the ORM sessions of its caller. Its callbacks before the commit run when it returns. Its commit
+ * takes effect with that of the caller, and its failure fails the caller. For the thread of the caller.
  */
 @SuppressWarnings("serial") // never serialized
 final class JoiningTransactions extends AbstractPlatformTransactionManager implements CallObserver {
@@ -38,13 +39,12 @@ final class JoiningTransactions extends AbstractPlatformTransactionManager imple
     private final DatabaseTransaction caller;
     private final TransactionalFence fence;
 
-    /** The words of the statements that may have changed rows. */
-    private final Set<String> written = new HashSet<>();
+    /** Spring unbinds them while the synchronizations of the caller are suspended. */
+private final Map<Object, Object> mapperSessions = new HashMap<>();
 
-    private @Nullable TrySessions sessions;
     private @Nullable EarlySnapshot snapshot;
     private @Nullable Throwable failure;
-    private List<TransactionSynchronization> callbacks = List.of();
+    private final List<TransactionSynchronization> callbacks = new ArrayList<>();
     private boolean hasStatements;
 
     JoiningTransactions(DatabaseTransaction caller, TransactionalFence fence) {
@@ -73,10 +73,16 @@ final class JoiningTransactions extends AbstractPlatformTransactionManager imple
         snapshot = level == TransactionDefinition.ISOLATION_REPEATABLE_READ
                 ? EarlySnapshot.ofCaller(JoiningTransactions::staleSnapshot)
                 : null;
-        return level;
+        TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
+if (isOfMyBatis(resource)) {
+mapperSessions.put(key, resource);
+}
+});
+clearMapperCaches();
+return level;
     }
 
-    static RuntimeException staleSnapshot() {
+    private static RuntimeException staleSnapshot() {
 return new IllegalStateException("this Try runs a query after a lock or write, and would read the older snapshot of its"
 + " caller's transaction. Use @Transactional(isolation = Isolation.READ_COMMITTED) on the caller");
 }
@@ -104,22 +110,23 @@ void failed(Throwable cause) {
         }
     }
 
-    /** The caller would otherwise read the old values, and write them back. */
-    void refreshCaller() {
-        if (Library.MYBATIS_SPRING.isPresent()) {
-            MyBatisCaches.clearSessions();
-        }
-        if (Library.HIBERNATE.isPresent() && !written.isEmpty()) {
-            StaleEntities.reloadTables(table -> written.contains("call") || written.contains(SqlText.tableName(table)));
-        }
-    }
+    private static boolean isOfMyBatis(Object value) {
+return value.getClass().getName().startsWith("org.mybatis.");
+}
 
-    @Override
+private static void clearMapperCaches() {
+if (Library.MYBATIS_SPRING.isPresent()) {
+MyBatisCaches.clearSessions();
+}
+}
+
+@Override
     public void beforeStatement(String sql) {
         hasStatements = true;
-        if (SqlText.mayChangeData(sql)) {
-            written.addAll(SqlText.words(sql));
-        }
+        if (Library.HIBERNATE.isPresent() && SqlText.mayChangeExistingRows(sql)) {
+Set<String> words = SqlText.words(sql);
+BypassedEntities.beforeUpdate(table -> words.contains("call") || words.contains(SqlText.tableName(table)), caller);
+}
         if (snapshot != null) {
             snapshot.beforeStatement(sql);
         }
@@ -144,14 +151,23 @@ void failed(Throwable cause) {
 
     @Override
     protected void doBegin(Object transaction, TransactionDefinition definition) {
-        sessions = Library.HIBERNATE.isPresent() ? TrySessions.open() : null;
-    }
+        mapperSessions.forEach(TransactionSynchronizationManager::bindResource);
+}
+
+/** A MyBatis session that the Try has opened passes to the caller. Its commit would publish uncommitted rows to the shared cache. */
+@Override
+protected void prepareForCommit(DefaultTransactionStatus status) {
+caller.runQueued();
+List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations();
+TransactionSynchronizationManager.clearSynchronization();
+TransactionSynchronizationManager.initSynchronization();
+all.stream().filter(JoiningTransactions::isOfMyBatis).forEach(callbacks::add);
+all.stream().filter(callback -> !isOfMyBatis(callback)).forEach(TransactionSynchronizationManager::registerSynchronization);
+}
 
     @Override
     protected void doCommit(DefaultTransactionStatus status) {
-        if (sessions != null) {
-            sessions.complete();
-        }
+        caller.runQueued();
         TransactionContext branch = TransactionContext.current();
         Completion completion = new Completion(new BranchCall(branch.gid(), branch.branch(), Operation.TRY));
         caller.enlist(completion);
@@ -165,22 +181,20 @@ void failed(Throwable cause) {
 
     /** The remaining callbacks follow the real end of the transaction. */
     private void handOver(Completion completion) {
-        callbacks = Objects.requireNonNull(ThreadResources.suspendSynchronizations()).stream()
-                .<TransactionSynchronization>map(callback -> new Deferred(callback, completion)).toList();
+        Objects.requireNonNull(ThreadResources.suspendSynchronizations()).forEach(callback -> callbacks.add(new Deferred(callback, completion)));
         TransactionSynchronizationManager.initSynchronization();
     }
 
     @Override
     protected void doCleanupAfterCompletion(Object transaction) {
-        if (sessions != null) {
-            sessions.close();
-        }
+        clearMapperCaches();
+mapperSessions.keySet().forEach(TransactionSynchronizationManager::unbindResourceIfPossible);
     }
 
     /** Called when the synchronizations of the caller are active again. */
     void registerCallbacks() {
         callbacks.forEach(TransactionSynchronizationManager::registerSynchronization);
-        callbacks = List.of();
+        callbacks.clear();
     }
 
     /** What becomes of the Try in the rest of the transaction. */

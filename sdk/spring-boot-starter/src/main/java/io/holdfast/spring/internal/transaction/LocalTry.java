@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.transaction;
 
+import java.util.Set;
+import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jdbc.ReadingConnection;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
 import io.holdfast.fence.internal.routing.Routes;
@@ -28,6 +30,7 @@ public final class LocalTry {
     private final Map<DataSource, ConnectionHolder> held = new LinkedHashMap<>();
     private @Nullable JoiningTransactions joining;
     private boolean isOnOtherTarget;
+private Set<Object> lockedByCaller = Set.of();
 
     private LocalTry(Fence fence) {
         this.fence = fence;
@@ -68,13 +71,11 @@ public final class LocalTry {
             throw secondConnection("it cannot tell which database " + database.getClass().getName() + " selects",
                     "Use a pool or a bean of AbstractRoutingDataSource as the data source");
         }
-        JoiningTransactions transactions = new JoiningTransactions(caller, local);
-        joining = transactions;
-        return caller.runBranch(() -> {
-            T result = work.call();
-            transactions.refreshCaller();
-            return result;
-        });
+        joining = new JoiningTransactions(caller, local);
+return caller.runBranch(() -> {
+lockedByCaller = Library.HIBERNATE.isPresent() ? OpenSessions.lockedEntities() : Set.of();
+return work.call();
+});
     }
 
     private boolean isHeld(DataSource database) {
@@ -121,7 +122,18 @@ public final class LocalTry {
         return joins ? call.joining : null;
     }
 
-    /** Called before a manager takes a connection. */
+    /** Whether the Try of this thread shares the transaction and the sessions of its caller. */
+public static boolean isJoining() {
+LocalTry call = CURRENT.get();
+return call != null && call.joining != null && !call.isOnOtherTarget;
+}
+
+public static boolean isLockedByCaller(Object entity) {
+LocalTry call = CURRENT.get();
+return call != null && call.lockedByCaller.contains(entity);
+}
+
+/** Called before a manager takes a connection. */
     static void requireOtherPool(@Nullable DataSource database) {
         LocalTry call = CURRENT.get();
         

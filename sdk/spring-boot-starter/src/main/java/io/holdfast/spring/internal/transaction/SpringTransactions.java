@@ -134,15 +134,13 @@ PlatformTransactionManager chosen = isPrepared
                 ? manager
                 : Objects.requireNonNullElse(declared.manager(), manager);
         definition.setIsolationLevel(isolation.levelFor(declared, chosen, definition));
-        return run(chosen, declared, definition, Stream.ofNullable(isolation.isRepeatableRead(definition)
-? declared.calledIsolation().watchSnapshot(isolation.canChangeLevel()) : null), body);
+        return run(chosen, declared, definition, isolation.isRepeatableRead(definition) ? declared.calledIsolation().watchSnapshot(isolation.canChangeLevel()) : null, body);
 }
 
 private <T> T inCaller(JoiningTransactions joining, DeclaredTransaction declared, DefaultTransactionDefinition definition, Body<T> body) throws Exception {
 definition.setIsolationLevel(joining.admit(declared, isolation));
 try {
-return run(joining, declared, definition, Stream.of(joining, isolation.isRepeatableRead(definition) && !declared.isTransactional()
-? new EarlySnapshot(JoiningTransactions::staleSnapshot) : null), body);
+return run(joining, declared, definition, joining, body);
 } catch (Throwable e) {
 joining.failed(e);
 throw e;
@@ -152,12 +150,12 @@ joining.registerCallbacks();
 }
 
 @SuppressWarnings("try") // the other databases stay closed while the body runs
-private <T> T run(PlatformTransactionManager chosen, DeclaredTransaction declared, TransactionDefinition definition, Stream<@Nullable CallObserver> ofIsolation, Body<T> body) throws Exception {
+private <T> T run(PlatformTransactionManager chosen, DeclaredTransaction declared, TransactionDefinition definition, @Nullable CallObserver ofIsolation, Body<T> body) throws Exception {
         TransactionStatus transaction = chosen.getTransaction(definition);
         try (OtherDatabases closed = OtherDatabases.closed(database, others(),
                 declared.requiresAtomicity() ? SecondTransaction.REFUSED_IN_OPERATION : second);
                 CalledTransactions calls = CalledTransactions.open(observers(declared, ofIsolation),
-                        declared.isTransactional())) {
+                        declared.isTransactional() || chosen instanceof JoiningTransactions)) {
             MyBatisCaches.register(isPrepared);
             MyBatisBatches.register();
             VersionConflicts.register();
@@ -187,11 +185,11 @@ private <T> T run(PlatformTransactionManager chosen, DeclaredTransaction declare
         }
     }
 
-    private List<CallObserver> observers(DeclaredTransaction declared, Stream<@Nullable CallObserver> ofIsolation) {
-return Stream.concat(ofIsolation, Stream.<@Nullable CallObserver>of(
+    private List<CallObserver> observers(DeclaredTransaction declared, @Nullable CallObserver ofIsolation) {
+return Stream.<@Nullable CallObserver>of(ofIsolation,
                         declared.isTransactional() ? null : UncommittedTables.register(),
                         checksLocks ? new ReleasedSessionLocks() : null,
-                        partitions == null ? null : partitions.observer()))
+                        partitions == null ? null : partitions.observer())
                 .<CallObserver>flatMap(Stream::ofNullable).toList();
     }
 
