@@ -26,6 +26,10 @@ if ! command -v mvn >/dev/null; then
     echo "release: Maven 3.8 or newer is needed to build, but mvn is not on the PATH" >&2
     exit 3
 fi
+if [ "$(uname -s)" != Linux ] || [[ $(tar --version 2>/dev/null) != *"GNU tar"* ]]; then
+    echo "release: building the archives requires Linux and GNU tar; on this system, run ./holdfast from the source tree" >&2
+    exit 3
+fi
 
 commit=$(git -C "$root" describe --always --dirty --abbrev=12 --exclude='*' 2>/dev/null || true)
 when=$(git -C "$root" log -1 --format=%cI 2>/dev/null || date -Is)

@@ -10,9 +10,11 @@
 # half as long again.
 # Shared memory for jps and jstat: Java writes to it in each pause, and waits if the disk is busy with it. jcmd PID works without it.
 java_options="-XX:FreqInlineSize=100 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=1500
-    -XX:+UseCompactObjectHeaders -XX:+UseTransparentHugePages -XX:+ExitOnOutOfMemoryError
+    -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError
     -XX:MaxTenuringThreshold=1 -XX:+PerfDisableSharedMem -Xlog:pagesize=off
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
+# On other systems, Java does not know this option and would refuse to start.
+[ "$(uname -s)" != Linux ] || java_options="$java_options -XX:+UseTransparentHugePages"
 
 # In the same order on every machine, because a start-up cache is valid for one class path only.
 classpath=$(LC_ALL=C && export LC_ALL && printf ':%s' "$home"/lib/*.jar)

@@ -98,6 +98,7 @@ public final class Holdfast implements Runnable {
         commands.put("bench", () -> ToolCommands.load("bench", "io.holdfast.bench.BenchCommand"));
         commands.put("sim", () -> ToolCommands.load("sim", "io.holdfast.simulator.SimCommand"));
         commands.put("test", () -> new TestCommand());
+        commands.put("install-libraries", () -> new InstallLibrariesCommand());
         commands.put("release", () -> new ReleaseCommand());
         commands.put("completion", () -> new CompletionCommand());
         commands.put("help", () -> new HelpCommand());

@@ -93,6 +93,49 @@ class LauncherIT {
     }
 
     @Test
+    void hugePagesAreRequestedOnlyOnLinux() throws Exception {
+        script(tools.resolve("uname"), "echo Darwin");
+        assertThat(run("--version").text()).contains("[--version]").doesNotContain("HugePages");
+    }
+
+    @Test
+    void librariesAreInstalledWithoutBuildingTheServer() throws Exception {
+        Files.writeString(tree.resolve("pom.xml"), "  <version>1.2</version>\n");
+        assertThat(run("install-libraries").text()).contains("io.holdfast:holdfast-spring-boot-starter:1.2 ");
+        assertThat(mavenCalls()).singleElement().asString().contains("-Dlibraries", "install", "javadoc.skip=true");
+        assertThat(run("install-libraries", "--javadoc").exitCode()).isZero();
+        assertThat(mavenCalls().getLast()).contains("javadoc.skip=false");
+    }
+
+    @Test
+    void failedInstallationIsReported() throws Exception {
+        Result failed = finish(start(Map.of("MAVEN_EXIT", "1"), tree.resolve("holdfast"), "install-libraries"));
+        assertThat(failed.exitCode()).isEqualTo(1);
+        assertThat(failed.text()).contains("the build failed").doesNotContain("Installed");
+        Result unknown = run("install-libraries", "--docs");
+        assertThat(unknown.exitCode()).isEqualTo(2);
+        assertThat(unknown.text()).contains("unknown option --docs", "[--javadoc]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Library/Java/JavaVirtualMachines/new.jdk/Contents/Home", ".gradle/jdks/new", ".jdks/new"})
+    void jdkIsFoundInTheHomeDirectory(String location) throws Exception {
+        Path jdk = tree.resolve(location);
+        Files.createDirectories(jdk.getParent());
+        Files.move(temporary.resolve("jdk"), jdk);
+        assertThat(finish(start(Map.of("HOME", tree.toString()), tree.resolve(DIST + "/bin/find-java"))).text())
+                .isEqualTo(jdk + "\n");
+    }
+
+    @Test
+    void jdkIsFoundThroughLinksOnThePath() throws Exception {
+        Path alternative = Files.createSymbolicLink(tree.resolve("javac"), Path.of("../jdk/bin/javac"));
+        Files.createSymbolicLink(tools.resolve("javac"), alternative);
+        assertThat(finish(start(Map.of("JAVA_HOME", ""), tree.resolve(DIST + "/bin/find-java"))).text())
+                .isEqualTo(temporary.toRealPath().resolve("jdk") + "\n");
+    }
+
+    @Test
     void aBuildWithoutACacheSaysSoAndStarts() throws Exception {
         Files.writeString(tree.resolve("tools/cli/src/main/dist/bin/make-startup-cache"), "exit 1\n");
         Result first = run("--version");
@@ -115,11 +158,15 @@ class LauncherIT {
         assertThat(run("--version").text()).contains("building");
     }
 
-    @Test
-    void twoFirstStartsAtOnceBuildOnce() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"flock", "perl"})
+    void twoFirstStartsAtOnceBuildOnce(String lockTool) throws Exception {
+        for (String tool : List.of("dirname", "find", "mkdir", "mktemp", "cp", "mv", "rm", "uname", lockTool)) {
+            Files.createSymbolicLink(tools.resolve(tool), whereIs(tool));
+        }
         List<Process> launchers = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            launchers.add(start(Map.of(), tree.resolve("holdfast"), "--version"));
+            launchers.add(start(Map.of("PATH", tools.toString()), tree.resolve("holdfast"), "--version"));
         }
         for (Process launcher : launchers) {
             assertThat(finish(launcher).exitCode()).isZero();
