@@ -30,6 +30,9 @@ public @interface Branch {
     /** The branch name, which must be the same in every service: up to 64 characters from {@code a-z 0-9 . -}, starting with a letter. */
     String value();
 
-    /** The timeout of each call, for example {@code 500ms}, {@code 3s} or {@code 2m}. */
+    /**
+     * The timeout of each call, for example {@code 500ms}, {@code 10s} or {@code 2m}. The setting {@code holdfast.branches.NAME.timeout}
+     * overrides it, and {@code holdfast.timeout} replaces the default value.
+     */
     String timeout() default "3s";
 }

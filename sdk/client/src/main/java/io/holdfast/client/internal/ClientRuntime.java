@@ -485,7 +485,8 @@ public final class ClientRuntime extends Client {
     public <B> B offer(Class<B> contract, B participant, Fence fence, ParticipantAdvice advice) {
         Offer offer = new Offer(Contract.of(contract), participant, advice, fence,
                 access(nameOf(contract), fence),
-                watchers.of(nameOf(contract), link.deliveries()), link, tracing);
+                watchers.of(nameOf(contract), link.deliveries()), link, tracing,
+                settings.timeouts().of(Contract.of(contract)));
         Offer before = offers.putIfAbsent(offer.branch(), offer);
         if (before != null) {
             throw new IllegalArgumentException("branch " + offer.branch() + " has two participants: "

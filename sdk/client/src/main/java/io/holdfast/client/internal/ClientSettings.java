@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * @param name     of the service
  */
 public record ClientSettings(String server, Duration deadline, Duration waiting, @Nullable String token,
-        Map<String, String> urls, String name) {
+        Map<String, String> urls, String name, BranchTimeouts timeouts) {
 
     static final String DEFAULT_SERVER = "http://127.0.0.1:36789";
     private static final String PREFIX = "holdfast.";
     private static final String BRANCHES = PREFIX + "branches.";
     private static final String URL = ".url";
     private static final Set<String> KNOWN = Set.of("server", "data", "name", "token", "ca", "deadline", "wait",
-            "slots", "fence.table", "fence.create", "fence.keep", "redis.log");
+            "timeout", "slots", "fence.table", "fence.create", "fence.keep", "redis.log");
 
     /** @throws IllegalArgumentException if a setting is unknown or wrong */
     static ClientSettings of(Map<String, String> settings) {
@@ -34,7 +34,8 @@ public record ClientSettings(String server, Duration deadline, Duration waiting,
             if (!isKnown(key)) {
                 throw new IllegalArgumentException("unknown setting " + key + "; allowed: " + PREFIX
                         + String.join(", " + PREFIX, new TreeSet<>(KNOWN))
-                        + ", holdfast.branches.NAME.url, holdfast.branches.NAME.fence; with Spring also"
+                        + ", holdfast.branches.NAME.url, holdfast.branches.NAME.fence, holdfast.branches.NAME.timeout;"
+                        + " with Spring also"
                         + " holdfast.checks, holdfast.http.path, holdfast.http.token, holdfast.branches.NAME.thread-locals");
             }
         }
@@ -43,7 +44,7 @@ public record ClientSettings(String server, Duration deadline, Duration waiting,
                 Durations.parse("holdfast.deadline", settings.getOrDefault("holdfast.deadline", "30s")),
                 Durations.parse("holdfast.wait", settings.getOrDefault("holdfast.wait", "1s")),
                 token.isEmpty() ? null : token, urls(settings),
-                settings.getOrDefault("holdfast.name", "application").strip());
+                settings.getOrDefault("holdfast.name", "application").strip(), new BranchTimeouts(settings));
     }
 
     private static Map<String, String> urls(Map<String, String> settings) {
@@ -64,6 +65,6 @@ public record ClientSettings(String server, Duration deadline, Duration waiting,
     static boolean isKnown(String key) {
         String name = key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : "";
         return KNOWN.contains(name)
-                || name.startsWith("branches.") && (name.endsWith(URL) || name.endsWith(".fence"));
+                || name.startsWith("branches.") && (name.endsWith(URL) || name.endsWith(".fence") || name.endsWith(BranchTimeouts.SUFFIX));
     }
 }

@@ -294,7 +294,7 @@ public Surroundings surroundings() {
         if (!hasBegun) {
             synchronized (beginning) {
                 if (!hasBegun) {
-                    return begin(branches);
+                    return begin(branches, client.settings().timeouts().ofTcc(planned.stream().map(Planned::contract)));
                 }
             }
         }
@@ -305,7 +305,7 @@ public Surroundings surroundings() {
         return all.isEmpty() || registerMore(all);
     }
 
-    private boolean begin(List<NewBranch> planned) {
+    private boolean begin(List<NewBranch> planned, Duration callTimeout) {
         List<NewBranch> branches = planned;
         Map<String, String> labels = terms.labels();
         String attempt = "";
@@ -322,7 +322,7 @@ public Surroundings surroundings() {
         }
         try {
             boolean isNew = client.link().begin(new NewTransaction(gid, false, terms.deadline(), labels, branches,
-                    terms.limit()).traced(trace.context(), trace.parentGid())).changed();
+                    terms.limit()).withCallTimeout(callTimeout).traced(trace.context(), trace.parentGid())).changed();
             // The answer to an earlier send of this request may have been lost. Without a name no other attempt has this gid.
             boolean isFirst = isNew || !terms.isNamed()
                     || !attempt.isEmpty() && attempt.equals(firstAttempt(planned.size()));

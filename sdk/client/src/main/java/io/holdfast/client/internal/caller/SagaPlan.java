@@ -154,6 +154,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
     private String begin(String id, Duration bound, List<NewBranch> steps) {
         TraceLocation trace = TraceScope.current();
         return client.link().begin(new NewTransaction(id, true, bound, labels, steps, answerLimit())
+                .withCallTimeout(Steps.callTimeout(client, stages))
                 .traced(trace.context(), trace.parentGid())).gid();
     }
 }

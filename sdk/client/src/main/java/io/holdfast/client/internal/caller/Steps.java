@@ -7,6 +7,7 @@ import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.propagation.BranchTenant;
 import io.holdfast.client.internal.propagation.Tenants;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +49,11 @@ public final class Steps {
         stages.forEach(stage -> stage.forEach(call -> client.introspection().recordCall(call.contract(), caller)));
         return of(stages, first, (call, id) -> Selection.planning(client, call, stages,
                 () -> new Place(tenants.branchId(id, ofTransaction), client.address(call.contract()))));
+    }
+
+    /** The timeout of the coordinator's calls to these actions and their compensations. */
+    public static Duration callTimeout(ClientRuntime client, List<List<Capture.Call>> stages) {
+        return client.settings().timeouts().ofSaga(stages.stream().flatMap(List::stream).map(Capture.Call::contract));
     }
 
     /** The id and the address of a branch. */

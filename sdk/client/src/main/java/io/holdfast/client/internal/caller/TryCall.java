@@ -4,11 +4,13 @@ import io.holdfast.api.CancelledException;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
+import io.holdfast.client.internal.BranchTimeouts;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.Contract;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.HttpCalls;
+import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
@@ -68,22 +70,48 @@ public final class TryCall {
 
     private Held untilAnswered(TraceContext trace) throws Exception {
         NewBranch branch = planned.branch();
+        Duration configured = client.settings().timeouts().of(planned.contract());
         while (true) {
-            Duration timeout = shorter(planned.contract().timeout(), caller.remaining());
+            Duration timeout = shorter(configured, caller.remaining());
             if (timeout.isZero()) {
                 throw new CancelledException(gid, "the deadline expired before the Try of branch "
                         + branch.branchId() + " was called", null);
             }
             BranchRequest request = new BranchRequest(gid, branch.branchId(), Operation.TRY,
                     branch.address(Operation.TRY), branch.payload(), timeout, trace);
+            long beganNanos = System.nanoTime();
             try {
                 Offer offer = client.offer(planned.contract());
                 return offer == null ? elsewhere(request) : here(request, offer);
             } catch (OngoingException e) {
                 Duration askAgain = e.askAgain();
                 pause(shorter(askAgain == null ? ONGOING : askAgain, caller.remaining()));
+            } catch (CancelledException e) {
+                throw withExceededLimit(e, request, configured, Duration.ofNanos(System.nanoTime() - beganNanos));
             }
         }
+    }
+
+    /** Drivers and transports report a timeout in many ways, so the elapsed time identifies it. */
+    private CancelledException withExceededLimit(CancelledException failure, BranchRequest request, Duration configured,
+            Duration elapsed) {
+        boolean isRelayed = client.offer(planned.contract()) == null && !HttpCalls.isUrl(request.address());
+        Duration limit = isRelayed ? shorter(request.timeout(), Link.MAX_RELAY_TIMEOUT) : request.timeout();
+        if (elapsed.toMillis() < limit.toMillis()) {
+            return failure;
+        }
+        String advice;
+        if (isRelayed && limit.equals(Link.MAX_RELAY_TIMEOUT)) {
+            advice = "the coordinator's limit of " + limit.toSeconds() + " s for a Try in another service. Throw"
+                    + " OngoingException until the work is complete";
+        } else if (limit.equals(configured)) {
+            advice = "its timeout of " + limit.toMillis() + " ms. To allow more time, set "
+                    + BranchTimeouts.key(planned.contract().name()) + " in the caller";
+        } else {
+            advice = "the deadline of the transaction. To allow more time, raise holdfast.deadline, or the deadline"
+                    + " that the transaction declares";
+        }
+        return new CancelledException(gid, failure.getMessage() + ". The Try exceeded " + advice, failure.getCause());
     }
 
     private static Duration shorter(Duration one, Duration other) {

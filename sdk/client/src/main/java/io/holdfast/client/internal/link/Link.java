@@ -15,6 +15,12 @@ public interface Link extends AutoCloseable {
     /** How long a caller waits for an answer if it sets no time. */
     Duration ANSWER_LIMIT = Duration.ofSeconds(10);
 
+    /** The coordinator's timeout of a participant call, unless the transaction sets one. */
+    Duration DEFAULT_CALL_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The coordinator limits {@link #callTry} to this. */
+    Duration MAX_RELAY_TIMEOUT = Duration.ofSeconds(40);
+
     /** A gid that was never used before. */
     String newGid();
 

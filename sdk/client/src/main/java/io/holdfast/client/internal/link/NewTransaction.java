@@ -13,9 +13,10 @@ import java.util.Map;
  * @param branches with a Saga: all of them
  * @param limit    how long to wait for the answer
  * @param parentGid the enclosing transaction; empty for none
+ * @param callTimeout the timeout of each call that the coordinator makes
  */
 public record NewTransaction(String gid, boolean isSaga, Duration deadline, Map<String, String> labels,
-        List<NewBranch> branches, Duration limit, TraceContext trace, String parentGid) {
+        List<NewBranch> branches, Duration limit, TraceContext trace, String parentGid, Duration callTimeout) {
     public NewTransaction {
         labels = Map.copyOf(labels);
         branches = List.copyOf(branches);
@@ -23,12 +24,16 @@ public record NewTransaction(String gid, boolean isSaga, Duration deadline, Map<
 
     public NewTransaction(String gid, boolean isSaga, Duration deadline, Map<String, String> labels,
             List<NewBranch> branches, Duration limit) {
-        this(gid, isSaga, deadline, labels, branches, limit, TraceContext.NONE, "");
+        this(gid, isSaga, deadline, labels, branches, limit, TraceContext.NONE, "", Link.DEFAULT_CALL_TIMEOUT);
     }
 
     public NewTransaction traced(TraceContext context, String parent) {
         return context.isEmpty() && parent.isEmpty()
                 ? this
-                : new NewTransaction(gid, isSaga, deadline, labels, branches, limit, context, parent);
+                : new NewTransaction(gid, isSaga, deadline, labels, branches, limit, context, parent, callTimeout);
+    }
+
+    public NewTransaction withCallTimeout(Duration timeout) {
+        return new NewTransaction(gid, isSaga, deadline, labels, branches, limit, trace, parentGid, timeout);
     }
 }

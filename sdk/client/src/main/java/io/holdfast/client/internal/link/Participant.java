@@ -28,7 +28,7 @@ public interface Participant {
 
     /** The limit of one call. */
     default Duration timeout() {
-        return Duration.ofSeconds(3);
+        return Link.DEFAULT_CALL_TIMEOUT;
     }
 
     /** Whether a call usually takes less time than a change of threads. */

@@ -222,6 +222,7 @@ return commits.framework().send((transaction, phase) -> write(transaction, phase
         List<NewBranch> branches = new ArrayList<>();
         branches.add(commits.step(digest, transaction));
         branches.addAll(Steps.of(client, id, stages, List.of(CommitCheck.STEP)));
-        return new NewTransaction(id, true, Duration.ZERO, labels, branches, ClientRuntime.ANSWER_LIMIT);
+        return new NewTransaction(id, true, Duration.ZERO, labels, branches, ClientRuntime.ANSWER_LIMIT)
+                .withCallTimeout(Steps.callTimeout(client, stages));
     }
 }

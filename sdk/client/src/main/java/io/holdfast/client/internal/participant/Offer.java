@@ -59,6 +59,7 @@ public final class Offer implements Participant {
     private final FenceAccess access;
     private final Link link;
     private final Tracing tracing;
+    private final Duration timeout;
     private final ExpiredActions expiredActions;
     /** Null if the fence opens no transaction that a wait commits, or the participant may have effects outside it. */
     private final @Nullable EmptyWaits emptyWaits;
@@ -66,7 +67,7 @@ public final class Offer implements Participant {
     private volatile long usualNanos = Long.MAX_VALUE;
 
     public Offer(Contract contract, Object participant, ParticipantAdvice advice, Fence fence, FenceAccess access,
-            Deliveries deliveries, Link link, Tracing tracing) {
+            Deliveries deliveries, Link link, Tracing tracing, Duration timeout) {
         if (contract.isXa() != fence.kind().equals(XA)) {
             throw new IllegalArgumentException(contract + " has the fence " + fence.kind() + "; allowed: "
                     + (contract.isXa()
@@ -81,6 +82,7 @@ public final class Offer implements Participant {
         this.deliveries = deliveries;
         this.link = link;
         this.tracing = tracing;
+        this.timeout = timeout;
         this.expiredActions = new ExpiredActions(link, fence);
         this.emptyWaits = fence.skipsUndoOfFailure() && !contract.isXa() && !advice.mayUseOtherSystems()
                 ? new EmptyWaits(fence)
@@ -114,7 +116,7 @@ public final class Offer implements Participant {
 
     @Override
     public Duration timeout() {
-        return contract.timeout();
+        return timeout;
     }
 
     Tracing tracing() {
@@ -174,8 +176,21 @@ public final class Offer implements Participant {
     @Override
     public Answer call(BranchRequest request) {
         try (TraceScope trace = tracing.delivery(spanType(request), branch(), request)) {
-            return trace.answered(handle(request, trace));
+            return trace.answered(handle(withOwnTimeout(request), trace));
         }
+    }
+
+    /**
+     * Phase 2 must succeed even if the transaction began with a timeout that is too short for this branch. The coordinator then stops
+     * waiting, and its retry finds the call completed.
+     */
+    private BranchRequest withOwnTimeout(BranchRequest request) {
+        if (request.operation() == Operation.TRY || request.operation() == Operation.ACTION
+                || timeout.equals(Link.DEFAULT_CALL_TIMEOUT) || timeout.compareTo(request.timeout()) <= 0) {
+            return request;
+        }
+        return new BranchRequest(request.gid(), request.branchId(), request.operation(), request.address(),
+                request.payload(), timeout, request.trace(), request.isMessage());
     }
 
     private Tracing.Type spanType(BranchRequest request) {

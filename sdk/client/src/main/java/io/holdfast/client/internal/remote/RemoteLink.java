@@ -388,6 +388,9 @@ public final class RemoteLink implements Link {
                 .setDeadlineMillis(transaction.deadline().toMillis()).putAllLabels(transaction.labels())
                 .setGraph(transaction.isSaga());
         transaction.branches().forEach(branch -> request.addBranches(branch(branch, transaction.isSaga())));
+        if (!transaction.callTimeout().equals(DEFAULT_CALL_TIMEOUT)) {
+            request.getPolicyBuilder().setCallTimeoutMillis(Math.toIntExact(transaction.callTimeout().toMillis()));
+        }
         TraceContext trace = transaction.trace();
         BeginRequest plain = request.setTraceparent(trace.traceparent()).build();
         BeginRequest begin = !trace.isEmpty() && traceSupport.isAccepted(transaction.limit())
