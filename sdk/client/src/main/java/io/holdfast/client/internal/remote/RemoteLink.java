@@ -296,6 +296,11 @@ public final class RemoteLink implements Link {
         return millis != null && millis.matches("\\d{1,18}") ? Long.parseLong(millis) : 0;
     }
 
+    static boolean isAccessDenied(StatusRuntimeException failure) {
+        ErrorCode code = code(code(failure));
+        return code == ErrorCode.UNAUTHENTICATED || code == ErrorCode.FORBIDDEN;
+    }
+
     static boolean isUnsupported(StatusRuntimeException failure) {
         return failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED || "no_such_endpoint".equals(code(failure));
     }

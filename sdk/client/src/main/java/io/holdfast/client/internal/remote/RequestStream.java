@@ -40,6 +40,7 @@ final class RequestStream {
     private final AtomicLong ids = new AtomicLong();
     private final Answers answers = new Answers();
     private volatile @Nullable Throwable end;
+    private volatile boolean hasReplies;
     private volatile long heardNanos = System.nanoTime();
 
     RequestStream(Node node) {
@@ -52,9 +53,13 @@ final class RequestStream {
         return end != null;
     }
 
-    /** Whether requests without an answer may have reached the node. */
+    /**
+     * Whether requests without an answer may have reached the node. A node denies access only after it has answered every request that it
+     * accepted, so a denied stream without replies had no effect.
+     */
     boolean mayHaveSent() {
-        return !(end instanceof StatusRuntimeException failure) || RemoteLink.wasConnected(failure);
+        return !(end instanceof StatusRuntimeException failure)
+                || RemoteLink.wasConnected(failure) && (hasReplies || !RemoteLink.isAccessDenied(failure));
     }
 
     /** Returns null if the stream has ended or the time is over: the request may have been carried out then. */
@@ -141,6 +146,7 @@ final class RequestStream {
         @Override
         public void onNext(ServerFrame frame) {
             heardNanos = System.nanoTime();
+            hasReplies = true;
             for (StreamReply reply : frame.getRepliesList()) {
                 CompletableFuture<StreamReply> answer = waiting.get(reply.getRequestId());
                 if (answer != null) {
