@@ -9,7 +9,8 @@
   </parent>
   <artifactId>holdfast-test</artifactId>
   <description>Tests of services that take part in transactions: a coordinator in virtual time</description>
-  <properties><maven.compiler.release>${engine.release}</maven.compiler.release></properties>
+  <!-- Loadable on Java 17, so that it can explain there that the engine requires a later version. -->
+  <properties><maven.compiler.release>${sdk.release}</maven.compiler.release></properties>
   <dependencies>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-embedded</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-check</artifactId></dependency>

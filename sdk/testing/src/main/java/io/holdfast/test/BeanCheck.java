@@ -113,18 +113,20 @@ final class BeanCheck implements TestCoordinator.Check, Subject {
 
     /** @param result tells a refusal, or a Try that was done before, from a failure */
     private Reply reply(String key, Delivery delivery, Answer answer, @Nullable FenceResult result) {
-        return switch (answer) {
-            case Answer.Done done -> {
-                byte[] hold = done.result();
-                if (hold != null && delivery.manner() != Manner.CRASHED) {
-                    holds.put(key, hold);
-                }
-                yield new Reply(200, "");
+        if (answer instanceof Answer.Done done) {
+            byte[] hold = done.result();
+            if (hold != null && delivery.manner() != Manner.CRASHED) {
+                holds.put(key, hold);
             }
-            case Answer.Rejected no -> new Reply(409, no.why());
-            case Answer.Ongoing ongoing -> new Reply(425, "");
-            case Answer.Failed failed -> new Reply(result == null ? 500 : result.httpStatus(), failed.why());
-        };
+            return new Reply(200, "");
+        }
+        if (answer instanceof Answer.Rejected no) {
+            return new Reply(409, no.why());
+        }
+        if (answer instanceof Answer.Failed failed) {
+            return new Reply(result == null ? 500 : result.httpStatus(), failed.why());
+        }
+        return new Reply(425, "");
     }
 
     @Override

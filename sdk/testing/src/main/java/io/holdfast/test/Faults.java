@@ -168,13 +168,13 @@ return first;
 }
 CompletableFuture<T> other = new CompletableFuture<>();
         Callable<T> second = TransactionContext.propagating(delivery);
-        Thread.ofPlatform().daemon().name("holdfast-second-delivery").start(() -> {
+        new DaemonThreads("holdfast-second-delivery-").newThread(() -> {
             try {
                 other.complete(second.call());
             } catch (Throwable e) {
                 other.completeExceptionally(e);
             }
-        });
+        }).start();
         try {
             return delivery.call();
         } finally {

@@ -2,11 +2,13 @@ package io.holdfast.test;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.link.LinkProviders;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Gives tests their coordinator, and tells its story when one fails. */
-final class HoldfastExtension implements ParameterResolver, BeforeEachCallback, AfterEachCallback {
+final class HoldfastExtension implements ParameterResolver, BeforeAllCallback, BeforeEachCallback, AfterEachCallback {
 
     private static final Namespace NAMESPACE = Namespace.create(HoldfastExtension.class);
     private static final String SPRING = "org.springframework.test.context.junit.jupiter.SpringExtension";
@@ -24,6 +26,11 @@ final class HoldfastExtension implements ParameterResolver, BeforeEachCallback, 
 
     /** Wraps the link because JUnit closes the closeable values of a store. */
     private record UsedLink(TestLink link) {}
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        LinkProviders.requireEngineSupport("@HoldfastTest");
+    }
 
     @Override
     public void beforeEach(ExtensionContext context) {

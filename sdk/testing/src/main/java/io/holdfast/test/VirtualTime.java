@@ -35,7 +35,7 @@ final class VirtualTime implements Runner, Executor {
     private static final ThreadLocal<Boolean> IS_PARTICIPANT = ThreadLocal.withInitial(() -> false);
 
     private final ExecutorService threads = Executors
-            .newCachedThreadPool(Thread.ofPlatform().daemon().name("holdfast-branch-", 1).factory());
+            .newCachedThreadPool(new DaemonThreads("holdfast-branch-"));
     private final MemoryLog log = new MemoryLog();
     private final MemoryStore store = new MemoryStore();
     private final Participants participants;

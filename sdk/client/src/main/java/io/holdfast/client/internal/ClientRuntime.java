@@ -22,7 +22,7 @@ import io.holdfast.client.internal.caller.TccPlan;
 import io.holdfast.client.internal.caller.UnansweredSagas;
 import io.holdfast.client.internal.link.Choice;
 import io.holdfast.client.internal.link.Link;
-import io.holdfast.client.internal.link.LinkProvider;
+import io.holdfast.client.internal.link.LinkProviders;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.link.RefusedException;
@@ -49,11 +49,8 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -110,17 +107,7 @@ public final class ClientRuntime extends Client {
     /** As {@link Holdfast#connect}, in a framework. */
     public static ClientRuntime connect(Map<String, String> settings, Surroundings surroundings) {
         ClientSettings known = ClientSettings.of(settings);
-        List<String> kinds = new ArrayList<>();
-        for (LinkProvider provider : ServiceLoader.load(LinkProvider.class, ClientRuntime.class.getClassLoader())) {
-            if (provider.serves(known.server())) {
-                Map<String, String> complete = new HashMap<>(settings);
-                complete.put("holdfast.server", known.server());
-                return new ClientRuntime(provider.open(complete), known, surroundings);
-            }
-            kinds.add(provider.allowed());
-        }
-        throw new IllegalArgumentException("holdfast.server=" + known.server() + " is not allowed; allowed: "
-                + String.join(", ", new TreeSet<>(kinds)));
+        return new ClientRuntime(LinkProviders.open(known.server(), settings), known, surroundings);
     }
 
     /** Over a link that exists already. */
