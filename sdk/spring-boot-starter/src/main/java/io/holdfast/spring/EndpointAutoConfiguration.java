@@ -4,6 +4,8 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.spring.internal.diagnostics.HoldfastEndpoint;
 import io.holdfast.spring.internal.participant.ClientBean;
 import io.holdfast.spring.internal.participant.ParticipantFences;
+import io.holdfast.spring.internal.settings.ConditionalOnFeature;
+import io.holdfast.spring.internal.settings.Feature;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -19,6 +21,7 @@ import org.springframework.context.annotation.Bean;
  */
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
 @ConditionalOnClass(name = "org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint")
+@ConditionalOnFeature(Feature.HOLDFAST)
 public class EndpointAutoConfiguration {
 
     @Bean

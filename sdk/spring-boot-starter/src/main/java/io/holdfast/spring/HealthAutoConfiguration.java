@@ -2,7 +2,7 @@ package io.holdfast.spring;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.spring.internal.diagnostics.CoordinatorHealth;
-import io.holdfast.spring.internal.participant.ClientBean;
+import io.holdfast.spring.internal.participant.ClientUsage;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -28,9 +28,9 @@ public class HealthAutoConfiguration {
 
         @Bean
         org.springframework.boot.actuate.health.HealthIndicator holdfastHealthIndicator(
-                ObjectProvider<Holdfast> client) {
+                ObjectProvider<Holdfast> client, ObjectProvider<ClientUsage> usage) {
             return () -> {
-                CoordinatorHealth now = CoordinatorHealth.of(ClientBean.resolve(client));
+                CoordinatorHealth now = CoordinatorHealth.of(client, usage);
                 return new org.springframework.boot.actuate.health.Health.Builder(now.isUp()
                         ? org.springframework.boot.actuate.health.Status.UP
                         : org.springframework.boot.actuate.health.Status.DOWN, now.nodes()).build();
@@ -45,9 +45,9 @@ public class HealthAutoConfiguration {
 
         @Bean
         org.springframework.boot.health.contributor.HealthIndicator holdfastHealthContributor(
-                ObjectProvider<Holdfast> client) {
+                ObjectProvider<Holdfast> client, ObjectProvider<ClientUsage> usage) {
             return () -> {
-                CoordinatorHealth now = CoordinatorHealth.of(ClientBean.resolve(client));
+                CoordinatorHealth now = CoordinatorHealth.of(client, usage);
                 return new org.springframework.boot.health.contributor.Health.Builder(now.isUp()
                         ? org.springframework.boot.health.contributor.Status.UP
                         : org.springframework.boot.health.contributor.Status.DOWN, now.nodes()).build();

@@ -19,13 +19,16 @@ import io.holdfast.spring.internal.instrumentation.EntityChecks;
 import io.holdfast.spring.internal.instrumentation.StatementsOfHibernate;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.participant.ClientBean;
+import io.holdfast.spring.internal.participant.ClientUsage;
 import io.holdfast.spring.internal.participant.EagerParticipants;
 import io.holdfast.spring.internal.participant.FinalParticipants;
 import io.holdfast.spring.internal.participant.ParticipantBeans;
 import io.holdfast.spring.internal.participant.ParticipantCalls;
 import io.holdfast.spring.internal.participant.ParticipantFences;
 import io.holdfast.spring.internal.settings.CheckSwitches;
+import io.holdfast.spring.internal.settings.ConditionalOnFeature;
 import io.holdfast.spring.internal.settings.ConnectionPools;
+import io.holdfast.spring.internal.settings.Feature;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.transaction.CalledTransactions;
@@ -86,6 +89,7 @@ import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
         "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration",
         "org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration",
         "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration"})
+@ConditionalOnFeature(Feature.HOLDFAST)
 public class HoldfastAutoConfiguration {
 
     /** An application that only calls branches may have no database, and then no transactions of Spring. */
@@ -147,6 +151,12 @@ public class HoldfastAutoConfiguration {
     @Bean
     static GlobalTransactions holdfastGlobalTransactions(ObjectProvider<Holdfast> client) {
         return new GlobalTransactions(client);
+    }
+
+    @Bean
+    ClientUsage holdfastUsage(ObjectProvider<Holdfast> client, HoldfastSettings settings, ParticipantFences fences,
+            ConfigurableListableBeanFactory beans) {
+        return new ClientUsage(ClientBean.resolve(client), settings, fences, beans);
     }
 
     @Bean

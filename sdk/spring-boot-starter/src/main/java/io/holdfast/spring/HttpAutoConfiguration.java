@@ -3,6 +3,8 @@ package io.holdfast.spring;
 import io.holdfast.client.Holdfast;
 import io.holdfast.spring.internal.participant.ClientBean;
 import io.holdfast.spring.internal.participant.ParticipantCalls;
+import io.holdfast.spring.internal.settings.ConditionalOnFeature;
+import io.holdfast.spring.internal.settings.Feature;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
 import io.holdfast.spring.internal.web.HttpAccess;
 import io.holdfast.spring.internal.web.HttpParticipants;
@@ -27,10 +29,11 @@ import org.springframework.core.Ordered;
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
 @ConditionalOnWebApplication(type = Type.SERVLET)
 @ConditionalOnProperty(HoldfastSettings.HTTP_PATH)
+@ConditionalOnFeature(Feature.HOLDFAST)
 public class HttpAutoConfiguration {
 
     /** Before Spring Security, which knows nothing of the token, and after the filters that measure and decode requests. */
-    private static final int ORDER = Ordered.HIGHEST_PRECEDENCE + 100;
+    static final int ORDER = Ordered.HIGHEST_PRECEDENCE + 100;
 
     @Bean(ParticipantCalls.HTTP_FILTER)
     FilterRegistrationBean<Filter> holdfastHttpParticipants(ObjectProvider<Holdfast> client,

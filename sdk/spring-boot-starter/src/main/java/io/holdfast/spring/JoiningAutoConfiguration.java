@@ -12,6 +12,8 @@ import io.holdfast.spring.internal.propagation.JoinedRetries;
 import io.holdfast.spring.internal.propagation.JoinedRetryOperations;
 import io.holdfast.spring.internal.propagation.JoinedRetryTemplates;
 import io.holdfast.spring.internal.propagation.JoinedTasks;
+import io.holdfast.spring.internal.settings.ConditionalOnFeature;
+import io.holdfast.spring.internal.settings.Feature;
 import io.holdfast.spring.internal.web.AsyncHandlers;
 import io.holdfast.spring.internal.web.HandledExceptions;
 import io.holdfast.spring.internal.web.HttpClientCustomizers;
@@ -52,6 +54,7 @@ import org.springframework.web.server.WebFilter;
  * }</pre>
  */
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
+@ConditionalOnFeature(Feature.HOLDFAST)
 public class JoiningAutoConfiguration {
 
     /** After Spring Security, so that only requests that it lets pass can join. */

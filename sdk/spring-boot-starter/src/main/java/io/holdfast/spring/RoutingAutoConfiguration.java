@@ -10,6 +10,8 @@ import io.holdfast.spring.internal.routing.CachedQueryCheck;
 import io.holdfast.spring.internal.routing.MyBatisPlusState;
 import io.holdfast.spring.internal.routing.RoutingDataSources;
 import io.holdfast.spring.internal.routing.ShardingHints;
+import io.holdfast.spring.internal.settings.ConditionalOnFeature;
+import io.holdfast.spring.internal.settings.Feature;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -23,6 +25,7 @@ import org.springframework.context.annotation.Configuration;
 
 /** Auto-configuration that routes every call of a branch to the tenant and the database on which the branch started. */
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
+@ConditionalOnFeature(Feature.HOLDFAST)
 public class RoutingAutoConfiguration {
 
     @Bean

@@ -3,6 +3,8 @@ package io.holdfast.spring;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.spring.internal.diagnostics.ObservationTracer;
+import io.holdfast.spring.internal.settings.ConditionalOnFeature;
+import io.holdfast.spring.internal.settings.Feature;
 import io.holdfast.spring.internal.web.TraceHeaders;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.tracing.Tracer;
@@ -21,6 +23,7 @@ import org.springframework.core.Ordered;
 
 /** Auto-configuration that records transactions with Micrometer Tracing and forwards the trace headers of servlet requests. */
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
+@ConditionalOnFeature(Feature.HOLDFAST)
 public class TracingAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.spring.internal.settings.CheckSwitches;
+import io.holdfast.spring.internal.settings.Feature;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 class MetadataTest {
 
     private static final Set<String> ONLY_IN_SPRING = Set.of(HoldfastSettings.HTTP_PATH, HoldfastSettings.HTTP_TOKEN,
-            CheckSwitches.SETTING);
+            CheckSwitches.SETTING, Feature.HOLDFAST.property(), Feature.PROBLEM_DETAILS.property());
 
     @Test
     void eachPropertyIsExplainedOnce() throws IOException {

@@ -35,7 +35,7 @@ public record ClientSettings(String server, Duration deadline, Duration waiting,
                 throw new IllegalArgumentException("unknown setting " + key + "; allowed: " + PREFIX
                         + String.join(", " + PREFIX, new TreeSet<>(KNOWN))
                         + ", holdfast.branches.NAME.url, holdfast.branches.NAME.fence, holdfast.branches.NAME.timeout;"
-                        + " with Spring also"
+                        + " with Spring also holdfast.enabled, holdfast.problemdetails.enabled,"
                         + " holdfast.checks, holdfast.http.path, holdfast.http.token, holdfast.branches.NAME.thread-locals");
             }
         }

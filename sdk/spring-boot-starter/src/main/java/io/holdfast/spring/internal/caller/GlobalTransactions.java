@@ -44,11 +44,16 @@ public final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPo
     private final Set<String> early = ConcurrentHashMap.newKeySet();
 
     public GlobalTransactions(ObjectProvider<Holdfast> client) {
+        this(new Advice(client));
+    }
+
+    /** With other advice, for a context that cannot run transactions. */
+    public GlobalTransactions(MethodInterceptor advice) {
         setProxyTargetClass(true);
         setBeforeExistingAdvisors(false);
         setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
         this.advisor = new DefaultPointcutAdvisor(new TransactionPointcut(),
-                new Advice(client));
+                advice);
     }
 
     @Override

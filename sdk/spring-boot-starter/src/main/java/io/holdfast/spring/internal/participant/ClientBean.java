@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.participant;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.spring.internal.disabled.DisabledClient;
 import org.springframework.beans.factory.ObjectProvider;
 
 /** Resolves the application's client. */
@@ -15,6 +16,9 @@ public final class ClientBean {
         Holdfast found = holdfast.getObject();
         if (found instanceof ClientRuntime client) {
             return client;
+        }
+        if (found instanceof DisabledClient) {
+            throw DisabledClient.refuseRequest();
         }
         throw new IllegalStateException("the Holdfast bean has the unsupported type " + found.getClass().getName()
                 + ". Create it with Holdfast.connect, or remove it");

@@ -4,6 +4,8 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.fence.Fence;
 import io.holdfast.spring.internal.analysis.AdviceChain;
+import io.holdfast.spring.internal.disabled.DisabledClient;
+import io.holdfast.spring.internal.settings.Feature;
 import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
@@ -26,8 +28,10 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.AbstractBeanFactory;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -146,6 +150,12 @@ public final class ParticipantBeans
 
     private <B> Object register(Class<B> contract, Object bean, String name) {
         ConfigurableListableBeanFactory factory = Objects.requireNonNull(beans);
+        if (!Feature.HOLDFAST.isOn(factory.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class))) {
+            exposeTargetClass(factory, bean, name);
+            Fence none = Fence.none();
+            return ParticipantProxy.of(new ParticipantDefinition(contract, FenceStyle.of(none), none.kind(), true, factory),
+                    bean, DisabledClient.refusing(contract));
+        }
         String branch = ClientRuntime.nameOf(contract);
         String other = names.putIfAbsent(branch, name);
         if (other != null) {
@@ -164,11 +174,15 @@ public final class ParticipantBeans
             unverified.add(advice);
         }
         holdfast.offer(contract, contract.cast(bean), fence, advice);
+        exposeTargetClass(factory, bean, name);
+        return proxy;
+    }
+
+    private static void exposeTargetClass(ConfigurableListableBeanFactory factory, Object bean, String name) {
         if (factory.containsBeanDefinition(name)) {
             // Spring looks for @EventListener methods in this class.
             factory.getMergedBeanDefinition(name).setAttribute(AutoProxyUtils.ORIGINAL_TARGET_CLASS_ATTRIBUTE,
                     AopProxyUtils.ultimateTargetClass(bean));
         }
-        return proxy;
     }
 }

@@ -70,7 +70,9 @@ public final class ParticipantCalls implements SmartLifecycle, ApplicationListen
                 LOG.warn(problem);
             }
         }
-        lookForCoordinator(client.link().nodes());
+        if (beans.getBean(ClientUsage.class).isUsed()) {
+            lookForCoordinator(client.link().nodes());
+        }
         if (!isReady && hasReadinessProbe()) {
             readiness.await();
         } else {

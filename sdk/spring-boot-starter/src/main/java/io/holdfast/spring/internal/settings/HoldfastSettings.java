@@ -33,7 +33,8 @@ public final class HoldfastSettings {
     private static final Pattern PATH = Pattern.compile("(/[A-Za-z0-9._~-]+)+");
 
     /** What the client does not know, because only applications with Spring have it. */
-    private static final Set<String> ONLY_HERE = Set.of(CheckSwitches.SETTING, HTTP_PATH, HTTP_TOKEN);
+    private static final Set<String> ONLY_HERE = Set.of(CheckSwitches.SETTING, HTTP_PATH, HTTP_TOKEN,
+            Feature.HOLDFAST.property(), Feature.PROBLEM_DETAILS.property());
 
     private final Map<String, String> all;
 
@@ -98,6 +99,11 @@ public final class HoldfastSettings {
                 ? all.getPropertySources().get(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME)
                 : null;
         return variables != null && variables.containsProperty(name);
+    }
+
+    /** Whether the application sets any property besides its name, which always has a value. */
+    public boolean isConfigured() {
+        return all.size() > 1;
     }
 
     /** The value of a property; empty if it is missing. */
