@@ -41,7 +41,8 @@ public final class OutgoingFeignRequests implements Capability {
     private static Response send(Client client, Request request, Request.Options options, OutgoingRequest outgoing)
             throws IOException {
         Map<String, Collection<String>> headers = new LinkedHashMap<>(request.headers());
-        outgoing.headers().forEach((name, value) -> headers.put(name, List.of(value)));
+        outgoing.tracedHeaders(name -> headers.keySet().stream().anyMatch(name::equalsIgnoreCase))
+                .forEach((name, value) -> headers.put(name, List.of(value)));
         try {
             Response response = client.execute(Request.create(request.httpMethod(), request.url(), headers,
                     request.body(), request.charset(), request.requestTemplate()), options);

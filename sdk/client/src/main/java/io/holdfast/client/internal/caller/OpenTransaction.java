@@ -155,6 +155,11 @@ private volatile @Nullable LocalTransaction deciding;
         trace = location;
     }
 
+    /** Empty if the transaction has none. */
+    public String xTraceId() {
+        return trace.context().xTraceId();
+    }
+
     /** Identifies this transaction in the log lines of the current thread. */
     public LogContext openLogContext() {
         return new LogContext(gid, trace.context());

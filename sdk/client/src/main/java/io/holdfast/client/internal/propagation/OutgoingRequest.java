@@ -4,9 +4,11 @@ import io.holdfast.client.internal.caller.CommitDecision;
 import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.OpenTransaction;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ public final class OutgoingRequest {
 
     /** Statuses of gateways. They say nothing about the service behind. */
     private static final Set<Integer> NO_ANSWERS = Set.of(502, 503, 504);
+    private static final String X_TRACE_ID = "X-Trace-ID";
     private static final int FIRST_ERROR = 400;
 
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
@@ -76,6 +79,20 @@ public final class OutgoingRequest {
     /** All headers to send, by name. */
     public Map<String, String> headers() {
         return headers;
+    }
+
+    /**
+     * As {@link #headers}, with the transaction's {@code X-Trace-ID} unless the request has its own.
+     *
+     * @param isSet whether the request has a header
+     */
+    public Map<String, String> tracedHeaders(Predicate<String> isSet) {
+        if (transaction.xTraceId().isEmpty() || isSet.test(X_TRACE_ID)) {
+            return headers;
+        }
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(X_TRACE_ID, transaction.xTraceId());
+        return all;
     }
 
     /** The value of {@link #headerName}, which is sufficient for a receiver with the same token. */

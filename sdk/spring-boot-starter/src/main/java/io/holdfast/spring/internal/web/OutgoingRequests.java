@@ -29,7 +29,7 @@ public final class OutgoingRequests implements ClientHttpRequestInterceptor {
         if (outgoing == null) {
             return execution.execute(request, body);
         }
-        request.getHeaders().setAll(outgoing.headers());
+        request.getHeaders().setAll(outgoing.tracedHeaders(name -> request.getHeaders().getFirst(name) != null));
         try {
             ClientHttpResponse response = execution.execute(request, body);
             outgoing.answered(response.getStatusCode().value());
