@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Programs of these tests, in processes that a test can kill. */
-final class JavaProcess {
+public final class JavaProcess {
 
     private JavaProcess() {
     }
 
     /** @param output gets what it prints, after what is there */
-    static Process start(Class<?> program, Path output, String... arguments) throws IOException {
+    public static Process start(Class<?> program, Path output, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath(program),

@@ -4,6 +4,7 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.tests.sdk.TracedServices.Stock;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration;
 import org.springframework.context.annotation.Import;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -11,7 +12,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
 /** The Spring Boot application of {@link SharedCoordinatorIT}. It reserves stock, or asks another instance to. */
-@EnableAutoConfiguration
+@EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)
 @Import(RelayingService.Endpoints.class)
 public class RelayingService {
 

@@ -16,6 +16,7 @@ import java.util.Objects;
 import org.slf4j.MDC;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration;
 import org.springframework.context.annotation.Import;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -76,11 +77,11 @@ public final class TracedServices {
         void retract(String order);
     }
 
-    @EnableAutoConfiguration
+    @EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)
     @Import({Probe.class, Orders.class, CheckoutService.class, MailService.class})
     static class Shop {}
 
-    @EnableAutoConfiguration
+    @EnableAutoConfiguration(exclude = HibernateJpaAutoConfiguration.class)
     @Import({Probe.class, StockService.class, ShippingService.class})
     static class Warehouse {}
 
