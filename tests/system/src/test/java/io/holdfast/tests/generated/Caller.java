@@ -25,7 +25,7 @@ import java.util.function.Function;
 final class Caller {
 
     /** How long a TCC stays open if its caller is restarted. */
-    private static final Duration TCC_DEADLINE = Duration.ofSeconds(6);
+    static final int TCC_DEADLINE_SECONDS = 6;
     private static final Duration SAGA_DEADLINE = Duration.ofMinutes(1);
     private static final long POLL_MILLIS = 10;
     private static final int MAX_POLLS = 100;
@@ -44,9 +44,9 @@ final class Caller {
     void runRoot() {
         Transaction root = run.program().root();
         try {
-            Tenants.during(run.program().tenant(), () -> FaultyNetwork.during(root, () -> {
+            Tenants.during(run.program().tenant(), () -> FaultyNetwork.during(run.program(), () -> {
                 switch (root.style()) {
-                    case TCC -> tcc(root);
+                    case TCC -> rootTcc(root);
                     case SAGA -> saga(root);
                     case MESSAGE -> application.inTransaction(connection -> writeAndSend(root, connection));
                 }
@@ -71,28 +71,47 @@ final class Caller {
         }
     }
 
+    private void rootTcc(Transaction root) {
+        LocalTransaction local = run.program().local();
+        if (local == null) {
+            tcc(root);
+        } else {
+            new TransactionalCaller((SpringApplication) application, new SqlTrouble(deployment.databases()), run, local)
+                    .run(() -> tccPlan(root), () -> body(root, local.scope() == LocalTransaction.Scope.OUTER_TEMPLATE));
+        }
+    }
+
     private Outcome<Void> tcc(Transaction transaction) {
-        Tcc plan = application.holdfast().tcc().deadline(TCC_DEADLINE);
-        transaction.calls().stream().filter(call -> call.route() == Call.Route.PARALLEL)
-                .forEach(call -> plan.and(forward(application, call), Order.of(run, call.id())));
-        Outcome<Void> outcome = plan.run(() -> {
-            run.began(transaction, TransactionContext.current().gid());
-            for (Call call : transaction.calls()) {
-                Order order = Order.of(run, call.id());
-                reserve(call, order);
-                if (transaction.mutatesPayload()) {
-                    order.mutate();
-                }
-            }
-            throwIfScripted(transaction);
-        });
+        Outcome<Void> outcome = tccPlan(transaction).run(() -> body(transaction, true));
         run.report(transaction, outcome);
         return outcome;
     }
 
+    private Tcc tccPlan(Transaction transaction) {
+        Tcc plan = application.holdfast().tcc().deadline(Duration.ofSeconds(TCC_DEADLINE_SECONDS));
+        transaction.calls().stream().filter(call -> call.route() == Call.Route.PARALLEL)
+                .forEach(call -> plan.and(forward(application, call), Order.of(run, call.id())));
+        return plan;
+    }
+
+    /** A plan has already made the parallel calls. Without one, they are direct calls. */
+    private void body(Transaction transaction, boolean hasPlan) {
+        run.began(transaction, TransactionContext.current().gid());
+        for (Call call : transaction.calls()) {
+            Order order = Order.of(run, call.id());
+            if (!hasPlan || call.route() != Call.Route.PARALLEL) {
+                reserve(call, order);
+            }
+            if (transaction.mutatesPayload()) {
+                order.mutate();
+            }
+        }
+        throwIfScripted(transaction);
+    }
+
     private void reserve(Call call, Order order) {
         switch (call.route()) {
-            case DIRECT, OTHER_THREAD -> OtherThread.callIf(call.route() == Call.Route.OTHER_THREAD, () -> {
+            case DIRECT, PARALLEL, OTHER_THREAD -> OtherThread.callIf(call.route() == Call.Route.OTHER_THREAD, () -> {
                 forward(application, call).accept(order);
                 return order;
             });
@@ -100,9 +119,6 @@ final class Caller {
             case JOINED_TWICE -> {
                 request(call, order, true);
                 request(call, order, false);
-            }
-            case PARALLEL -> {
-                // The plan has called it.
             }
         }
     }

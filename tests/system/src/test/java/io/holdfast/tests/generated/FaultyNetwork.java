@@ -36,16 +36,23 @@ public final class FaultyNetwork implements LinkProvider {
     /** The method of {@link Link} whose next response on this thread is lost. */
     private static final ThreadLocal<@Nullable String> LOSES_RESPONSE_OF = new ThreadLocal<>();
 
-    /** Runs the caller of a transaction. */
-    static void during(Transaction transaction, Runnable caller) {
-        if (transaction.losesResponse()) {
-            LOSES_RESPONSE_OF.set(transaction.style() == Transaction.Style.TCC ? "decide" : "begin");
+    /** Runs the caller of a program. */
+    static void during(Program program, Runnable caller) {
+        if (program.root().losesResponse()) {
+            LOSES_RESPONSE_OF.set(decidingRequest(program));
         }
         try {
             caller.run();
         } finally {
             LOSES_RESPONSE_OF.remove();
         }
+    }
+
+    private static String decidingRequest(Program program) {
+        if (program.local() != null) {
+            return program.seed() % 2 == 0 ? "prepare" : "resolve";
+        }
+        return program.root().style() == Transaction.Style.TCC ? "decide" : "begin";
     }
 
     /** Whether no participant is handling a request, not even one that the coordinator has given up. */

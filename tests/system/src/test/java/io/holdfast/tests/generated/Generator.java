@@ -7,6 +7,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a seed into a program. It generates only what the manual allows, so a refusal is a mismatch unless the model expects it. */
 final class Generator {
@@ -41,7 +42,19 @@ final class Generator {
     static Program program(long seed) {
         Generator generator = new Generator(seed);
         boolean hasTenant = generator.caller == Service.TENANTS && generator.percent(80);
-        return new Program(seed, generator.caller, hasTenant ? Service.TENANT : null, generator.root());
+        Transaction root = generator.root();
+        return new Program(seed, generator.caller, hasTenant ? Service.TENANT : null, root, generator.local(root));
+    }
+
+    private @Nullable LocalTransaction local(Transaction root) {
+        if (root.style() != Transaction.Style.TCC || !caller.usesSpring() || percent(40)) {
+            return null;
+        }
+        LocalTransaction.Event event = percent(20)
+                ? LocalTransaction.Event.NONE
+                : oneOf(List.of(LocalTransaction.Event.values()));
+        return new LocalTransaction(oneOf(Stream.of(LocalTransaction.Scope.values())
+                .filter(scope -> scope != LocalTransaction.Scope.SAME_METHOD || !event.needsOuterScope()).toList()), event);
     }
 
     private Transaction root() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Decision;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,14 @@ class GeneratorTest {
     }
 
     @Test
+    void theDefaultRunHasEveryLocalTransaction() {
+        List<LocalTransaction> locals = PROGRAMS.stream().map(Program::local).filter(Objects::nonNull).toList();
+
+        assertThat(locals.stream().map(LocalTransaction::scope)).contains(LocalTransaction.Scope.values());
+        assertThat(locals.stream().map(LocalTransaction::event)).contains(LocalTransaction.Event.values());
+    }
+
+    @Test
     void everySimplificationIsShorter() {
         assertThat(PROGRAMS).allSatisfy(program -> assertThat(Simplifications.of(program))
                 .allMatch(simpler -> ProgramText.of(simpler).length() < ProgramText.of(program).length()));
@@ -45,7 +54,7 @@ class GeneratorTest {
                 List.of(call));
         Ledger.Contents empty = new Ledger.Contents(Map.of());
 
-        try (Run run = Run.open(new Program(1, Service.PLAIN, null, tcc))) {
+        try (Run run = Run.open(new Program(1, Service.PLAIN, null, tcc, null))) {
             run.began(tcc, "gid");
 
             assertThat(Model.check(run, Dbms.POSTGRESQL, empty, gid -> Decision.CONFIRM).map(Mismatch::type))

@@ -61,14 +61,56 @@ final class Model {
             add(Mismatch.Type.WRONG_OUTCOME, "the caller of #" + transaction.id() + " was told " + reported
                     + ", and the coordinator has decided " + decision);
         }
-        if (decision == Decision.CONFIRM && mustCancel(transaction)) {
+        LocalTransaction local = transaction.equals(run.program().root()) ? run.program().local() : null;
+        if (local != null) {
+            checkLocalWrites(transaction, local, decision);
+        }
+        boolean mayCommit = local == null || local.event().decisions(dbms).contains(Decision.CONFIRM);
+        if (decision == Decision.CONFIRM && (mustCancel(transaction) || !mayCommit)) {
             add(Mismatch.Type.WRONG_OUTCOME, "#" + transaction.id() + " is confirmed, and had to be cancelled");
         }
-        if (decision == Decision.CANCEL && wasCalled && mustConfirm(transaction)) {
+        if (decision == Decision.CANCEL && wasCalled && mustConfirm(transaction)
+                && (local == null || mustCommit(transaction, local))) {
             add(Mismatch.Type.NEEDLESS_CANCEL, "#" + transaction.id() + " is cancelled: " + run.lastError());
         }
         checkAccounts(transaction, decision == Decision.CONFIRM ? Effect.ALL : Effect.TAKEN_BACK,
                 "#" + transaction.id() + " is " + (decision == Decision.CONFIRM ? "confirmed" : "cancelled"));
+    }
+
+    /** The writes of a transactional caller exist if and only if its TCC is confirmed. */
+    private void checkLocalWrites(Transaction tcc, LocalTransaction local, Decision decision) {
+        checkLocalWrite(tcc.id(), decision);
+        boolean mayOutliveTcc = decision == Decision.CANCEL
+                && local.event() == LocalTransaction.Event.ROLLS_BACK_SAVEPOINT_AROUND_TCC;
+        if (local.scope() != LocalTransaction.Scope.SAME_METHOD && !mayOutliveTcc) {
+            checkLocalWrite(LocalTransaction.OUTER_ACCOUNT, decision);
+        }
+    }
+
+    private void checkLocalWrite(int account, Decision decision) {
+        int amount = Call.amountOf(account);
+        Balance change = Balance.debit(Operation.ACTION, amount).plus(Balance.credit(Operation.ACTION, amount));
+        String database = run.program().caller().databasesOf(run.program().tenant()).getFirst();
+        Map<String, Map<Operation, Balance>> found = ledger.of(run, account);
+        if (!found.equals(decision == Decision.CONFIRM ? Map.of(database, Map.of(Operation.ACTION, change)) : Map.of())) {
+            add(Mismatch.Type.WRONG_DATA, "the decision is " + decision + ", but the caller's account #" + account
+                    + " has " + (found.isEmpty() ? "no entries" : found) + "; last error: " + run.lastError());
+        }
+    }
+
+    private boolean mustCommit(Transaction tcc, LocalTransaction local) {
+        return !tcc.losesResponse() && !local.event().decisions(dbms).contains(Decision.CANCEL)
+                && tcc.leaves().noneMatch(this::isRefusedWithAdvice);
+    }
+
+    /** A local Try that cannot share the connection of its caller may fail, if the error explains why. */
+    private boolean isRefusedWithAdvice(Call call) {
+        if (call.service() != run.program().caller()) {
+            return false;
+        }
+        return call.route() == Call.Route.OTHER_THREAD
+                ? run.hasError("outside the database transaction of its caller")
+                : (call.kind() == Kind.TCC_INTENT || call.kind() == Kind.XA) && run.hasError("needs a second connection");
     }
 
     private static boolean mustCancel(Transaction transaction) {

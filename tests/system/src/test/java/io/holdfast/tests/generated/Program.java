@@ -8,11 +8,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param caller the service that begins the transaction
  * @param tenant on whose behalf; only {@link Service#TENANTS} has tenants
+ * @param local  the database transaction around a root TCC; null if there is none
  */
-record Program(long seed, Service caller, @Nullable String tenant, Transaction root) {
+record Program(long seed, Service caller, @Nullable String tenant, Transaction root, @Nullable LocalTransaction local) {
 
     Program with(Transaction other) {
-        return new Program(seed, caller, tenant, other);
+        return new Program(seed, caller, tenant, other, other.id() == root.id() ? local : null);
+    }
+
+    Program within(@Nullable LocalTransaction other) {
+        return new Program(seed, caller, tenant, root, other);
     }
 
     /** All calls and steps, including those of nested transactions. */

@@ -14,7 +14,12 @@ final class ProgramText {
         ProgramText outline = new ProgramText();
         outline.line(0, "service " + words(program.caller())
                 + (program.tenant() == null ? "" : ", for tenant " + program.tenant()));
-        outline.add(1, program.root());
+        LocalTransaction local = program.local();
+        if (local != null) {
+            outline.line(1, "database transaction of the " + words(local.scope())
+                    + unless(LocalTransaction.Event.NONE, local.event()));
+        }
+        outline.add(local == null ? 1 : 2, program.root());
         return outline.text.toString();
     }
 

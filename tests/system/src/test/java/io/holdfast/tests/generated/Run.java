@@ -30,6 +30,7 @@ final class Run implements AutoCloseable {
     private final Set<String> allGids = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Decision> reported = new ConcurrentHashMap<>();
     private final Queue<Runnable> lateRequests = new ConcurrentLinkedQueue<>();
+    private final Set<String> errors = ConcurrentHashMap.newKeySet();
     private volatile String lastError = "";
 
     private Run(Program program) {
@@ -104,6 +105,10 @@ final class Run implements AutoCloseable {
         }
     }
 
+    void reportDecision(Transaction transaction, Decision decision) {
+        reported.put(transaction.id(), decision);
+    }
+
     /** What the caller was told; null if it was told nothing definite. */
     @Nullable
     Decision reported(Transaction transaction) {
@@ -112,6 +117,11 @@ final class Run implements AutoCloseable {
 
     void noteError(String error) {
         lastError = error;
+        errors.add(error);
+    }
+
+    boolean hasError(String part) {
+        return errors.stream().anyMatch(error -> error.contains(part));
     }
 
     String lastError() {

@@ -14,8 +14,16 @@ final class Simplifications {
     static List<Program> of(Program program) {
         Stream<Transaction> hoisted = program.calls().flatMap(call -> call.scripts().values().stream())
                 .flatMap(Script::transactions);
-        return Stream.concat(hoisted, of(program.root())).map(program::with)
+        return Stream.concat(Stream.concat(hoisted, of(program.root())).map(program::with), ofLocal(program))
                 .sorted(Comparator.comparingInt(simpler -> ProgramText.of(simpler).length())).toList();
+    }
+
+    private static Stream<Program> ofLocal(Program program) {
+        LocalTransaction local = program.local();
+        return local == null
+                ? Stream.empty()
+                : Stream.of(program.within(null), program.within(new LocalTransaction(local.scope(), LocalTransaction.Event.NONE)))
+                        .filter(other -> !other.equals(program));
     }
 
     private static Stream<Transaction> of(Transaction whole) {

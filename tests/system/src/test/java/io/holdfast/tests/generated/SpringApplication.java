@@ -23,6 +23,7 @@ import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -49,7 +50,7 @@ final class SpringApplication implements Application {
         properties.put("holdfast.branches.messages.fence", "local");
         context.registerBean("dataSource", DataSource.class, () -> database);
         context.registerBean("transactionManager", JdbcTransactionManager.class,
-                () -> new JdbcTransactionManager(dataSource()));
+                () -> new InterceptedCommits(dataSource()));
         context.registerBean(JdbcTemplate.class, () -> new JdbcTemplate(dataSource()));
         context.registerBean(DTM_FENCE, Fence.class, () -> Fence.dtm(dataSource(), Databases.FENCES));
         if (service == Service.TENANTS) {
@@ -66,7 +67,7 @@ final class SpringApplication implements Application {
         context.getEnvironment().getPropertySources().replace(
                 StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME,
                 new MapPropertySource("application", properties));
-        context.register(Beans.class);
+        context.register(Beans.class, TransactionalCaller.Methods.class);
         context.register(starter());
         context.refresh();
     }
@@ -92,6 +93,16 @@ final class SpringApplication implements Application {
 
     private <B> void register(String name, Class<B> contract, Business business) {
         context.registerBean(name, contract, () -> Contracts.participant(contract, business));
+    }
+
+    TransactionalCaller.Methods methods() {
+        return context.getBean(TransactionalCaller.Methods.class);
+    }
+
+    TransactionTemplate template(Propagation propagation) {
+        TransactionTemplate template = new TransactionTemplate(beans().transactions());
+        template.setPropagationBehavior(propagation.value());
+        return template;
     }
 
     static void beforeCommit(Runnable callback) {
@@ -135,7 +146,7 @@ final class SpringApplication implements Application {
 
     @Override
     public void inTransaction(Update update) {
-        new TransactionTemplate(beans().transactions()).executeWithoutResult(status -> update(update));
+        template(Propagation.REQUIRED).executeWithoutResult(status -> update(update));
     }
 
     @Override
