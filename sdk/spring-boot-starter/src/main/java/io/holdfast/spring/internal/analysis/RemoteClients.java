@@ -73,6 +73,11 @@ public final class RemoteClients {
     private RemoteClients() {
     }
 
+    /** Whether this is the class of a Dubbo consumer's proxy. */
+    public static boolean isDubboReference(Class<?> type) {
+        return Supertypes.of(type).anyMatch(one -> one.getName().equals("org.apache.dubbo.rpc.service.Destroyable"));
+    }
+
     /** The kind of client that a field holds, directly or in a provider or collection; null if it holds none. */
     public static @Nullable String clientOf(Field field, Class<?> owner) {
         return isDeclarative(field) ? "remote client" : clientIn(ResolvableType.forField(field, owner), MAX_NESTING);

@@ -17,7 +17,7 @@ public final class ReservingCalls {
     /** These take the HTTP method as an argument, or as part of a request object. */
     private static final Pattern ANY_METHOD = Pattern.compile("exchange|execute|method|send|sendAsync|newCall");
     private static final Pattern NAMES_METHOD = Pattern.compile(".*(HttpMethod|RequestEntity|Request\\$Builder)");
-    private static final Pattern GRPC_WITHOUT_EFFECT = Pattern
+    private static final Pattern RPC_WITHOUT_EFFECT = Pattern
             .compile("(with|new|get|list|find|query|search|read|check|count|watch).*");
 
     private ReservingCalls() {
@@ -28,6 +28,7 @@ public final class ReservingCalls {
         List<String> own = httpMethods(task);
         boolean namesEffect = (own.isEmpty() ? httpMethods(caller) : own).stream().anyMatch(EFFECT.asMatchPredicate());
         return task.calls().stream().filter(call -> WritingCalls.annotations(call).contains(GlobalTransaction.class)
+                || RemoteClients.isDubboReference(call.type()) && !RPC_WITHOUT_EFFECT.matcher(call.methodName()).matches()
                 || RemoteClients.clientOf(call) != null
                         && (hasEffect(call) || namesEffect && ANY_METHOD.matcher(call.methodName()).matches()))
                 .findFirst();
@@ -42,7 +43,7 @@ public final class ReservingCalls {
     private static boolean hasEffect(Call call) {
         if (Supertypes.of(call.type())
                 .anyMatch(type -> type.getName().equals("io.grpc.stub.AbstractStub"))) {
-            return !GRPC_WITHOUT_EFFECT.matcher(call.methodName()).matches();
+            return !RPC_WITHOUT_EFFECT.matcher(call.methodName()).matches();
         }
         return Stream.concat(Stream.of(call.methodName()), declaredMethods(call)).anyMatch(EFFECT.asMatchPredicate());
     }

@@ -6,6 +6,7 @@ import io.holdfast.fence.Fence;
 import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.disabled.DisabledClient;
 import io.holdfast.spring.internal.settings.Feature;
+import io.holdfast.spring.internal.analysis.RemoteClients;
 import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
@@ -157,6 +158,11 @@ public final class ParticipantBeans
                     bean, DisabledClient.refusing(contract));
         }
         String branch = ClientRuntime.nameOf(contract);
+        if (RemoteClients.isDubboReference(bean.getClass())) {
+            throw new WrongSetupException("The bean " + name + " is a Dubbo reference to the branch " + branch
+                    + ", whose fence must run in the provider.",
+                    "Replace it with a bean that returns holdfast.branch(" + contract.getSimpleName() + ".class).");
+        }
         String other = names.putIfAbsent(branch, name);
         if (other != null) {
             throw new WrongSetupException("Branch " + branch + " has two participants, the beans " + other + " and "

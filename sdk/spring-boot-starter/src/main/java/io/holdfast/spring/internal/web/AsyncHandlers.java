@@ -3,10 +3,7 @@ package io.holdfast.spring.internal.web;
 import io.holdfast.client.internal.caller.ReturnedValues;
 import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.client.internal.propagation.MethodName;
-import io.holdfast.spring.internal.analysis.ClassCode;
-import io.holdfast.spring.internal.analysis.ReachableCode;
-import java.lang.reflect.Method;
-import java.util.HashSet;
+import io.holdfast.spring.internal.analysis.TaskSources;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -51,24 +48,7 @@ public final class AsyncHandlers {
     }
 
     private Set<MethodName> reachable(HandlerMethod handler) {
-        Method method = handler.getMethod();
-        ClassCode code = new ClassCode(handler.getBeanType().getClassLoader());
-        Set<MethodName> methods = new HashSet<>();
-        addWithHelpers(code, handler.getBeanType(), ClassCode.signature(method), methods);
-        new ReachableCode(beans, handler.createWithResolvedBean().getBean()).from(method).stream()
-                .filter(call -> !ReachableCode.isLibrary(call.type()))
-                .forEach(call -> addWithHelpers(code, call.type(), call.signature(), methods));
-        return Set.copyOf(methods);
-    }
-
-    private static void addWithHelpers(ClassCode code, Class<?> type, String signature, Set<MethodName> methods) {
-        methods.add(name(type, signature));
-        code.closure(type, List.of(signature)).stream().flatMap(body -> body.calls().stream())
-                .filter(member -> code.isOwn(member, type))
-                .forEach(member -> methods.add(name(type, member.signature())));
-    }
-
-    private static MethodName name(Class<?> type, String signature) {
-        return new MethodName(type.getName(), signature.substring(0, signature.indexOf('(')));
+        return TaskSources.of(beans, handler.createWithResolvedBean().getBean(), handler.getBeanType(),
+                handler.getMethod());
     }
 }

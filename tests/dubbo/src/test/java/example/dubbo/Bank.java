@@ -1,0 +1,18 @@
+package example.dubbo;
+
+import io.holdfast.api.RejectedException;
+import java.util.concurrent.CompletableFuture;
+import org.apache.dubbo.common.stream.StreamObserver;
+
+/** An ordinary Dubbo service. Each method runs the script with the given name. */
+public interface Bank {
+    String call(String script) throws RejectedException;
+
+    CompletableFuture<String> onExecutor(String script);
+
+    CompletableFuture<String> onCommonPool(String script);
+
+    String withAsyncContext(String script, boolean propagates);
+
+    void stream(String script, StreamObserver<String> responses);
+}
