@@ -191,7 +191,7 @@
                 <goals><goal>test-compile</goal></goals>
                 <configuration>
                   <sourceDirs><sourceDir>src/test/kotlin</sourceDir></sourceDirs>
-                  <jvmTarget>17</jvmTarget>
+                  <jvmTarget>17</jvmTarget><javaParameters>true</javaParameters>
                   <compilerPlugins><plugin>spring</plugin></compilerPlugins>
                 </configuration>
               </execution>
