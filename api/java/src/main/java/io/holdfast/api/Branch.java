@@ -10,8 +10,9 @@ import java.lang.annotation.Target;
  * Marks an interface as the contract of a branch. A participant implements the interface, and callers invoke it through a proxy.
  * <p>
  * A TCC branch declares one {@link Try}, one {@link Confirm} and one {@link Cancel} method. An XA branch declares only a Try with
- * {@link Try#xa}. A Saga branch declares one {@link Action} and one {@link Compensate} method. Each method takes at most one argument,
- * the payload, which is serialized as JSON. Participants are called concurrently and must be thread-safe.
+ * {@link Try#xa}. A Saga branch declares one {@link Action} and one {@link Compensate} method. The arguments of a call, its payload,
+ * are serialized as JSON. Several parameters are sent by name, which requires the compiler option {@code -parameters}.
+ * Participants are called concurrently and must be thread-safe.
  *
  * <pre>{@code
  * @Branch("stock")

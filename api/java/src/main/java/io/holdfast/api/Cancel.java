@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks the method that releases a reservation. It receives the argument of {@link Try}, because the result of the Try may have been
+ * Marks the method that releases a reservation. It receives the arguments of {@link Try}, because the result of the Try may have been
  * lost. The coordinator retries it until it succeeds.
  */
 @Documented

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks the method that commits a reservation. It receives the result of {@link Try}, or its argument if the Try returns {@code void}.
+ * Marks the method that commits a reservation. It receives the result of {@link Try}, or its arguments if the Try returns {@code void}.
  * The coordinator retries it until it succeeds.
  */
 @Documented

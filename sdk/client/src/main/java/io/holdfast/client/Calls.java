@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import io.holdfast.client.internal.caller.BoundArguments;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -21,11 +23,59 @@ public interface Calls<P> {
     /** Variant of {@link #and(Consumer, Object)} for a method that takes a {@code long}. */
     P and(LongConsumer branch, long input);
 
+    /** Variant of {@link #and(Consumer, Object)} for a method with two parameters. */
+    default <A, B> P and(BiConsumer<? super A, ? super B> branch,
+            A first, B second) {
+        return and(BoundArguments.of(branch, second), first);
+    }
+
+    /** Variant of {@link #and(Consumer, Object)} for a method with three parameters. */
+    default <A, B, C> P and(Consumer3<? super A, ? super B, ? super C> branch,
+            A first, B second, C third) {
+        return and(BoundArguments.of(branch, second, third), first);
+    }
+
+    /** Variant of {@link #and(Consumer, Object)} for a method with four parameters. */
+    default <A, B, C, D> P and(Consumer4<? super A, ? super B, ? super C, ? super D> branch,
+            A first, B second, C third, D fourth) {
+        return and(BoundArguments.of(branch, second, third, fourth), first);
+    }
+
+    /** Variant of {@link #and(Consumer, Object)} for a method with five parameters. */
+    default <A, B, C, D, E> P and(Consumer5<? super A, ? super B, ? super C, ? super D, ? super E> branch,
+            A first, B second, C third, D fourth, E fifth) {
+        return and(BoundArguments.of(branch, second, third, fourth, fifth), first);
+    }
+
     /** Adds a call that starts after all previous calls have succeeded. */
     <I> P then(Consumer<? super I> branch, I input);
 
     /** Variant of {@link #then(Consumer, Object)} for a method that takes a {@code long}. */
     P then(LongConsumer branch, long input);
+
+    /** Variant of {@link #then(Consumer, Object)} for a method with two parameters. */
+    default <A, B> P then(BiConsumer<? super A, ? super B> branch,
+            A first, B second) {
+        return then(BoundArguments.of(branch, second), first);
+    }
+
+    /** Variant of {@link #then(Consumer, Object)} for a method with three parameters. */
+    default <A, B, C> P then(Consumer3<? super A, ? super B, ? super C> branch,
+            A first, B second, C third) {
+        return then(BoundArguments.of(branch, second, third), first);
+    }
+
+    /** Variant of {@link #then(Consumer, Object)} for a method with four parameters. */
+    default <A, B, C, D> P then(Consumer4<? super A, ? super B, ? super C, ? super D> branch,
+            A first, B second, C third, D fourth) {
+        return then(BoundArguments.of(branch, second, third, fourth), first);
+    }
+
+    /** Variant of {@link #then(Consumer, Object)} for a method with five parameters. */
+    default <A, B, C, D, E> P then(Consumer5<? super A, ? super B, ? super C, ? super D, ? super E> branch,
+            A first, B second, C third, D fourth, E fifth) {
+        return then(BoundArguments.of(branch, second, third, fourth, fifth), first);
+    }
 
     /**
      * Sets the global transaction ID, which acts as an idempotency key. A retry with the same gid does not repeat the transaction and

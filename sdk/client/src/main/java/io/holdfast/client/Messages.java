@@ -1,5 +1,7 @@
 package io.holdfast.client;
 
+import io.holdfast.client.internal.caller.BoundArguments;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -27,4 +29,28 @@ public interface Messages {
 
     /** Variant of {@link #then(Consumer, Object)} for a method that takes a {@code long}. */
     Message then(LongConsumer branch, long input);
+
+    /** Variant of {@link #then(Consumer, Object)} for a method with two parameters. */
+    default <A, B> Message then(BiConsumer<? super A, ? super B> branch,
+            A first, B second) {
+        return then(BoundArguments.of(branch, second), first);
+    }
+
+    /** Variant of {@link #then(Consumer, Object)} for a method with three parameters. */
+    default <A, B, C> Message then(Consumer3<? super A, ? super B, ? super C> branch,
+            A first, B second, C third) {
+        return then(BoundArguments.of(branch, second, third), first);
+    }
+
+    /** Variant of {@link #then(Consumer, Object)} for a method with four parameters. */
+    default <A, B, C, D> Message then(Consumer4<? super A, ? super B, ? super C, ? super D> branch,
+            A first, B second, C third, D fourth) {
+        return then(BoundArguments.of(branch, second, third, fourth), first);
+    }
+
+    /** Variant of {@link #then(Consumer, Object)} for a method with five parameters. */
+    default <A, B, C, D, E> Message then(Consumer5<? super A, ? super B, ? super C, ? super D, ? super E> branch,
+            A first, B second, C third, D fourth, E fifth) {
+        return then(BoundArguments.of(branch, second, third, fourth, fifth), first);
+    }
 }

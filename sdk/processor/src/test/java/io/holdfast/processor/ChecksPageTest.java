@@ -57,7 +57,7 @@ class ChecksPageTest {
             | Code | Problem |
             |---|---|
             | P13 | An operation reads and writes [under a lock](../guides/java-participants.md#concurrency) that is released before the fence commits. |
-            | P14 | An operation generates an id in its payload, which Confirm, Cancel and Compensate never receive. |
+            | P14 | A Try or action [modifies its arguments](../guides/payloads.md#payloads-are-copied), for example by generating an id. |
             | P15 | A table uses a non-transactional storage engine. |
             | P16 | An operation continues after one of its transactions was marked rollback-only. |
             | P17 | A workflow depends on a value that it read between steps and that has changed since. |

@@ -80,7 +80,7 @@ final class Javac {
                 new URL[]{output.toUri().toURL(), build.resolve("stand-ins").toUri().toURL()},
                 Branch.class.getClassLoader())) {
             FILES.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(output));
-            List<Finding> errors = compile(program.files(), List.of(), "-proc:none");
+            List<Finding> errors = compile(program.files(), List.of(), "-proc:none", "-parameters");
             if (errors.stream().anyMatch(finding -> finding.text().startsWith("error"))) {
                 throw new IllegalStateException(program + " does not compile: " + errors);
             }

@@ -109,6 +109,18 @@ class ChangedPayloadsTest {
         });
     }
 
+    @Test
+    void anyChangeOfABeanIsRefusedUnlessTheProgramHasDisabledD01() {
+        Banks.with(AddsASample.class).run(context -> {
+            context.getBean(AddsASample.class).sizes().add(0);
+            assertThatThrownBy(create(context, 7L)::get).hasMessageContaining("modified its payload");
+        });
+        Banks.with(AddsASample.class).withPropertyValues("holdfast.checks=D01").run(context -> {
+            context.getBean(AddsASample.class).sizes().add(0);
+            create(context, 7L).get();
+        });
+    }
+
     interface Numbers {
         @Insert("insert into orders values (default)")
         @Options(useGeneratedKeys = true, keyProperty = "order.number", keyColumn = "number")

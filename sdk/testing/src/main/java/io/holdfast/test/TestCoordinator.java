@@ -1,8 +1,15 @@
 package io.holdfast.test;
 
+import io.holdfast.api.Operation;
 import io.holdfast.api.State;
+import io.holdfast.client.Consumer3;
+import io.holdfast.client.Consumer4;
+import io.holdfast.client.Consumer5;
+import io.holdfast.client.internal.caller.BoundArguments;
+import io.holdfast.client.internal.caller.OperationReference;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -26,6 +33,15 @@ public interface TestCoordinator {
      * @param method a Try, Confirm, Cancel, Action or Compensate method, for example {@code stock::sell}
      */
     <I> Fault on(Consumer<? super I> method);
+
+    /**
+     * Selects a branch method with any number of parameters, for example {@code on(Stock.class, Operation.CONFIRM)}.
+     *
+     * @throws IllegalArgumentException if the interface has no method for the operation
+     */
+    default Fault on(Class<?> contract, Operation operation) {
+        return on(OperationReference.to(contract, operation));
+    }
 
     /**
      * Advances the clock until no participant call is pending.
@@ -71,6 +87,30 @@ public interface TestCoordinator {
      * @param input  its argument. Confirmed changes are not rolled back, so use data that no other test depends on
      */
     <I> Check check(Consumer<? super I> method, I input);
+
+    /** Variant of {@link #check(Consumer, Object)} for a method with two parameters. */
+    default <A, B> Check check(BiConsumer<? super A, ? super B> method,
+            A first, B second) {
+        return check(BoundArguments.of(method, second), first);
+    }
+
+    /** Variant of {@link #check(Consumer, Object)} for a method with three parameters. */
+    default <A, B, C> Check check(Consumer3<? super A, ? super B, ? super C> method,
+            A first, B second, C third) {
+        return check(BoundArguments.of(method, second, third), first);
+    }
+
+    /** Variant of {@link #check(Consumer, Object)} for a method with four parameters. */
+    default <A, B, C, D> Check check(Consumer4<? super A, ? super B, ? super C, ? super D> method,
+            A first, B second, C third, D fourth) {
+        return check(BoundArguments.of(method, second, third, fourth), first);
+    }
+
+    /** Variant of {@link #check(Consumer, Object)} for a method with five parameters. */
+    default <A, B, C, D, E> Check check(Consumer5<? super A, ? super B, ? super C, ? super D, ? super E> method,
+            A first, B second, C third, D fourth, E fifth) {
+        return check(BoundArguments.of(method, second, third, fourth, fifth), first);
+    }
 
     /** A participant check. Call {@link #watching}, then {@link #run}. */
     interface Check {

@@ -3,6 +3,7 @@ package io.holdfast.test;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.State;
+import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.OperationReference;
 import io.holdfast.client.internal.link.Deliveries;
 import io.holdfast.client.internal.link.Participant;
@@ -93,13 +94,14 @@ final class TestLink extends EngineLink implements TestCoordinator {
 
     @Override
     public <I> Check check(Consumer<? super I> method, I input) {
-        OperationReference checked = OperationReference.of(method);
+        Capture.Call call = OperationReference.capture(method, input);
+        OperationReference checked = OperationReference.of(call);
         Participant participant = offered.get(checked.branch());
         if (participant == null) {
             throw new IllegalStateException("no participant in this test implements the branch " + checked.branch()
                     + ". Register one, or declare it as a bean");
         }
-        return new BeanCheck(checked, participant, Payloads.write(input), time);
+        return new BeanCheck(checked, participant, call.payload().json(), time);
     }
 
     @Override

@@ -83,8 +83,11 @@ public final class ClientIntrospection implements Introspection {
     }
 
     private static String signature(Method method) {
-        return Stream.of(method.getGenericParameterTypes()).map(PayloadStructure::of).toList()
-                + PayloadStructure.of(method.getGenericReturnType());
+        // Several parameters are matched by name, so their order is irrelevant.
+        return Stream.of(method.getParameters())
+                .map(parameter -> (method.getParameterCount() > 1 ? parameter.getName() + ":" : "")
+                        + PayloadStructure.of(parameter.getParameterizedType()))
+                .sorted().toList() + PayloadStructure.of(method.getGenericReturnType());
     }
 
     private static boolean isDeprecated(AnnotatedElement element) {

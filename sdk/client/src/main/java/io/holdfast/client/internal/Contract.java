@@ -4,6 +4,7 @@ import io.holdfast.api.Branch;
 import io.holdfast.api.Operation;
 import io.holdfast.api.Try;
 import io.holdfast.api.internal.Durations;
+import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.payload.Payloads;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -72,21 +73,14 @@ public record Contract(Class<?> type, String name, Duration timeout, Map<Operati
         return !isSaga() && forward().getReturnType() != void.class;
     }
 
-    /** @throws IllegalArgumentException if the argument of the Try or action does not survive serialization */
+    /** @throws IllegalArgumentException if an argument of the Try or action does not survive serialization */
     public Payloads.Snapshot input(@Nullable Object value) {
-        return Payloads.snapshot(value, value == null ? Void.class : forward().getGenericParameterTypes()[0]);
+        return Arguments.snapshot(forward(), value);
     }
 
     /** @throws IllegalArgumentException if the result of the Try does not survive serialization */
     public byte[] result(@Nullable Object value) {
         return Payloads.snapshot(value, forward().getGenericReturnType()).json();
-    }
-
-    /** The arguments of a method for a payload. */
-    public static @Nullable Object[] arguments(Method method, byte[] payload) {
-        return method.getParameterCount() == 0
-                ? new Object[0]
-                : new @Nullable Object[]{Payloads.read(payload, Payloads.type(method.getGenericParameterTypes()[0]))};
     }
 
     /** Calls a method, and throws what it throws. */

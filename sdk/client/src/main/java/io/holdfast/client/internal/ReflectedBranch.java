@@ -12,6 +12,7 @@ import io.holdfast.api.internal.contract.Violation;
 import io.holdfast.client.internal.caller.ReturnedValues;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.Type;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -65,6 +66,7 @@ final class ReflectedBranch {
                 tryAnnotation != null && tryAnnotation.xa(),
                 Stream.of(method.getGenericParameterTypes()).map(type -> valueType(type, ValueType.Wrapper.NONE))
                         .toList(),
+                Stream.of(method.getParameters()).map(Parameter::getName).toList(),
                 valueType(method.getGenericReturnType(),
                         ReturnedValues.mayReturnFailure(method) ? ValueType.Wrapper.FALLIBLE : ValueType.Wrapper.NONE),
                 List.of());

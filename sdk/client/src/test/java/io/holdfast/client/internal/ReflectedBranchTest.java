@@ -161,7 +161,7 @@ class ReflectedBranchTest {
                 Arguments.of("C07", BothModes.class),
                 Arguments.of("C08", WrongParameter.class),
                 Arguments.of("C09", ActionWithResult.class),
-                Arguments.of("C11", TwoParameters.class),
+                Arguments.of("C08", TwoParameters.class),
                 Arguments.of("C13", Unannotated.class),
                 Arguments.of("C14", Implemented.class),
                 Arguments.of("C19", ConfirmWithResult.class),

@@ -35,6 +35,7 @@ final class BranchElements {
                 method.getModifiers().contains(Modifier.ABSTRACT),
                 tryAnnotation != null && "true".equals(Annotations.member(tryAnnotation, "xa")),
                 method.getParameters().stream().map(parameter -> valueType(parameter.asType())).toList(),
+                method.getParameters().stream().map(parameter -> parameter.getSimpleName().toString()).toList(),
                 valueType(method.getReturnType()),
                 method.getThrownTypes().stream()
                         .filter(thrown -> !Inheritance.isA(thrown, "java.lang.RuntimeException", "java.lang.Error"))

@@ -32,7 +32,7 @@ final class CallerBodyRule implements BodyRule {
     public void check(Tree tree, Place place) {
         if (tree instanceof MethodInvocationTree call) {
             checkSecondPhase(call, place);
-            if (call.getArguments().size() == 2
+            if (call.getArguments().size() >= 2
                     && place.calls(call, name -> name.equals("and") || name.equals("then"), CALLS, MESSAGES)) {
                 checkBranch(call, call.getArguments().get(0), place);
             }

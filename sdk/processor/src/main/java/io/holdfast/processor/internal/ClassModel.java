@@ -2,18 +2,19 @@ package io.holdfast.processor.internal;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.lang.model.element.AnnotationMirror;
 import javax.lang.model.element.AnnotationValue;
 import javax.lang.model.element.Element;
@@ -131,7 +133,8 @@ final class ClassModel {
         answers.put("getQualifiedName", none -> new Text(type.getName().replace('$', '.')));
         answers.put("getEnclosingElement",
                 none -> type.getEnclosingClass() == null ? null : type(type.getEnclosingClass()));
-        answers.put("getEnclosedElements", none -> methods(type.getDeclaredMethods()));
+        answers.put("getEnclosedElements", none -> Stream.concat(methods(type.getDeclaredMethods()).stream(),
+                Arrays.stream(type.getDeclaredFields()).map(ClassModel::field)).toList());
         answers.put("getTypeParameters", none -> List.of(type.getTypeParameters()));
         answers.put("getInterfaces", none -> mirrors(type.getGenericInterfaces(), Map.of()));
         answers.put("getPermittedSubclasses",
@@ -190,11 +193,18 @@ final class ClassModel {
         answers.put("getEnclosingElement", none -> type(method.getDeclaringClass()));
         answers.put("getReturnType", none -> mirror(method.getGenericReturnType(), Map.of()));
         answers.put("getThrownTypes", none -> mirrors(method.getGenericExceptionTypes(), Map.of()));
-        answers.put("getParameters", none -> Arrays.stream(method.getGenericParameterTypes())
-                .map(type -> new Part(type, type.getTypeName(), Map.of("asType", any -> mirror(type, Map.of())))
-                        .as(VariableElement.class))
-                .toList());
+        answers.put("getParameters", none -> Arrays.stream(method.getParameters()).map(ClassModel::parameter).toList());
         return new Part(method, method.getName(), answers).as(ExecutableElement.class);
+    }
+
+    private static VariableElement parameter(Parameter parameter) {
+        return new Part(parameter, parameter.getName(), Map.of("getSimpleName", none -> new Text(parameter.getName()),
+                "asType", none -> mirror(parameter.getParameterizedType(), Map.of()))).as(VariableElement.class);
+    }
+
+    private static VariableElement field(Field field) {
+        return new Part(field, field.getName(),
+                element(field, field.getName(), ElementKind.FIELD, field.getModifiers())).as(VariableElement.class);
     }
 
     private static RecordComponentElement component(RecordComponent component) {
@@ -313,15 +323,20 @@ final class ClassModel {
                 "asMemberOf", of -> member((DeclaredType) of[0], (Element) of[1]))).as(Types.class);
     }
 
-    /** The type of a component of a record, with what the record's own type says about its variables. */
-    private static TypeMirror member(DeclaredType owner, Element component) {
+    /** The type of a field or record component, with what the type of its owner says about its variables. */
+    private static TypeMirror member(DeclaredType owner, Element member) {
+        Class<?> type = (Class<?>) subject(owner.asElement());
         List<? extends TypeMirror> arguments = owner.getTypeArguments();
-        List<TypeVariable<?>> variables = new ArrayList<>(
-                List.of(((Class<?>) subject(owner.asElement())).getTypeParameters()));
+        List<TypeVariable<?>> variables = List.of(type.getTypeParameters());
         Map<TypeVariable<?>, TypeMirror> known = new HashMap<>();
         for (int i = 0; i < arguments.size(); i++) {
             known.put(variables.get(i), arguments.get(i));
         }
-        return mirror(((RecordComponent) subject(component)).getGenericType(), known);
+        if (subject(member) instanceof Field field) {
+            return field.getDeclaringClass() == type
+                    ? mirror(field.getGenericType(), known)
+                    : member((DeclaredType) mirror(type.getGenericSuperclass(), known), member);
+        }
+        return mirror(((RecordComponent) subject(member)).getGenericType(), known);
     }
 }

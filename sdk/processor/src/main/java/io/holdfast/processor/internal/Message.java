@@ -20,10 +20,8 @@ public enum Message {
     C20(Kind.ERROR, "%s.%s is annotated with %s outside a branch interface. Move the annotation to the @Branch"
             + " interface"),
 
-    D01(Kind.ERROR, "%s has the unsupported type %s. Use records, enums, strings, numbers, dates, or lists and maps"
-            + " of these"),
-    D01_KOTLIN(Kind.ERROR, "%s has the unsupported type %s. Use records (in Kotlin: @JvmRecord data class), enums,"
-            + " strings, numbers, dates, or lists and maps of these"),
+    D01(Kind.ERROR, "%s has the unsupported type %s. Use records, data classes, enums, strings, numbers, dates, or"
+            + " lists and maps of these"),
     D02(Kind.ERROR, "%s contains a byte array, which would be stored in the coordinator's log. Pass a reference to"
             + " the data instead"),
     D03(Kind.ERROR, "%s uses the raw type %s. Add type arguments, for example %s"),

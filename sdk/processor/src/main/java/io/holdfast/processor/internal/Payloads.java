@@ -4,9 +4,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.ExecutableElement;
+import javax.lang.model.element.Modifier;
 import javax.lang.model.element.RecordComponentElement;
 import javax.lang.model.element.TypeElement;
 import javax.lang.model.element.VariableElement;
@@ -25,7 +27,8 @@ public final class Payloads {
             "java.lang.Byte", "java.lang.Short", "java.lang.Integer", "java.lang.Long", "java.lang.Float",
             "java.lang.Double", "java.math.BigDecimal", "java.math.BigInteger", "java.util.UUID", "java.util.Currency",
             "java.util.Locale", "java.util.Date", "java.util.OptionalInt", "java.util.OptionalLong",
-            "java.util.OptionalDouble", "java.net.URI");
+            "java.util.OptionalDouble", "java.net.URI", "java.sql.Timestamp");
+    private static final String CUSTOM_FORMAT = "tools.jackson.databind.annotation.JsonDeserialize";
 
     private final Types types;
     private final Report report;
@@ -41,7 +44,7 @@ public final class Payloads {
      * A value on its way through a payload.
      *
      * @param place where a mistake is reported
-     * @param name the method, or the component of a record
+     * @param name the method, a field, or the component of a record
      * @param subject the same as the subject of a sentence about its type
      */
     private record Value(Element place, String name, String subject) {}
@@ -88,21 +91,44 @@ public final class Payloads {
             report.at(value.place, Message.D05, TypeText.of(type));
         } else if (element.getKind() == ElementKind.RECORD) {
             checkRecord(value, type, element, seen);
-        } else if (element.getKind() == ElementKind.INTERFACE && !element.getPermittedSubclasses().isEmpty()
-                && Annotations.has(element, "com.fasterxml.jackson.annotation.JsonTypeInfo")) {
-            element.getPermittedSubclasses().stream().filter(subtype -> !isKotlinObject(subtype))
-                    .forEach(subtype -> check(value, subtype, seen));
-        } else {
-            report.at(value.place, Annotations.has(element, "kotlin.Metadata") ? Message.D01_KOTLIN : Message.D01,
-                    value.subject, TypeText.of(type));
+        } else if (isPlatformType(element) || element.getModifiers().contains(Modifier.ABSTRACT)
+                && !hasTypeInfo(element)) {
+            report.at(value.place, Message.D01, value.subject, TypeText.of(type));
+        } else if (!Annotations.has(element, CUSTOM_FORMAT)) {
+            checkFields(value, type, element, seen);
+            element.getPermittedSubclasses().forEach(subtype -> check(value, subtype, seen));
         }
     }
 
-    /** It has no properties. */
-    private static boolean isKotlinObject(TypeMirror type) {
-        return type instanceof DeclaredType declared && Annotations.has(declared.asElement(), "kotlin.Metadata")
-                && ElementFilter.methodsIn(declared.asElement().getEnclosedElements()).stream()
-                        .noneMatch(method -> method.getSimpleName().toString().matches("(get|is)[A-Z].*"));
+    private static boolean isPlatformType(TypeElement type) {
+        return type.getQualifiedName().toString().matches("javax?\\..*");
+    }
+
+    private static boolean hasTypeInfo(TypeElement type) {
+        return Annotations.has(type, "com.fasterxml.jackson.annotation.JsonTypeInfo")
+                || Stream.concat(Stream.of(type.getSuperclass()), type.getInterfaces().stream()).anyMatch(
+                        parent -> parent instanceof DeclaredType named && hasTypeInfo((TypeElement) named.asElement()));
+    }
+
+    /** Checks only types, because Lombok may not have generated the accessors yet. The client verifies each value that it sends. */
+    private void checkFields(Value value, DeclaredType type, TypeElement owner, Set<String> seen) {
+        for (VariableElement field : ElementFilter.fieldsIn(owner.getEnclosedElements())) {
+            if (isSerializedByType(field)) {
+                String name = owner.getSimpleName() + "." + field.getSimpleName();
+                check(new Value(isCompiledHere.test(owner) ? field : value.place, name, name),
+                        types.asMemberOf(type, field), seen);
+            }
+        }
+        if (owner.getSuperclass() instanceof DeclaredType parent && parent.asElement() instanceof TypeElement above
+                && !isPlatformType(above)) {
+            checkFields(value, type, above, seen);
+        }
+    }
+
+    private static boolean isSerializedByType(VariableElement field) {
+        return !field.getModifiers().contains(Modifier.STATIC) && !field.getModifiers().contains(Modifier.TRANSIENT)
+                && !field.getSimpleName().toString().contains("$")
+                && !Annotations.has(field, CUSTOM_FORMAT, "com.fasterxml.jackson.annotation.JsonIgnore");
     }
 
     private void checkContainer(Value value, DeclaredType type, TypeElement element, boolean isMap, Set<String> seen) {

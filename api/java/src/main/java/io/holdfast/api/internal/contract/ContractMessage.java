@@ -13,10 +13,13 @@ public enum ContractMessage {
     C06("%s has no method that compensates %s. Add: @Compensate void undo(%s);"),
     C07("%s has both @Try and @Action, but a branch is either TCC or Saga. Split it into two interfaces"),
     C08("%s receives the %s of %s (%s). Declare it as: void %s(%s);"),
+    C08_SEVERAL("%s receives the arguments of %s, so it needs the same parameter types and names in the same order."
+            + " Declare it as: void %s(%s);"),
     C09("%s returns %s, but a Saga discards the result of an action. Return void"),
     C10("%s returns %s, but the reservation must be complete when the method returns. Return the value itself"),
     C10_SUSPEND("%s is a suspending function, but its work must be complete when it returns. Remove suspend"),
-    C11("%s has %s parameters, but an operation accepts at most one. Combine them in a record"),
+    C11("the parameters of %s are sent by name, but their names are missing from the class file. Compile the interface"
+            + " with -parameters (Kotlin: -java-parameters)"),
     C12("%s throws %s, which cannot be sent to the caller. Throw RejectedException to reject the call"),
     C13("%s.%s is not annotated with @Try, @Confirm or @Cancel. Move it to another interface"),
     C13_SAGA("%s.%s is not annotated with @Action or @Compensate. Move it to another interface"),

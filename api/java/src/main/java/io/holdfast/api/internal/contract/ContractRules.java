@@ -116,16 +116,12 @@ public final class ContractRules<M> {
         if (method.result().wrapper() == ValueType.Wrapper.FALLIBLE) {
             report(method, ContractMessage.C21_RESULT, method.name());
         }
-        // At the strict level, C08 gives the exact signature for the other roles.
-        if (method.parameters().size() > 1 && (role.isForCallers() || !isStrict)) {
-            report(method, ContractMessage.C11, method.name(), method.parameters().size());
+        if (role.isForCallers() && method.lacksParameterNames()) {
+            report(method, ContractMessage.C11, method.name());
         }
     }
 
     private void checkTcc(MethodDeclaration<M> tryMethod) {
-        if (tryMethod.parameters().size() > 1) {
-            return;
-        }
         ValueType result = tryMethod.result();
         if (isStrict && result.wrapper() == ValueType.Wrapper.ASYNCHRONOUS) {
             report(tryMethod, ContractMessage.C10, tryMethod.name(), result.displayName());
@@ -150,9 +146,6 @@ public final class ContractRules<M> {
     }
 
     private void checkSaga(MethodDeclaration<M> action) {
-        if (action.parameters().size() > 1) {
-            return;
-        }
         entryPoint = action.source();
         if (!action.result().isVoid()) {
             report(action, ContractMessage.C09, action.name(), action.result().displayName());
@@ -164,19 +157,28 @@ public final class ContractRules<M> {
         // Cancel cannot receive the result, because Try may never have responded.
         boolean receivesResult = role == Role.CONFIRM && !first.result().isVoid();
         ValueType payload = receivesResult ? first.result() : first.argument();
+        boolean receivesSeveral = !receivesResult && first.hasSeveralParameters();
         MethodDeclaration<M> method = operations.get(role);
         if (method == null) {
-            report(ifMissing, branch.simpleName(), first.name(),
-                    payload.asParameter(role == Role.CONFIRM ? "reservation" : "request"));
+            report(ifMissing, branch.simpleName(), first.name(), receivesSeveral
+                    ? first.parameterList()
+                    : payload.asParameter(role == Role.CONFIRM ? "reservation" : "request"));
             return;
         }
-        if (role == Role.COMPENSATE && !isStrict) {
+        if (role == Role.COMPENSATE && !isStrict && !receivesSeveral && !method.hasSeveralParameters()) {
             return;
         }
         if (!method.result().isVoid()) {
             report(method, ContractMessage.C19, method.name(), method.result().displayName());
         }
-        boolean matches = method.parameters().size() <= 1 && method.argument().isSamePayload(payload);
+        if (receivesSeveral) {
+            if (!method.hasSameParameters(first)) {
+                report(method, ContractMessage.C08_SEVERAL, role.annotation(), first.name(), method.name(),
+                        first.parameterList());
+            }
+            return;
+        }
+        boolean matches = !method.hasSeveralParameters() && method.argument().isSamePayload(payload);
         if (!matches && (isStrict || !method.parameters().isEmpty())) {
             report(method, ContractMessage.C08, role.annotation(), receivesResult ? "result" : "argument", first.name(),
                     payload.isVoid() ? "none" : payload.displayName(), method.name(), payload.asParameter("value"));

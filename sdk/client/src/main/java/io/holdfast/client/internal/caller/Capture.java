@@ -2,6 +2,7 @@ package io.holdfast.client.internal.caller;
 
 import io.holdfast.client.internal.Contract;
 import io.holdfast.client.internal.Proxies;
+import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.payload.Samples;
 import io.holdfast.client.internal.workflow.CapturedState;
@@ -25,7 +26,7 @@ public final class Capture {
      */
     public record Call(Contract contract, Method method, Payloads.Snapshot payload, Selection selection) {
 
-        /** A copy of the argument; null for nothing. */
+        /** A copy of the input; see {@link Arguments#asInput}. */
         public @Nullable Object input() {
             return payload.value();
         }
@@ -113,7 +114,8 @@ public final class Capture {
                 .takeWhile(type -> type != Capture.class)
                 .anyMatch(type -> !Proxies.isProxy(type) && !type.getName().startsWith("org.springframework.")
                         && !type.getName().startsWith("java.")
-                        && type.getNestHost() != CallList.class && type != OperationReference.class));
+                        && type.getNestHost() != CallList.class && type != OperationReference.class
+                        && type != BoundArguments.class));
     }
 
     /** @throws IllegalStateException if a plan is calling its function, whose effects would be no part of the transaction */
@@ -139,9 +141,7 @@ public final class Capture {
         if (capture == null) {
             return false;
         }
-        capture.call = new Call(contract, method,
-                Payloads.snapshot(input, input == null ? Void.class : method.getGenericParameterTypes()[0]),
-                Selection.NONE);
+        capture.call = new Call(contract, method, Arguments.snapshot(method, input), Selection.NONE);
         capture.calls++;
         capture.isResultVisible = method.getReturnType() != void.class && isCalledByLambda();
         return true;

@@ -1,6 +1,9 @@
 package io.holdfast.client.internal.caller;
 
 import io.holdfast.api.Operation;
+import io.holdfast.client.internal.Contract;
+import io.holdfast.client.internal.payload.Arguments;
+import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -22,9 +25,7 @@ public record OperationReference(String branch, Operation operation, boolean isX
         RuntimeException last = null;
         for (Object probe : PROBES) {
             try {
-                Capture.Call call = Capture.of(() -> ((Consumer<Object>) reference).accept(probe),
-                        contract -> Selection.NONE);
-                return new OperationReference(call.contract().name(), operationOf(call), call.contract().isXa());
+                return of(capture((Consumer<Object>) reference, probe));
             } catch (NullPointerException | ClassCastException e) {
                 last = e;
             }
@@ -32,6 +33,26 @@ public record OperationReference(String branch, Operation operation, boolean isX
         throw new IllegalArgumentException("the argument does not refer to a branch method. Pass a method"
                 + " reference such as stock::sell",
                 last);
+    }
+
+    public static OperationReference of(Capture.Call call) {
+        return new OperationReference(call.contract().name(), operationOf(call), call.contract().isXa());
+    }
+
+    /** Records the call and its payload as a plan would. */
+    public static <I> Capture.Call capture(Consumer<? super I> reference, I input) {
+        return Capture.of(() -> reference.accept(input), contract -> Selection.NONE);
+    }
+
+    /** A function that resolves like a reference to the method of this operation. */
+    public static Consumer<Object> to(Class<?> type, Operation operation) {
+        Contract contract = Contract.of(type);
+        Method method = contract.operations().get(operation);
+        if (method == null) {
+            throw new IllegalArgumentException(contract + " has no method for " + operation + "; allowed: "
+                    + contract.operations().keySet().stream().sorted().toList());
+        }
+        return ignored -> Capture.note(contract, method, Arguments.asInput(new Object[method.getParameterCount()]));
     }
 
     private static Operation operationOf(Capture.Call call) {

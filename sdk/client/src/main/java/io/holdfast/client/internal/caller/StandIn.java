@@ -4,6 +4,7 @@ import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Operation;
 import io.holdfast.client.internal.Contract;
 import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.Strays;
 import java.lang.invoke.MethodHandles;
@@ -40,7 +41,7 @@ public final class StandIn implements InvocationHandler {
         if (method.isDefault()) {
             return callDefault(proxy, method, arguments == null ? new Object[0] : arguments);
         }
-        Object input = arguments == null ? null : arguments[0];
+        Object input = arguments == null ? null : Arguments.asInput(arguments);
         if (Capture.note(contract, method, input)) {
             return Capture.result(method);
         }

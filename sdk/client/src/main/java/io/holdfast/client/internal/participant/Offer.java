@@ -17,8 +17,9 @@ import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Deliveries;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.payload.ArgumentChanges;
+import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.payload.PayloadComparison;
-import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.trace.TraceScope;
 import io.holdfast.client.internal.trace.Tracing;
@@ -369,21 +370,23 @@ public final class Offer implements Participant {
             return gate.pass(() -> contract.method(request.operation()));
         }
         @Nullable
-        Object[] arguments = Contract.arguments(method, request.payload());
-        if (arguments.length == 1 && method.equals(contract.forward()) && !isWorkflow()) {
-            Payloads.requireRepeatable(request.payload(), Payloads.type(method.getGenericParameterTypes()[0]),
-                    arguments[0]);
+        Object[] arguments = Arguments.read(method, request.payload());
+        boolean isReadAgain = method.equals(contract.forward()) && !isWorkflow();
+        if (isReadAgain) {
+            Arguments.requireRepeatable(method, request.payload(), arguments);
         }
         AtomicBoolean hasPassed = new AtomicBoolean();
         return advice.invoke(participant, method, arguments, remainder -> {
             // A rollback does not restore the argument that a retry by advice passes again.
             if (hasPassed.getAndSet(true)
-                    && !PayloadComparison.isExact(arguments, Contract.arguments(method, request.payload()))) {
+                    && !PayloadComparison.isExact(arguments, Arguments.read(method, request.payload()))) {
                 throw new IllegalStateException(method.getName() + " of branch " + branch() + " modified its"
                         + " payload and then failed, so advice cannot retry it with the same object. Modify a"
                         + " copy instead");
             }
-            return gate.pass(remainder);
+            return gate.pass(isReadAgain && advice.refusesArgumentChanges(method)
+                    ? () -> ArgumentChanges.refuse(method, request.payload(), arguments, remainder)
+                    : remainder);
         });
     }
 

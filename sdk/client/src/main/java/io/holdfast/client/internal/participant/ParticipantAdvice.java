@@ -63,4 +63,9 @@ public interface ParticipantAdvice {
     default boolean mayUseOtherSystems() {
         return false;
     }
+
+    /** Whether this Try or action must leave its arguments unchanged. Existing programs may modify a single argument. */
+    default boolean refusesArgumentChanges(Method operation) {
+        return operation.getParameterCount() > 1;
+    }
 }

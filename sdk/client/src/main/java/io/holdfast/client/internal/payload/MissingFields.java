@@ -1,13 +1,22 @@
 package io.holdfast.client.internal.payload;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonPointer;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -19,7 +28,48 @@ final class MissingFields {
 
     private static final int MAX_ELEMENTS = 20;
 
+    private static final ClassValue<List<String>> PROPERTIES = new ClassValue<>() {
+        @Override
+        protected List<String> computeValue(Class<?> type) {
+            return Payloads.properties(Payloads.type(type)).stream().map(BeanPropertyDefinition::getName).toList();
+        }
+    };
+
     private MissingFields() {
+    }
+
+    /** The sender has verified only its own class, which need not be that of the receiver. */
+    static DeserializationProblemHandler refusingInaccessibleFields() {
+        return new DeserializationProblemHandler() {
+            @Override
+            public boolean handleUnknownProperty(DeserializationContext context, JsonParser parser,
+                    ValueDeserializer<?> deserializer, Object owner, String name) {
+                Class<?> type = owner instanceof Class<?> named ? named : owner.getClass();
+                if (!type.isRecord() && !parser.hasToken(JsonToken.VALUE_NULL)
+                        && PayloadComparison.fieldNames(type).contains(name) && !PROPERTIES.get(type).contains(name)) {
+                    throw DatabindException.from(parser, "the field " + type.getSimpleName() + "." + name
+                            + " cannot be set. Add a getter and a setter, or @JsonProperty");
+                }
+                return false;
+            }
+        };
+    }
+
+    /** A release whose method has further parameters sends the value inside an object, which would be read as an almost empty value. */
+    static void requireNotNested(byte[] payload, JavaType type) {
+        if (type.isContainerType() || IntStream.range(0, payload.length).filter(i -> payload[i] == '{').count() < 2) {
+            return;
+        }
+        JsonNode sent = Payloads.tree(payload);
+        List<String> known = PROPERTIES.get(type.getRawClass());
+        for (String name : sent.propertyNames()) {
+            if (sent.size() > 1 && !known.contains(name)
+                    && known.stream().filter(sent.path(name)::has).count() > known.stream().filter(sent::has).count()
+                    && Payloads.ignores(sent, name, type)) {
+                throw new IllegalArgumentException("a payload has the arguments " + sent.propertyNames() + ", but the"
+                        + " method takes only a " + type.toCanonical() + ". It was written for a different signature");
+            }
+        }
     }
 
     /**

@@ -86,7 +86,11 @@ public final class PayloadComparison {
         return new PayloadComparison(true).compare(original, copy);
     }
 
-    /** The names of the fields that hold the content of a class. */
+    /** The fields that hold the content of a class, in the order of their declaration, with inherited ones last. */
+    static List<Field> fields(Class<?> type) {
+        return FIELDS.get(type);
+    }
+
     static List<String> fieldNames(Class<?> type) {
         return FIELDS.get(type).stream().map(Field::getName).toList();
     }

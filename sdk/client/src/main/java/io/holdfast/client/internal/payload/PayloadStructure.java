@@ -1,6 +1,7 @@
 package io.holdfast.client.internal.payload;
 
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +24,15 @@ public final class PayloadStructure {
 
     public static String of(Type type) {
         return new PayloadStructure().describe(Payloads.type(type));
+    }
+
+    /** Whether the type, or a type within it, is an application class that has fields and is neither a record nor an enum. */
+    public static boolean containsBean(Type type) {
+        PayloadStructure structure = new PayloadStructure();
+        var unused = structure.describe(Payloads.type(type));
+        return structure.visited.stream().map(JavaType::getRawClass).anyMatch(part -> !part.isRecord()
+                && (!PayloadComparison.fields(part).isEmpty()
+                        || Modifier.isAbstract(part.getModifiers()) && !part.isSealed()));
     }
 
     private String describe(JavaType type) {

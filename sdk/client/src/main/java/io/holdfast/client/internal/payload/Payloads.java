@@ -30,6 +30,7 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes and reads payloads, the same way in every service and whatever the application has configured: payloads outlive builds. Unknown
@@ -44,8 +45,10 @@ public final class Payloads {
     /** The values of fields that a payload lacks. */
     private static final Pattern ABSENT = Pattern.compile("null|false|0(\\.0)?");
 
-    private static final JsonMapper JSON = JsonMapper.builder().addModule(KotlinInstantiators.module())
-            .addModule(ExactTimestamps.module())
+    private static final JsonMapper JSON = JsonMapper.builder()
+            // Jackson applies later modules first, so this one also checks the instantiators for Kotlin.
+            .addModule(FieldConstructors.module()).addModule(KotlinInstantiators.module())
+            .addModule(ExactTimestamps.module()).addHandler(MissingFields.refusingInaccessibleFields())
             // A set keeps the order in which its sender iterates over it.
             .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -80,6 +83,30 @@ public final class Payloads {
 
     public static JavaType type(Type type) {
         return JSON.constructType(type);
+    }
+
+    static JsonParser parser(String json) {
+        return JSON.createParser(json.toCharArray());
+    }
+
+    static JsonNode tree(byte[] json) {
+        return JSON.readTree(json);
+    }
+
+    /** Whether a member of a payload has no effect, as opposed to one that an alias or a custom deserializer reads. */
+    static boolean ignores(JsonNode payload, String member, JavaType type) {
+        ObjectNode without = (ObjectNode) payload.deepCopy();
+        without.remove(member);
+        try {
+            JsonNode complete = JSON.valueToTree(JSON.treeToValue(payload, type));
+            JsonNode first = JSON.valueToTree(JSON.treeToValue(without, type));
+            JsonNode second = JSON.valueToTree(JSON.treeToValue(without, type));
+            // A generated default differs in every read.
+            return complete.propertyNames().stream().allMatch(
+                    name -> complete.path(name).equals(first.path(name)) || !first.path(name).equals(second.path(name)));
+        } catch (JacksonException isRequired) {
+            return false;
+        }
     }
 
     static List<BeanPropertyDefinition> properties(JavaType type) {
@@ -127,26 +154,24 @@ public final class Payloads {
         if (difference != null) {
             throw new IllegalArgumentException("a payload does not survive serialization to JSON: "
                     + type.getRawClass().getSimpleName() + difference.path() + " " + difference.problem()
-                    + ". Pass a record that declares the exact type of each field, without @JsonIgnore, read-only"
-                    + " properties, comparators or a @JsonFormat that drops digits"
-                    + (difference.path().matches(".*\\.is[A-Z]\\w*")
-                            ? ". With Lombok, do not begin the name of a boolean field with \"is\"; in Kotlin, use @JvmRecord"
-                            : ""));
+                    + ". Give each field its exact type, a getter, and a setter or constructor parameter. Avoid"
+                    + " @JsonIgnore, read-only properties, comparators and a @JsonFormat that drops digits");
         }
         return snapshot;
     }
 
     private static Snapshot roundTrip(JsonMapper writer, Object value, JavaType type) {
+        byte[] json;
         try {
             // Only the declared type tells whether the elements of a collection need type ids.
-            byte[] json = (type.isContainerType() ? writer.writerFor(type) : writer.writer()).writeValueAsBytes(value);
+            json = (type.isContainerType() ? writer.writerFor(type) : writer.writer()).writeValueAsBytes(value);
+        } catch (JacksonException e) {
+            throw SerializationErrors.unwritable(type, e);
+        }
+        try {
             return new Snapshot(json, JSON.readValue(json, type));
         } catch (JacksonException e) {
-            List<String> fields = PayloadComparison.fieldNames(value.getClass());
-            throw new IllegalArgumentException("a payload cannot be read back from JSON as " + type.toCanonical()
-                    + (fields.isEmpty() ? "" : " with the fields " + fields) + ". Use a record (in Kotlin:"
-                    + " @JvmRecord), or add @JsonCreator (with Lombok: @Jacksonized, and"
-                    + " lombok.jacksonized.jacksonVersion += 3 in lombok.config). " + e.getMessage(), e);
+            throw SerializationErrors.unreadable(type, e);
         }
     }
 
@@ -228,12 +253,12 @@ public final class Payloads {
         return scale <= 0 && scale > -MAX_ZEROS;
     }
 
-    /** A record without any known field is of another type, such as the input of a Try that has since come to return a value. */
+    /** An object without any known field is of another type, such as the input of a Try that has since come to return a value. */
     private static Object readKnownFields(byte[] payload, JavaType type) {
         Object value = JSON.readValue(payload, type);
         JsonNode sent = JSON.readTree(payload);
         JsonNode known = COMPLETE_JSON.valueToTree(value);
-        if (type.isRecordType() && hasOtherFields(known, sent) && isDefault(value, type)) {
+        if (sent.isObject() && hasOtherFields(known, sent) && isDefault(value, type)) {
             throw unknownFields(sent, type.toCanonical());
         }
         requireKnownParts(sent, known, type);
@@ -266,7 +291,7 @@ public final class Payloads {
     /** Otherwise an alias has matched. */
     private static boolean isDefault(Object value, JavaType type) {
         try {
-            return value.equals(JSON.readValue("{}", type));
+            return PayloadComparison.isExact(value, JSON.readValue("{}", type));
         } catch (JacksonException needsValues) {
             return false;
         }

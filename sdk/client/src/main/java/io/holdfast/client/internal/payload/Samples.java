@@ -1,6 +1,6 @@
 package io.holdfast.client.internal.payload;
 
-import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Field;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,10 +24,10 @@ public final class Samples {
     }
 
     private static String json(Type type, int depth) {
-        RecordComponent[] components = Payloads.type(type).getRawClass().getRecordComponents();
-        Stream<String> complete = components == null || depth == MAX_DEPTH
+        List<Field> fields = PayloadComparison.fields(Payloads.type(type).getRawClass());
+        Stream<String> complete = fields.isEmpty() || depth == MAX_DEPTH
                 ? Stream.empty()
-                : Stream.of(Stream.of(components)
+                : Stream.of(fields.stream()
                         .map(part -> "\"" + part.getName() + "\":" + json(part.getGenericType(), depth + 1))
                         .collect(Collectors.joining(",", "{", "}")));
         return Stream.concat(complete, JSON.stream()).filter(json -> read(json, type) != null).findFirst()

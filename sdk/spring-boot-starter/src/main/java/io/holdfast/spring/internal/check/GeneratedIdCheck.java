@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.check;
 
 import io.holdfast.client.internal.caller.Fingerprint;
 import io.holdfast.client.internal.participant.ParticipantAdvice.Gate;
+import io.holdfast.client.internal.payload.PayloadStructure;
 import io.holdfast.spring.internal.analysis.HeldObjects;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.jdbc.OperationWatch;
@@ -42,12 +43,26 @@ public final class GeneratedIdCheck {
 
     public static boolean appliesTo(ParticipantDefinition definition, Method operation) {
         return definition.style() != FenceStyle.STEPS && !definition.fenceKind().equals("xa")
-                && !ParticipantDefinition.isPhaseTwo(operation) && operation.getParameterCount() == 1
-                && mayHoldEntities(definition, operation.getParameterTypes()[0])
+                && !ParticipantDefinition.isPhaseTwo(operation)
+                && (takesBean(operation)
+                        || Stream.of(operation.getParameterTypes()).anyMatch(type -> mayHoldEntities(definition, type)))
                 && CheckSwitches.isOn(definition.beans(), CODE);
     }
 
-    /** Check D01 allows only immutable classes. */
+    /**
+     * Whether every change of an argument is refused, not only a generated id. Existing programs may modify a single argument that is a
+     * collection or record, or a bean if they have disabled D01.
+     */
+    public static boolean coversAllFields(ParticipantDefinition definition, Method operation) {
+        return CheckSwitches.isOn(definition.beans(), CODE) && (operation.getParameterCount() > 1
+                || CheckSwitches.isOn(definition.beans(), "D01") && takesBean(operation));
+    }
+
+    private static boolean takesBean(Method operation) {
+        return Stream.of(operation.getGenericParameterTypes()).anyMatch(PayloadStructure::containsBean);
+    }
+
+    /** Without check D01, the declared type does not tell what a payload contains. */
     private static boolean mayHoldEntities(ParticipantDefinition definition, Class<?> payload) {
         return !payload.isPrimitive() && payload != String.class && !CheckSwitches.isOn(definition.beans(), "D01")
                 || isMutable(payload) || Library.MYBATIS.isPresent() && mayHoldMap(payload, new HashSet<>());

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.participant;
 
 import io.holdfast.client.internal.participant.ParticipantAdvice;
+import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.check.SelfCallCheck;
@@ -44,6 +45,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final Object proxy;
     private final List<OperationWatch<?>> watches;
     private final List<Method> withEntityPayload;
+    private final List<Method> withReadOnlyArguments;
     private volatile @Nullable Instance instance;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
     private volatile UndoReads undoReads = UndoReads.NONE;
@@ -61,6 +63,8 @@ final class AdvisedParticipant implements ParticipantAdvice {
         watches = watchesOf(definition);
         withEntityPayload = definition.operations().stream()
                 .filter(operation -> GeneratedIdCheck.appliesTo(definition, operation)).toList();
+        withReadOnlyArguments = definition.operations().stream()
+                .filter(operation -> GeneratedIdCheck.coversAllFields(definition, operation)).toList();
     }
 
     private static List<OperationWatch<?>> watchesOf(ParticipantDefinition definition) {
@@ -135,7 +139,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
             gate = watch.within(gate);
         }
         if (withEntityPayload.contains(method)) {
-            gate = GeneratedIdCheck.within(gate, arguments[0]);
+            gate = GeneratedIdCheck.within(gate, Arguments.asInput(arguments));
         }
         Instance current = current();
         gate = decidingReads.within(gate);
@@ -165,6 +169,11 @@ final class AdvisedParticipant implements ParticipantAdvice {
     @Override
     public boolean startsSagasInOneTransaction(Method operation) {
         return sagaStarters.contains(operation);
+    }
+
+    @Override
+    public boolean refusesArgumentChanges(Method operation) {
+        return withReadOnlyArguments.contains(operation);
     }
 
     @Override
