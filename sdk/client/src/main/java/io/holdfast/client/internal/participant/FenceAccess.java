@@ -54,7 +54,11 @@ public final class FenceAccess {
             try {
                 String id = fence.id();
                 check.verify(fence, DatabaseCheck.DEFAULT_ROUTE, null);
-                known = new BranchAddress(branch,
+                BranchRouting routes = id.isEmpty() ? null : routing();
+if (routes != null) {
+routes.probeDefault();
+}
+known = new BranchAddress(branch,
                         !id.isEmpty() ? id : isRouted() ? withoutDefault : BranchAddress.NO_FENCE);
                 address = known;
             } catch (Exception e) {

@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.caller;
 
+import io.holdfast.client.internal.propagation.CurrentScope;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.api.CancelledException;
@@ -102,14 +104,16 @@ private static void requireBlocking(Method method) {
         }
     }
 
-    /** An attempt whose outcome was unknown, and what its method has returned. */
+    private record Declaration(String deadline, boolean isTransactional) {}
+
+/** An attempt whose outcome was unknown, and what its method has returned. */
     private record Undecided(String gid, @Nullable Object value) {}
 
     private static final class Advice implements MethodInterceptor {
         private static final String ATTEMPT = Undecided.class.getName();
 
         private final ObjectProvider<Holdfast> client;
-        private final Map<MethodClassKey, String> deadlines = new ConcurrentHashMap<>();
+        private final Map<MethodClassKey, Declaration> declarations = new ConcurrentHashMap<>();
 
         Advice(ObjectProvider<Holdfast> client) {
             this.client = client;
@@ -125,7 +129,12 @@ private static void requireBlocking(Method method) {
             Tcc plan = client.getObject().tcc();
             Fingerprint.assign(plan,
                     Arrays.asList(invocation.getMethod().getName(), Arrays.asList(invocation.getArguments())));
-            String deadline = deadline(invocation);
+            Declaration declared = declaration(invocation);
+if (declared.isTransactional() && !CurrentScope.isActive() && !TransactionSynchronizationManager.isActualTransactionActive()) {
+throw new IllegalStateException(invocation.getMethod().getName() + " is @Transactional, but has no database transaction"
++ " whose commit could decide its global transaction. Use a JDBC or JPA transaction manager, or remove @Transactional");
+}
+String deadline = declared.deadline();
             if (!deadline.isEmpty()) {
                 plan.deadline(Durations.parse("deadline", deadline));
             }
@@ -188,13 +197,13 @@ private static void requireBlocking(Method method) {
             }
         }
 
-        private String deadline(MethodInvocation invocation) {
+        private Declaration declaration(MethodInvocation invocation) {
             Object target = invocation.getThis();
             Method method = invocation.getMethod();
             Class<?> type = target == null ? method.getDeclaringClass() : AopUtils.getTargetClass(target);
-            return deadlines.computeIfAbsent(new MethodClassKey(method, type), key -> {
+            return declarations.computeIfAbsent(new MethodClassKey(method, type), key -> {
                 GlobalTransaction mark = TransactionPointcut.annotationOf(method, type);
-                return mark == null ? "" : mark.deadline();
+                return new Declaration(mark == null ? "" : mark.deadline(), Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type));
             });
         }
     }

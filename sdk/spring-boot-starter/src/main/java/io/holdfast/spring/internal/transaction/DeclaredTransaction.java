@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.spring.internal.analysis.AdviceKind;
 import io.holdfast.spring.internal.check.NonTransactionalClientCheck;
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.internal.participant.ParticipantAdvice.Gate;
@@ -41,13 +42,14 @@ import org.springframework.util.StringUtils;
  * @param requiresAtomicity whether other writing transactions are refused while the operation runs
  * @param calledIsolation   that of the methods that it calls
  * @param hasExternalCancel whether its Cancel reverts more than a rollback would
+ * @param hasAspects whether it has advice that may select a database
  */
 public record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
         @Nullable PlatformTransactionManager manager, Map<String, PlatformTransactionManager> namedManagers,
-        boolean requiresAtomicity, CalledIsolation calledIsolation, boolean hasExternalCancel) {
+        boolean requiresAtomicity, CalledIsolation calledIsolation, boolean hasExternalCancel, boolean hasAspects) {
 
     private static final DeclaredTransaction NONE = new DeclaredTransaction(TransactionDefinition.withDefaults(),
-            false, null, Map.of(), false, CalledIsolation.NONE, false);
+            false, null, Map.of(), false, CalledIsolation.NONE, false, false);
     private static final ThreadLocal<DeclaredTransaction> OPENING = new ThreadLocal<>();
 
     /** @throws WrongSetupException if the attributes would separate the operation's writes from the fence row */
@@ -61,24 +63,25 @@ public record DeclaredTransaction(TransactionDefinition attributes, boolean isRe
             }
         }
         CalledIsolation called = CalledIsolation.of(definition, chain.target(), List.of(operation));
-        boolean hasExternalCancel = !definition.requiresAtomicity() && !ParticipantDefinition.isPhaseTwo(operation) && NonTransactionalClientCheck.isUsedByCancel(definition, chain.target());
+        boolean hasAspects = chain.links(chain.advisedMethod(operation)).stream().anyMatch(link -> link.kind() == AdviceKind.OTHER || link.kind() == AdviceKind.DATA_SOURCE);
+boolean hasExternalCancel = !definition.requiresAtomicity() && !ParticipantDefinition.isPhaseTwo(operation) && NonTransactionalClientCheck.isUsedByCancel(definition, chain.target());
 TransactionAttribute attribute = attribute(chain, operation);
         if (attribute == null) {
             return new DeclaredTransaction(NONE.attributes, false, null, managers, definition.requiresAtomicity(),
-                    called, hasExternalCancel);
+                    called, hasExternalCancel, hasAspects);
         }
         verify(definition, chain, operation, attribute);
         boolean isOneCall = attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_SUPPORTS;
         return new DeclaredTransaction(attribute,
                 attribute.isReadOnly() && !ParticipantDefinition.isPhaseTwo(operation),
                 managers.get(attribute.getQualifier()), managers, definition.requiresAtomicity(),
-                isOneCall ? called.withinTransaction() : called, hasExternalCancel);
+                isOneCall ? called.withinTransaction() : called, hasExternalCancel, hasAspects);
     }
 
     /** For each transaction of a workflow. Its Compensate also runs steps and undos, so all operations count. */
     public static DeclaredTransaction ofSteps(ParticipantDefinition definition, AdviceChain chain) {
         return new DeclaredTransaction(NONE.attributes, false, null, Map.of(), false,
-                CalledIsolation.of(definition, chain.target(), definition.operations()), false);
+                CalledIsolation.of(definition, chain.target(), definition.operations()), false, false);
     }
 
     private static @Nullable TransactionAttribute attribute(AdviceChain chain, Method operation) {

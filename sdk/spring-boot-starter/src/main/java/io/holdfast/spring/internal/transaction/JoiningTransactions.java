@@ -1,5 +1,8 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.fence.internal.routing.Routes;
+import io.holdfast.fence.internal.routing.RoutingDataSource;
+import javax.sql.DataSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.ArrayList;
@@ -62,7 +65,13 @@ private final Map<Object, Object> mapperSessions = new HashMap<>();
             throw new IllegalStateException("the Cancel of this branch uses an external system, but would be skipped if the"
                     + " caller's transaction rolled the Try back. Use the intent fence, or remove @Transactional from the caller");
         }
-        int level = isolation.ofOpenTransaction(caller.holder().getConnection());
+        DataSource database = fence.database.source();
+if (operation.hasAspects() && !(database instanceof RoutingDataSource) && Routes.mayRoute(database)) {
+throw new IllegalStateException("an aspect of this Try may select another database of " + database.getClass().getName()
++ " than that of the caller's transaction. Exclude the participant from the aspect, use a pool or a bean of"
++ " AbstractRoutingDataSource, or remove @Transactional from the caller");
+}
+int level = isolation.ofOpenTransaction(caller.holder().getConnection());
         int declared = operation.attributes().getIsolationLevel();
         int needed = declared == TransactionDefinition.ISOLATION_DEFAULT ? operation.calledIsolation().levelOn(level) : declared;
         if (needed != level && level != TransactionDefinition.ISOLATION_SERIALIZABLE) {

@@ -4,7 +4,6 @@ import java.util.Set;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jdbc.ReadingConnection;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
-import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.IntentFence;
 import io.holdfast.fence.internal.TransactionalFence;
 import io.holdfast.fence.internal.CallerConnection;
@@ -67,10 +66,7 @@ private Set<Object> lockedByCaller = Set.of();
             throw secondConnection("it has a separate transaction under the " + fence.kind() + " fence",
                     "Use the local fence, or a Fence bean with its own pool");
         }
-        if (!(database instanceof RoutingDataSource) && Routes.mayRoute(database)) {
-            throw secondConnection("it cannot tell which database " + database.getClass().getName() + " selects",
-                    "Use a pool or a bean of AbstractRoutingDataSource as the data source");
-        }
+        
         joining = new JoiningTransactions(caller, local);
 return caller.runBranch(() -> {
 lockedByCaller = Library.HIBERNATE.isPresent() ? OpenSessions.lockedEntities() : Set.of();
