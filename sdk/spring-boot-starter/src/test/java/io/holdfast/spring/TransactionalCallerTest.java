@@ -330,7 +330,8 @@ assertThat(state()).isEqualTo(state);
     void workOutsideTheDecidingTransactionIsRefusedUnlessItIsIndependent() {
         pool.setMaximumPoolSize(3);
         run(() -> {
-            assertThatThrownBy(() -> shop.order(() -> shop.separate(this::save))).hasMessageContaining("T13");
+            assertThatThrownBy(() -> shop.order(() -> jdbc().execute("truncate table orders"))).hasMessageContaining("would commit");
+assertThatThrownBy(() -> shop.order(() -> shop.separate(this::save))).hasMessageContaining("T13");
             assertThatThrownBy(() -> shop.order(() -> context.getBean("other", JdbcTemplate.class)
                     .update("insert into orders values (1)"))).hasMessageContaining("T13");
             assertThatThrownBy(() -> shop.order(() -> shop.separate(this::reserve))).hasMessageContaining("outside the database transaction");

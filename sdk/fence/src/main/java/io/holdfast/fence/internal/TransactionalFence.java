@@ -1,5 +1,6 @@
 package io.holdfast.fence.internal;
 
+import io.holdfast.fence.Dialect;
 import io.holdfast.api.OngoingException;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Delivery;
@@ -41,7 +42,9 @@ public final class TransactionalFence extends InDatabase<BranchRows> implements 
         BranchCall call = delivery.call();
         AtomicBoolean begun = new AtomicBoolean();
         Committed committed = Attempts.run(transactions, delivery.timeout(), begun::get, (connection, met) -> {
-            Transition transition = rows.begin(connection, call, met, System.currentTimeMillis());
+            // On PostgreSQL, a duplicate key would abort the transaction of the caller.
+boolean mayExist = met || rows instanceof BarrierTable && CallerConnection.isHeld() && DialectDetection.of(connection) == Dialect.POSTGRESQL;
+Transition transition = rows.begin(connection, call, mayExist, System.currentTimeMillis());
             if (transition.result() != FenceResult.RAN) {
                 return new Committed(new Passage(transition.result(), null), null);
             }

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.instrumentation;
 
+import javax.sql.DataSource;
 import io.holdfast.spring.internal.transaction.LocalTry;
 import io.holdfast.spring.internal.transaction.CalledTransactions;
 import org.apache.ibatis.session.Configuration;
@@ -44,8 +45,11 @@ if (LocalTry.isJoining()) {
 // The session of the caller keeps a connection that the fence does not observe.
 CalledTransactions.beforeStatement(sql);
 }
-StatementChecks.run(sql, CurrentScope.isDecidedHere()
-&& DatabaseTransaction.decidesWritesTo(configuration.getEnvironment().getDataSource()));
+DataSource database = CurrentScope.isDecidedHere() ? configuration.getEnvironment().getDataSource() : null;
+if (database != null) {
+DatabaseTransaction.beforeStatement(database, sql);
+}
+StatementChecks.run(sql, database != null && DatabaseTransaction.decidesWritesTo(database));
             return invocation.proceed();
         }
     }

@@ -37,7 +37,8 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
                 if (checksWrites && !DatabaseTransaction.decidesWritesTo(factory.getDataSource())) {
                     checkWrite(sql);
                 }
-                ExpectedTenant.verify();
+                DatabaseTransaction.beforeStatement(factory.getDataSource(), sql);
+ExpectedTenant.verify();
                 UncommittedTables.check(sql);
                 CalledTransactions.beforeStatementOfHibernate(sql);
                 return own == null ? sql : own.inspect(sql);

@@ -1,5 +1,10 @@
 package io.holdfast.spring.internal.participant;
 
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.context.annotation.Bean;
+import org.apache.ibatis.annotations.Select;
+import org.springframework.context.annotation.Configuration;
+import io.holdfast.fence.internal.DialectDetection;
 import io.holdfast.fence.internal.InDatabase;
 import io.holdfast.client.internal.message.CommitCheck;
 import org.jspecify.annotations.Nullable;
@@ -171,7 +176,11 @@ return check;
             return true;
         } catch (MissingFenceTableException e) {
             throw e;
-        } catch (Exception e) {
+        } catch (DialectDetection.UnsupportedException e) {
+// Tests that call no branch may run on such a database.
+LOG.error("Every transaction that uses the fence of {} fails: {}", branch, e.getMessage());
+return false;
+} catch (Exception e) {
             if (e instanceof IllegalStateException && fence.kind().equals(XA)) {
                 throw new WrongSetupException("The database of branch " + branch + " is not ready for XA"
                         + " transactions.",

@@ -1,5 +1,8 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.fence.internal.GuardedConnection;
+import io.holdfast.spring.internal.jdbc.SqlListener;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import java.util.function.Consumer;
 import io.holdfast.api.UnknownOutcomeException;
@@ -48,6 +51,9 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     private Phase phase = Phase.OPEN;
     private @Nullable UnknownCommit unknown;
     private @Nullable UncheckedWrites writes;
+
+/** Null until it has a marker. */
+private @Nullable Consumer<String> requireNoCommit;
 
     private enum Phase {
         OPEN, COMMITTING, ENDED
@@ -99,7 +105,21 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         return transaction != null && source != null && transaction.isOn(source);
     }
 
-    boolean isOn(DataSource source) {
+    /** For a statement of an ORM, which keeps a connection that nothing observes. */
+public static void beforeStatement(@Nullable DataSource source, String sql) {
+DatabaseTransaction transaction = CurrentScope.isActive() ? current() : null;
+if (transaction != null && source != null && transaction.isOn(source)) {
+transaction.beforeStatement(sql);
+}
+}
+
+private void beforeStatement(String sql) {
+if (requireNoCommit != null && phase == Phase.OPEN) {
+requireNoCommit.accept(sql);
+}
+}
+
+boolean isOn(DataSource source) {
         return OtherDatabases.sharesTransaction(source, database);
     }
 
@@ -151,6 +171,11 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         MyBatisBatches.register();
         MyBatisCaches.register(false);
         FailedCommits.arm();
+if (requireNoCommit == null && !(database instanceof SmartDataSource)) {
+requireNoCommit = GuardedConnection.commitCheck(connection);
+holder.requested();
+BoundConnections.replace(holder, SqlListener.on(connection, this::beforeStatement));
+}
         return connection;
     }
 

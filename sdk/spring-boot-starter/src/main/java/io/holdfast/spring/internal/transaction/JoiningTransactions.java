@@ -50,7 +50,11 @@ private final Map<Object, Object> mapperSessions = new HashMap<>();
     private final List<TransactionSynchronization> callbacks = new ArrayList<>();
     private boolean hasStatements;
 
-    JoiningTransactions(DatabaseTransaction caller, TransactionalFence fence) {
+/** The messages of a Try query it. */
+private final String fenceTable;
+
+    JoiningTransactions(DatabaseTransaction caller, TransactionalFence fence) throws SQLException {
+this.fenceTable = fence.database.rows().table();
         this.caller = caller;
         this.fence = fence;
     }
@@ -136,8 +140,8 @@ MyBatisCaches.clearSessions();
 Set<String> words = SqlText.words(sql);
 BypassedEntities.beforeUpdate(table -> words.contains("call") || words.contains(SqlText.tableName(table)), caller);
 }
-        if (snapshot != null) {
-            snapshot.beforeStatement(sql);
+        if (snapshot != null && !sql.contains(fenceTable) && !sql.contains("information_schema.")) {
+snapshot.beforeStatement(sql);
         }
     }
 
