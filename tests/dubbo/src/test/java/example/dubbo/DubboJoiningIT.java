@@ -381,4 +381,17 @@ class DubboJoiningIT {
         await().atMost(TIMEOUT).until(() -> db.queryForList("select id from charges where state = 'held'").isEmpty());
         assertThat(db.queryForList("select id from charges")).hasSize(payments);
     }
+
+@ParameterizedTest
+@ValueSource(strings = {"dubbo", "tri", "injvm"})
+void stageOfAFutureJoins(String protocol) {
+Bank bank = application.bank(protocol);
+assertJoins(() -> {
+CompletableFuture<Boolean> isChained = new CompletableFuture<>();
+CompletableFuture<String> paid = bank.onExecutor(script(isChained::join)).thenCompose(price -> bank.onExecutor(pay));
+isChained.complete(true);
+await().atMost(TIMEOUT).until(paid::isDone);
+assertThat(paid.join()).isEqualTo("ok");
+});
+}
 }

@@ -1,5 +1,8 @@
 package io.holdfast.spring.internal.dubbo;
 
+import io.holdfast.client.TransactionContext;
+import java.util.concurrent.CompletableFuture;
+import org.apache.dubbo.rpc.AppResponse;
 import io.holdfast.client.internal.caller.Attempt;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.GuardedCall;
@@ -78,7 +81,8 @@ final class ConsumerCall {
         try {
             Result result = call.apply(invocation);
             rethrowRefusal();
-            result.whenCompleteWithContext((response, error) -> {
+completeInTransaction(result);
+result.whenCompleteWithContext((response, error) -> {
                 if (error == null && !response.hasException()) {
                     attempts.end();
                 } else {
@@ -94,7 +98,21 @@ final class ConsumerCall {
         }
     }
 
-    /** Cancelling the caller's future skips the last callback of the result. */
+    /** A stage such as {@code thenCompose} runs on the thread that completes the future, and its calls have to join too. */
+@SuppressWarnings("FutureReturnValueIgnored") // the caller gets the future that is completed
+private static void completeInTransaction(Result result) {
+if (result instanceof AsyncRpcResult async && !async.getResponseFuture().isDone()) {
+CompletableFuture<AppResponse> received = async.getResponseFuture();
+CompletableFuture<AppResponse> joined = new CompletableFuture<>();
+Runnable complete = TransactionContext.propagating(() -> {
+received.handle((response, error) -> error == null ? joined.complete(response) : joined.completeExceptionally(error));
+});
+received.whenComplete((response, error) -> complete.run());
+async.setResponseFuture(joined);
+}
+}
+
+/** Cancelling the caller's future skips the last callback of the result. */
     @SuppressWarnings("FutureReturnValueIgnored") // the caller has the future that is observed
     private void abandonIfCancelled(Result result) {
         if (result instanceof AsyncRpcResult async) {
