@@ -1,7 +1,6 @@
 package io.holdfast.client.internal.payload;
 
 import java.lang.reflect.Method;
-import java.util.Arrays;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +18,9 @@ public final class ArgumentChanges {
      */
     public static @Nullable Object refuse(Method method, byte[] payload, @Nullable Object[] arguments,
             Callable<@Nullable Object> operation) throws Exception {
-        byte[] before = jsonOf(arguments);
+        
         Object result = operation.call();
-        // Both comparisons must differ: a field may be a cache, and a getter may depend on the time.
-        if (before == null || !Arrays.equals(before, jsonOf(arguments))) {
+        
             @Nullable
             Object[] originals = Arguments.read(method, payload);
             for (int i = 0; i < arguments.length; i++) {
@@ -31,19 +29,11 @@ public final class ArgumentChanges {
                     throw new IllegalStateException("[holdfast P14] " + method.getName() + " modified "
                             + method.getParameters()[i].getName() + change.path() + ". Its arguments are copies, so"
                             + " the caller, Confirm, Cancel and Compensate would not see the change. Set the value in"
-                            + " the caller, return it from the Try, or modify a copy");
-                }
-            }
-        }
+                            + " the caller, return it from the Try, or modify a copy. Declare a field that is only a cache transient");
+}
+}
         return result;
     }
 
-    /** Null if they cannot be written: a participant only has to read its payloads. */
-    private static byte @Nullable [] jsonOf(@Nullable Object[] arguments) {
-        try {
-            return Payloads.write(arguments);
-        } catch (IllegalArgumentException cannotBeWritten) {
-            return null;
-        }
-    }
+    
 }
