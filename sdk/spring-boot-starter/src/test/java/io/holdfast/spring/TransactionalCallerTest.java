@@ -389,4 +389,35 @@ carriesHeader.add(OutgoingRequest.begin() != null);
 assertThat(carriesHeader).containsExactly(true, false);
 });
 }
+
+@Test
+void theCallbacksOfALocalTryFollowTheCommitOfItsCaller() {
+Banks.on(pool, Shop.class).withBean(Banks.Bank.class, () -> new Announcing(pool, calls)).run(started -> {
+started.getBean(Shop.class).order(() -> {
+started.getBean(Banks.Money.class).hold(30);
+calls.add("body");
+});
+assertThat(state()).isEqualTo("0 70/0/30 [body, callback]");
+});
+}
+
+static class Announcing extends Banks.Bank {
+private final List<String> calls;
+
+Announcing(DataSource db, List<String> calls) {
+super(db);
+this.calls = calls;
+}
+
+@Override
+public void hold(int amount) {
+super.hold(amount);
+TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+@Override
+public void beforeCommit(boolean isReadOnly) {
+calls.add("callback");
+}
+});
+}
+}
 }

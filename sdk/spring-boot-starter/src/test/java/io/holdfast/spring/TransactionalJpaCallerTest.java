@@ -91,7 +91,13 @@ assertThatThrownBy(() -> shop.order(() -> {
 Article article = entities.find(Article.class, 1L);
 articles.hold(BY_QUERY);
 article.note = "stale";
-})).hasMessageContaining("before a Try updated");
+})).hasMessageContaining("before a branch updated");
+assertThatThrownBy(() -> shop.order(() -> {
+Article article = entities.find(Article.class, 1L);
+articles.hold(BY_QUERY);
+entities.clear();
+entities.merge(article);
+})).hasMessageContaining("before a branch updated");
 shop.order(() -> {
 Article article = entities.find(Article.class, 1L);
 articles.hold(30);

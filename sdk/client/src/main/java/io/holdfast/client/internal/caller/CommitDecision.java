@@ -125,7 +125,7 @@ private @Nullable CommitDecision outer;
     private RuntimeException decidedElsewhere() {
         progress = Progress.NOT_OWNED;
         return client.outcome(gid, Duration.ZERO) instanceof Outcome.Cancelled<?> cancelled
-                ? new CancelledException(gid, "cancelled: " + cancelled.reason(), null)
+                ? new CancelledException(gid, cancelled.reason(), null)
                 : new IllegalStateException("another request has already decided transaction " + gid
                         + ", so the database transaction of this request is rolled back");
     }

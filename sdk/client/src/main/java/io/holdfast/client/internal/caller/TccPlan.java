@@ -273,9 +273,9 @@ private OpenTransaction open(@Nullable Scope scope, Supplier<HeldRequest> reques
         OpenTransaction met = scope.transaction();
         if (gid != null || held != null) {
             throw new IllegalStateException(
-                    "these calls join transaction " + met.gid() + ", so gid(...) is not allowed");
-        }
-        try {
+                    "these calls join transaction " + met.gid() + (held == null ? ", so gid(...) is not allowed" : ", so they cannot resume another one. Remove @GlobalTransaction from the method that calls resume"));
+}
+try {
             scope.beforePart();
             return new Outcomes.Joined<>(met.gid(), met.within(() -> {
                 List<Planned> all = plan(met);

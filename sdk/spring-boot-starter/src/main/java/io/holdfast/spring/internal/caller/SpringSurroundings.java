@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.caller;
 
+import io.holdfast.spring.internal.jpa.BypassedEntities;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import org.springframework.util.function.SingletonSupplier;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.participant.ParticipantFences;
@@ -161,6 +163,10 @@ open.checkOtherConnections();
 
     @Override
     public void afterBranches() {
+LocalTransaction open = Library.HIBERNATE.isPresent() && !CurrentScope.isActive() ? localTransaction() : null;
+if (open != null) {
+BypassedEntities.beforeUpdate(table -> true, open);
+}
         if (mayHaveIdleSession()) {
             StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values());
             StaleEntities.reload(SuspendedSessions.holders());

@@ -73,7 +73,7 @@ final class LateLocks implements FlushEntityEventListener {
 
     private static void requireCurrent(EntityEntry entry, SharedSessionContractImplementor session) {
         try (StoredCopies copies = new StoredCopies(session)) {
-            Optional.ofNullable(copies.of(entry)).flatMap(copy -> EntityState.staleAttribute(entry, copy, session))
+            Optional.ofNullable(LocalTry.isJoining() ? copies.latestOf(entry) : copies.of(entry)).flatMap(copy -> EntityState.staleAttribute(entry, copy, session))
                     .ifPresent(attribute -> {
                         throw new OptimisticLockingFailureException("the operation loaded " + entry.getEntityName()
                                 + " " + entry.getId() + " before locking it, and " + attribute

@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.jpa;
 
+import org.hibernate.LockMode;
+import jakarta.persistence.LockModeType;
 import org.hibernate.CacheMode;
 import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
@@ -24,7 +26,13 @@ public final class StoredCopies implements AutoCloseable {
         return Hibernate.unproxy(copies.find(entry.getPersister().getMappedClass(), entry.getId()));
     }
 
-    @Override
+    /** As {@link #of}, with a lock. Unlike a plain query, it sees what has committed since the snapshot of an InnoDB transaction. */
+public @Nullable Object latestOf(EntityEntry entry) {
+return Hibernate.unproxy(copies.find(entry.getPersister().getMappedClass(), entry.getId(),
+entry.getLockMode() == LockMode.PESSIMISTIC_READ ? LockModeType.PESSIMISTIC_READ : LockModeType.PESSIMISTIC_WRITE));
+}
+
+@Override
     public void close() {
         copies.close();
     }

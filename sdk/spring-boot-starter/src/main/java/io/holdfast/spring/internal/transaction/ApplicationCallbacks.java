@@ -47,7 +47,7 @@ final class ApplicationCallbacks {
     static @Nullable String firstAfterCommit() {
         for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
             Class<?> type = callback.getClass();
-            if (type.getName().startsWith("org.springframework.transaction.event.")) {
+            if (isListener(callback)) {
                 if (new DirectFieldAccessor(callback)
                         .getPropertyValue("listener") instanceof TransactionalApplicationListener<?> listener
                         && listener.getTransactionPhase() != TransactionPhase.BEFORE_COMMIT) {
@@ -59,4 +59,8 @@ final class ApplicationCallbacks {
         }
         return null;
     }
+
+static boolean isListener(TransactionSynchronization callback) {
+return callback.getClass().getName().startsWith("org.springframework.transaction.event.");
+}
 }

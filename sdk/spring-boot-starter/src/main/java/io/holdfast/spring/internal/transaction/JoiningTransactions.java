@@ -1,10 +1,13 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.client.internal.propagation.OutsideScope;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionStatus;
+import io.holdfast.client.internal.propagation.Scope;
+import org.springframework.transaction.support.SimpleTransactionStatus;
 import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
 import javax.sql.DataSource;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.ArrayList;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
 import org.springframework.transaction.annotation.Isolation;
@@ -19,35 +22,28 @@ import io.holdfast.api.Operation;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.caller.LocalTransaction;
-import org.springframework.transaction.support.SmartTransactionObject;
-import org.springframework.transaction.support.DefaultTransactionStatus;
-import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.TransactionDefinition;
 import java.util.stream.Stream;
-import java.util.Objects;
 import java.util.Set;
 import java.util.List;
 import java.sql.SQLException;
-import org.slf4j.LoggerFactory;
 import org.jspecify.annotations.Nullable;
 /**
- * Runs one Try on the connection and in the ORM sessions of its caller. Its callbacks before the commit run when it returns. Its commit
- * takes effect with that of the caller, and its failure fails the caller. For the thread of the caller.
+ * Runs one Try as a part of its caller's transaction: with the same connection, ORM sessions and application callbacks. Only the checks of the
+ * fence end with the Try. Its failure fails the caller. For the thread of the caller.
  */
-@SuppressWarnings("serial") // never serialized
-final class JoiningTransactions extends AbstractPlatformTransactionManager implements CallObserver {
+final class JoiningTransactions implements PlatformTransactionManager, CallObserver {
 
     private final DatabaseTransaction caller;
     private final TransactionalFence fence;
 
-    /** Spring unbinds them while the synchronizations of the caller are suspended. */
-private final Map<Object, Object> mapperSessions = new HashMap<>();
+    private final boolean isDeciding = CurrentScope.isDecidedHere();
 
     private @Nullable EarlySnapshot snapshot;
     private @Nullable Throwable failure;
-    private final List<TransactionSynchronization> callbacks = new ArrayList<>();
+    private List<TransactionSynchronization> ofCaller = List.of();
     private boolean hasStatements;
 
 /** The messages of a Try query it. */
@@ -86,12 +82,7 @@ int level = isolation.ofOpenTransaction(caller.holder().getConnection());
         snapshot = level == TransactionDefinition.ISOLATION_REPEATABLE_READ
                 ? EarlySnapshot.ofCaller(JoiningTransactions::staleSnapshot)
                 : null;
-        TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
-if (isOfMyBatis(resource)) {
-mapperSessions.put(key, resource);
-}
-});
-clearMapperCaches();
+        
 return level;
     }
 
@@ -123,17 +114,7 @@ void failed(Throwable cause) {
         }
     }
 
-    private static boolean isOfMyBatis(Object value) {
-return value.getClass().getName().startsWith("org.mybatis.");
-}
-
-private static void clearMapperCaches() {
-if (Library.MYBATIS_SPRING.isPresent()) {
-MyBatisCaches.clearSessions();
-}
-}
-
-@Override
+    @Override
     public void beforeStatement(String sql) {
         hasStatements = true;
         if (Library.HIBERNATE.isPresent() && SqlText.mayChangeExistingRows(sql)) {
@@ -153,124 +134,112 @@ snapshot.beforeStatement(sql);
     }
 
     @Override
-    protected Object doGetTransaction() {
-        return new SmartTransactionObject() {
-            @Override
-            public boolean isRollbackOnly() {
-                return caller.status().isRollbackOnly();
-            }
-        };
-    }
-
-    @Override
-    protected void doBegin(Object transaction, TransactionDefinition definition) {
-        mapperSessions.forEach(TransactionSynchronizationManager::bindResource);
+public TransactionStatus getTransaction(@Nullable TransactionDefinition definition) {
+ofCaller = TransactionSynchronizationManager.getSynchronizations();
+activate(ofCaller.stream().filter(callback -> !isCheck(callback)).toList());
+return new SimpleTransactionStatus(false) {
+@Override
+public boolean isRollbackOnly() {
+return caller.status().isRollbackOnly();
+}
+};
 }
 
-/** A MyBatis session that the Try has opened passes to the caller. Its commit would publish uncommitted rows to the shared cache. */
-@Override
-protected void prepareForCommit(DefaultTransactionStatus status) {
-caller.runQueued();
-List<TransactionSynchronization> all = TransactionSynchronizationManager.getSynchronizations();
+/** A message is submitted with the real commit. */
+private static boolean isCheck(TransactionSynchronization callback) {
+Class<?> owner = callback.getClass().getNestHost();
+return owner.getName().startsWith("io.holdfast.spring.internal.") && owner != SpringCommits.class;
+}
+
+private static List<TransactionSynchronization> checks() {
+return TransactionSynchronizationManager.getSynchronizations().stream().filter(JoiningTransactions::isCheck).toList();
+}
+
+private static void activate(List<TransactionSynchronization> callbacks) {
 TransactionSynchronizationManager.clearSynchronization();
 TransactionSynchronizationManager.initSynchronization();
-all.stream().filter(JoiningTransactions::isOfMyBatis).forEach(callbacks::add);
-all.stream().filter(callback -> !isOfMyBatis(callback)).forEach(TransactionSynchronizationManager::registerSynchronization);
+callbacks.forEach(TransactionSynchronizationManager::registerSynchronization);
 }
 
-    @Override
-    protected void doCommit(DefaultTransactionStatus status) {
-        caller.runQueued();
-        TransactionContext branch = TransactionContext.current();
-        Completion completion = new Completion(new BranchCall(branch.gid(), branch.branch(), Operation.TRY));
-        caller.enlist(completion);
-        handOver(completion);
-    }
+@Override
+public void commit(TransactionStatus status) {
+caller.runQueued();
+checks().forEach(check -> check.beforeCommit(false));
+TransactionContext branch = TransactionContext.current();
+caller.enlist(new FenceRow(new BranchCall(branch.gid(), branch.branch(), Operation.TRY)));
+handOver(status);
+}
 
-    @Override
-    protected void doRollback(DefaultTransactionStatus status) {
-        handOver(new Completion(null));
-    }
+@Override
+public void rollback(TransactionStatus status) {
+handOver(status);
+}
 
-    /** The remaining callbacks follow the real end of the transaction. */
-    private void handOver(Completion completion) {
-        Objects.requireNonNull(ThreadResources.suspendSynchronizations()).forEach(callback -> callbacks.add(new Deferred(callback, completion)));
-        TransactionSynchronizationManager.initSynchronization();
-    }
+private void handOver(TransactionStatus status) {
+((SimpleTransactionStatus) status).setCompleted();
+List<TransactionSynchronization> all = new ArrayList<>(ofCaller);
+try {
+checks().forEach(TransactionSynchronization::beforeCompletion);
+} finally {
+TransactionSynchronizationManager.getSynchronizations().stream().filter(callback -> !ofCaller.contains(callback))
+.map(callback -> isCheck(callback) || !isDeciding && ApplicationCallbacks.isListener(callback) ? new Deferred(callback) : callback)
+.forEach(all::add);
+activate(all);
+}
+}
 
-    @Override
-    protected void doCleanupAfterCompletion(Object transaction) {
-        clearMapperCaches();
-mapperSessions.keySet().forEach(TransactionSynchronizationManager::unbindResourceIfPossible);
-    }
+/** Verifies that the Try survives the rest of the transaction. */
+private final class FenceRow implements LocalTransaction.Member {
 
-    /** Called when the synchronizations of the caller are active again. */
-    void registerCallbacks() {
-        callbacks.forEach(TransactionSynchronizationManager::registerSynchronization);
-        callbacks.clear();
-    }
+private final BranchCall call;
 
-    /** What becomes of the Try in the rest of the transaction. */
-    private final class Completion implements LocalTransaction.Member {
+FenceRow(BranchCall call) {
+this.call = call;
+}
 
-        /** Null if it has failed or was rolled back. */
-        private @Nullable BranchCall call;
+@Override
+public void verify() {
+SQLException cause = null;
+try {
+if (fence.hasRow(call, caller.holder().getConnection())) {
+return;
+}
+} catch (SQLException e) {
+cause = e;
+}
+throw new IllegalStateException("the database has rolled back " + call
++ ". Do not continue a transaction after an SQL error, and set savepoints through Spring", cause);
+}
 
-        Completion(@Nullable BranchCall call) {
-            this.call = call;
-        }
+@Override
+public void ended(Ending ending) {
+// The global transaction is a member of its own.
+}
+}
 
-        @Override
-        public void verify() {
-            SQLException cause = null;
-            try {
-                if (call != null && fence.hasRow(call, caller.holder().getConnection())) {
-                    return;
-                }
-            } catch (SQLException e) {
-                cause = e;
-            }
-            throw new IllegalStateException("the database has rolled back " + call
-                    + ". Do not continue a transaction after an SQL error, and set savepoints through Spring", cause);
-        }
+/** A callback of the Try. After the commit, it is no part of a body that may still be running. */
+private record Deferred(TransactionSynchronization callback) implements TransactionSynchronization {
 
-        @Override
-        public void ended(Ending ending) {
-            if (ending == Ending.ROLLED_BACK) {
-                call = null;
-            }
-        }
-    }
+@Override
+public int getOrder() {
+return callback.getOrder();
+}
 
-    private record Deferred(TransactionSynchronization callback, Completion completion) implements TransactionSynchronization {
+@Override
+public void beforeCommit(boolean isReadOnly) {
+if (!isCheck(callback)) {
+callback.beforeCommit(isReadOnly);
+}
+}
 
-        @Override
-        public int getOrder() {
-            return callback.getOrder();
-        }
+@Override
+public void afterCommit() {
+Scope.runIn(OutsideScope.INSTANCE, callback::afterCommit);
+}
 
-        @Override
-        public void afterCommit() {
-            if (completion.call != null) {
-                run(callback::afterCommit);
-            }
-        }
-
-        @Override
-        public void afterCompletion(int status) {
-            run(() -> callback.afterCompletion(completion.call == null ? STATUS_ROLLED_BACK : status));
-        }
-
-        /** It is no part of a body that may still be running. */
-        private static void run(Runnable code) {
-            Object scope = CurrentScope.enter(null);
-            try {
-                code.run();
-            } catch (RuntimeException e) {
-                LoggerFactory.getLogger(JoiningTransactions.class).error("A callback of a Try failed after its transaction. It is not retried", e);
-            } finally {
-                CurrentScope.set(scope);
-            }
-        }
-    }
+@Override
+public void afterCompletion(int status) {
+Scope.runIn(OutsideScope.INSTANCE, () -> callback.afterCompletion(status));
+}
+}
 }

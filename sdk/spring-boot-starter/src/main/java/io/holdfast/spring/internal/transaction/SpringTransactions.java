@@ -144,9 +144,7 @@ return run(joining, declared, definition, joining, body);
 } catch (Throwable e) {
 joining.failed(e);
 throw e;
-} finally {
-joining.registerCallbacks();
-}
+} 
 }
 
 @SuppressWarnings("try") // the other databases stay closed while the body runs
