@@ -373,7 +373,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Dlibraries install -pl .,:holdfast-bom,:holdfast-api,:holdfast-fence: what services depend on, with sources and Javadoc. docs/operations/install.md. -->
+      <!-- ./holdfast install-libraries: what services depend on. See docs/operations/install.md. -->
       <id>libraries</id>
       <activation><property><name>libraries</name></property></activation>
       <!-- Only here: it has no parent, so that it does not know the plugins that the others do. -->

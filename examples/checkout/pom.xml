@@ -1,0 +1,31 @@
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-parent</artifactId><version>4.1.2</version>
+    <relativePath/>
+  </parent>
+  <groupId>checkout</groupId>
+  <artifactId>checkout</artifactId>
+  <version>1</version>
+  <packaging>pom</packaging>
+  <modules>
+    <module>contracts</module>
+    <module>stock</module>
+    <module>payment</module>
+    <module>order</module>
+  </modules>
+  <properties>
+    <java.version>21</java.version>
+    <holdfast.version>0.1.0-SNAPSHOT</holdfast.version>
+    <!-- Enables Holdfast's compile-time checks on JDK 23 and later. -->
+    <maven.compiler.proc>full</maven.compiler.proc>
+  </properties>
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.holdfast</groupId><artifactId>holdfast-bom</artifactId><version>${holdfast.version}</version>
+        <type>pom</type><scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+</project>

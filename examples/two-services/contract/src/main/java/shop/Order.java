@@ -1,3 +1,0 @@
-package shop;
-
-public record Order(String item, int pieces) {}
