@@ -47,14 +47,15 @@ final class Generator {
     }
 
     private @Nullable LocalTransaction local(Transaction root) {
-        if (root.style() != Transaction.Style.TCC || !caller.usesSpring() || percent(40)) {
+        if (root.style() != Transaction.Style.TCC || !caller.usesSpring() || percent(30)) {
             return null;
         }
-        LocalTransaction.Event event = percent(20)
+        LocalTransaction.Event event = percent(10)
                 ? LocalTransaction.Event.NONE
                 : oneOf(List.of(LocalTransaction.Event.values()));
         return new LocalTransaction(oneOf(Stream.of(LocalTransaction.Scope.values())
-                .filter(scope -> scope != LocalTransaction.Scope.SAME_METHOD || !event.needsOuterScope()).toList()), event);
+                .filter(scope -> scope != LocalTransaction.Scope.SAME_METHOD || !event.needsOuterScope()).toList()),
+                event);
     }
 
     private Transaction root() {
