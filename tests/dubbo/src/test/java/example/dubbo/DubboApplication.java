@@ -27,7 +27,8 @@ final class DubboApplication implements AutoCloseable {
     static final String LOOPBACK = "2130706433";
 
     private final TestingServer zooKeeper = new TestingServer(
-            new InstanceSpec(null, -1, -1, -1, true, -1, -1, -1, Map.of("clientPortAddress", "127.0.0.1"), "127.0.0.1"), true);
+            new InstanceSpec(null, -1, -1, -1, true, -1, -1, -1, Map.of("clientPortAddress", "127.0.0.1"), "127.0.0.1"),
+            true);
     private final ConfigurableApplicationContext context;
 
     /** The scanned providers, and variants with other settings. */

@@ -175,7 +175,8 @@ class DubboJoiningIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"cluster=forking,several providers", "cluster=broadcast,several providers", "merger=true,several providers",
+    @CsvSource({"cluster=forking,several providers", "cluster=broadcast,several providers",
+            "merger=true,several providers",
             "cluster=custom,several providers", "cluster=failback,in the background", "call.return=false,one-way",
             "async=true,async=true", "cluster=failsafe&call.return=false,one-way"})
     void unsupportedCallIsRefused(String settings, String problem) {
@@ -183,7 +184,8 @@ class DubboJoiningIT {
             Bank bank = application.bank(protocol, settings.split("&"));
             assertThat(assertCancelled(() -> bank.call(pay)).reason()).contains("Bank.call", problem);
             AtomicBoolean hasArrived = new AtomicBoolean();
-            assertConfirmed(0, () -> TransactionContext.independently(() -> bank.call(script(() -> hasArrived.set(true)))));
+            assertConfirmed(0,
+                    () -> TransactionContext.independently(() -> bank.call(script(() -> hasArrived.set(true)))));
             await().atMost(TIMEOUT).untilTrue(hasArrived);
         }
     }
@@ -382,16 +384,17 @@ class DubboJoiningIT {
         assertThat(db.queryForList("select id from charges")).hasSize(payments);
     }
 
-@ParameterizedTest
-@ValueSource(strings = {"dubbo", "tri", "injvm"})
-void stageOfAFutureJoins(String protocol) {
-Bank bank = application.bank(protocol);
-assertJoins(() -> {
-CompletableFuture<Boolean> isChained = new CompletableFuture<>();
-CompletableFuture<String> paid = bank.onExecutor(script(isChained::join)).thenCompose(price -> bank.onExecutor(pay));
-isChained.complete(true);
-await().atMost(TIMEOUT).until(paid::isDone);
-assertThat(paid.join()).isEqualTo("ok");
-});
-}
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri", "injvm"})
+    void stageOfAFutureJoins(String protocol) {
+        Bank bank = application.bank(protocol);
+        assertJoins(() -> {
+            CompletableFuture<Boolean> isChained = new CompletableFuture<>();
+            CompletableFuture<String> paid = bank.onExecutor(script(isChained::join))
+                    .thenCompose(price -> bank.onExecutor(pay));
+            isChained.complete(true);
+            await().atMost(TIMEOUT).until(paid::isDone);
+            assertThat(paid.join()).isEqualTo("ok");
+        });
+    }
 }

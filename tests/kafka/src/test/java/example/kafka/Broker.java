@@ -21,13 +21,16 @@ final class Broker implements AutoCloseable {
     static final String GROUP = "shop";
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-    private final EmbeddedKafkaKraftBroker kafka = new EmbeddedKafkaKraftBroker(1, 1, "orders", "orders-placed", "orders-dlt");
+    private final EmbeddedKafkaKraftBroker kafka = new EmbeddedKafkaKraftBroker(1, 1, "orders", "orders-placed",
+            "orders-dlt");
     private final Admin admin;
     private long endOffset;
 
     Broker() {
-        kafka.brokerProperties(Map.of("transaction.state.log.replication.factor", "1", "transaction.state.log.min.isr", "1",
-                "transaction.state.log.num.partitions", "1", "offsets.topic.num.partitions", "1", "log.cleaner.enable", "false"));
+        kafka.brokerProperties(
+                Map.of("transaction.state.log.replication.factor", "1", "transaction.state.log.min.isr", "1",
+                        "transaction.state.log.num.partitions", "1", "offsets.topic.num.partitions", "1",
+                        "log.cleaner.enable", "false"));
         kafka.setAdminTimeout(120);
         kafka.afterPropertiesSet();
         admin = Admin.create(Map.<String, Object>of("bootstrap.servers", address()));
@@ -39,9 +42,11 @@ final class Broker implements AutoCloseable {
 
     /** Sends the orders as one batch. */
     void send(String... orders) throws Exception {
-        try (var producer = new KafkaProducer<>(Map.<String, Object>of("bootstrap.servers", address(), "linger.ms", 10_000),
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", address(), "linger.ms", 10_000),
                 new StringSerializer(), new StringSerializer())) {
-            var sent = Stream.of(orders).map(id -> producer.send(new ProducerRecord<>(ORDERS.topic(), id, id))).toList();
+            var sent = Stream.of(orders).map(id -> producer.send(new ProducerRecord<>(ORDERS.topic(), id, id)))
+                    .toList();
             producer.flush();
             endOffset = sent.getLast().get().offset() + 1;
         }
@@ -49,7 +54,8 @@ final class Broker implements AutoCloseable {
 
     /** Whether the listeners have committed the offsets of all orders. */
     boolean isConsumed() throws Exception {
-        OffsetAndMetadata committed = admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get().get(ORDERS);
+        OffsetAndMetadata committed = admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get()
+                .get(ORDERS);
         return committed != null && committed.offset() == endOffset;
     }
 
@@ -61,8 +67,10 @@ final class Broker implements AutoCloseable {
     /** All committed values of a topic. */
     List<String> read(String topic) {
         TopicPartition partition = new TopicPartition(topic, 0);
-        try (var consumer = new KafkaConsumer<>(Map.<String, Object>of("bootstrap.servers", address(), "isolation.level",
-                "read_committed", "auto.offset.reset", "earliest", "fetch.max.wait.ms", 10), new StringDeserializer(), new StringDeserializer())) {
+        try (var consumer = new KafkaConsumer<>(
+                Map.<String, Object>of("bootstrap.servers", address(), "isolation.level",
+                        "read_committed", "auto.offset.reset", "earliest", "fetch.max.wait.ms", 10),
+                new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(List.of(partition));
             long end = Objects.requireNonNull(consumer.endOffsets(List.of(partition)).get(partition));
             List<String> values = new ArrayList<>();

@@ -118,13 +118,15 @@ class KafkaRecipesIT {
                 "spring.kafka.consumer.group-id=" + Broker.GROUP, "spring.kafka.consumer.auto-offset-reset=earliest",
                 "spring.kafka.consumer.value-deserializer=" + Deliveries.class.getName(),
                 "spring.kafka.listener.concurrency=2", "spring.kafka.listener.poll-timeout=500ms",
-                "spring.kafka.consumer.heartbeat-interval=300ms", "spring.kafka.consumer.properties.max.poll.interval.ms=6000");
+                "spring.kafka.consumer.heartbeat-interval=300ms",
+                "spring.kafka.consumer.properties.max.poll.interval.ms=6000");
         shop = (switch (recipe) {
             case TCC -> builder.sources(OrderListener.class, ErrorHandling.class);
             case BATCH -> builder.sources(BatchListener.class, ErrorHandling.class);
             case SAGA -> builder.sources(SagaListener.class, ErrorHandling.class);
-            case KAFKA_TRANSACTIONS -> builder.sources(OrderListener.class, KafkaTransactions.class, KafkaCheckout.class)
-                    .properties("spring.kafka.producer.transaction-id-prefix=shop-");
+            case KAFKA_TRANSACTIONS ->
+                builder.sources(OrderListener.class, KafkaTransactions.class, KafkaCheckout.class)
+                        .properties("spring.kafka.producer.transaction-id-prefix=shop-");
         }).run();
     }
 
@@ -225,7 +227,8 @@ class KafkaRecipesIT {
         assumeTrue(recipe == Recipe.KAFKA_TRANSACTIONS);
         assertThatThrownBy(() -> shop.getBean(KafkaCheckout.class).place(order))
                 .isInstanceOf(IllegalStateException.class);
-        assertThat(shop.getBean(JdbcTemplate.class).queryForList("select id from orders", String.class)).doesNotContain(order);
+        assertThat(shop.getBean(JdbcTemplate.class).queryForList("select id from orders", String.class))
+                .doesNotContain(order);
         assertThat(bank.payments(order)).isEmpty();
     }
 

@@ -45,7 +45,8 @@ class AccessMatrixTest {
             new Row("service operator tenants", "POST /api/json-rpc"
                     + "|POST /api/v1/(gids|sagas|heartbeats|transactions(/x/(branches|decision|prepare|resolve|block))?)|"
                     + DTM + "(newGid|prepare(Workflow)?|submit|abort|register\\w*Branch|(un)?subscribe)|"
-                    + GRPC + "(NewGids|Begin|Register|Bind|Decide|Prepare|Resolve|Heartbeat|Try|VerifyContext|Connect)"),
+                    + GRPC
+                    + "(NewGids|Begin|Register|Bind|Decide|Prepare|Resolve|Heartbeat|Try|VerifyContext|Connect)"),
             new Row("service viewer operator tenants", "\\w+ /api/ping|GET /api/v1/transactions/x(/wait|/events)?|"
                     + DTM + "(version|query)|" + GRPC + "(Get|Wait|Watch)"),
             new Row("viewer operator tenants", "GET /api/v1/(overview|events|audit)"),

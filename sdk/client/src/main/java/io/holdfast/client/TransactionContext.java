@@ -112,7 +112,8 @@ public interface TransactionContext {
         Runnable block = () -> Scope.runIn(OutsideScope.INSTANCE, child);
         if (Scope.current() instanceof BodyScope body) {
             body.transaction().surroundings().beforeIndependentWrites();
-            body.transaction().checks().runIndependentBlock(() -> body.transaction().surroundings().outsideLocalTransaction(block));
+            body.transaction().checks()
+                    .runIndependentBlock(() -> body.transaction().surroundings().outsideLocalTransaction(block));
         } else {
             ListenerPhase.current().bind(block).run();
         }

@@ -107,7 +107,8 @@ public class EngineLink implements Link {
 
     @Override
     public TransactionStatus resolve(String gid, Choice choice) {
-        return decideAndWait(gid, choice, engine -> operations.resolve(engine, gid, choice.decision(), choice.reason()));
+        return decideAndWait(gid, choice,
+                engine -> operations.resolve(engine, gid, choice.decision(), choice.reason()));
     }
 
     private TransactionStatus decideAndWait(String gid, Choice choice,

@@ -31,7 +31,8 @@ final class LinkRequests {
         Mode mode = transaction.isSaga() ? Mode.SAGA : Mode.TCC;
         return new Beginning(WIRE, transaction.gid(), "", mode, transaction.deadline().toMillis(), labels,
                 headers(transaction.trace()),
-                new Beginning.PolicyRequest(Math.toIntExact(transaction.callTimeout().toMillis()), null, null, null, null),
+                new Beginning.PolicyRequest(Math.toIntExact(transaction.callTimeout().toMillis()), null, null, null,
+                        null),
                 transaction.isSaga(), branches(transaction.branches(), mode),
                 transaction.trace().traceparent(), transaction.parentGid());
     }

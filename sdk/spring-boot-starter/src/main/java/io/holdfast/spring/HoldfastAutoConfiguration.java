@@ -1,6 +1,5 @@
 package io.holdfast.spring;
 
-import io.holdfast.spring.internal.transaction.TransactionBoundary;
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
@@ -34,6 +33,7 @@ import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.transaction.CalledTransactions;
 import io.holdfast.spring.internal.transaction.JoiningIsolationCheck;
 import io.holdfast.spring.internal.transaction.SpringCaches;
+import io.holdfast.spring.internal.transaction.TransactionBoundary;
 import io.holdfast.spring.internal.transaction.TransactionGuard;
 import io.holdfast.spring.internal.transaction.TransactionalListeners;
 import io.holdfast.spring.internal.workflow.RepositoriesBetweenSteps;
@@ -172,13 +172,13 @@ public class HoldfastAutoConfiguration {
 
         @Bean
         static TransactionGuard holdfastTransactionGuard(Environment environment) {
-return new TransactionGuard(ChecksBodyWrites.isOn(environment));
-}
+            return new TransactionGuard(ChecksBodyWrites.isOn(environment));
+        }
 
-@Bean
-static TransactionBoundary.Installer holdfastTransactionBoundary() {
-return new TransactionBoundary.Installer();
-}
+        @Bean
+        static TransactionBoundary.Installer holdfastTransactionBoundary() {
+            return new TransactionBoundary.Installer();
+        }
 
         @Bean
         static BeanFactoryPostProcessor holdfastCalledTransactions() {

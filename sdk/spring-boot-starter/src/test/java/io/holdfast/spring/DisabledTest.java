@@ -73,13 +73,15 @@ class DisabledTest {
                             () -> holdfast.branch(Stock.class).reserve("tea"),
                             () -> context.getBean(Messages.class).then(stock::reserve, "tea"));
 
-                    uses.forEach(use -> assertThatIllegalStateException().isThrownBy(use::run).withMessageContaining(OFF));
+                    uses.forEach(
+                            use -> assertThatIllegalStateException().isThrownBy(use::run).withMessageContaining(OFF));
                     assertThat(jdbc.queryForObject("select free from stock", Integer.class)).isEqualTo(5);
                     assertThat(jdbc.queryForList("show tables")).hasSize(1);
                     assertThat(context).doesNotHaveBean(ClientRuntime.class);
                     assertThat(context.getBeanNamesForType(BeanPostProcessor.class))
                             .filteredOn(name -> name.startsWith("holdfast"))
-                            .containsOnly("holdfastParticipants", "holdfastFinalParticipants", "holdfastGlobalTransactions");
+                            .containsOnly("holdfastParticipants", "holdfastFinalParticipants",
+                                    "holdfastGlobalTransactions");
                     assertThat(health(context)).isEqualTo("UP");
                 });
     }
@@ -87,7 +89,8 @@ class DisabledTest {
     @Test
     void proxyOfAnotherServiceCanBeABean() {
         application.withPropertyValues(OFF).withBean(Stock.class, () -> new DisabledClient().branch(Stock.class))
-                .run(context -> assertThatThrownBy(() -> context.getBean(Stock.class).reserve("tea")).hasMessageContaining(OFF));
+                .run(context -> assertThatThrownBy(() -> context.getBean(Stock.class).reserve("tea"))
+                        .hasMessageContaining(OFF));
     }
 
     @Test
@@ -100,7 +103,8 @@ class DisabledTest {
     @EnumSource
     @Tag("extended")
     void onlyRequestsOfTransactionsAreRefused(WebStack stack) throws Exception {
-        try (var context = stack.start(CatchAll.class, OFF, "holdfast.server=embedded", "holdfast.http.path=/holdfast")) {
+        try (var context = stack.start(CatchAll.class, OFF, "holdfast.server=embedded",
+                "holdfast.http.path=/holdfast")) {
             assertThat(WebStack.get(context, "/").body()).isEqualTo("page");
             assertThat(WebStack.get(context, "/", JoinHeader.NAME, "any").statusCode()).isEqualTo(503);
             if (stack == WebStack.MVC) {

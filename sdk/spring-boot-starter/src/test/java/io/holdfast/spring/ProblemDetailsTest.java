@@ -41,7 +41,8 @@ class ProblemDetailsTest {
                 case "rejected" -> new RejectedException("sold-out", SECRET);
                 case "cancelled" -> new CancelledException("g1", SECRET, new IOException("Broken pipe"));
                 case "unavailable" -> new UnavailableException(ErrorCode.NO_LEADER, SECRET, null);
-                case "throttled" -> new UnavailableException(ErrorCode.OVERLOADED, SECRET, null, SECRET, Duration.ofMillis(1500));
+                case "throttled" ->
+                    new UnavailableException(ErrorCode.OVERLOADED, SECRET, null, SECRET, Duration.ofMillis(1500));
                 case "not-found" -> new NoTransactionException("g1", SECRET, null);
                 case "wrapped" -> new ResponseStatusException(HttpStatus.GONE, "gone", new RejectedException(SECRET));
                 case "handled" -> new CancelledException("g1", SECRET, new ArithmeticException());
@@ -62,12 +63,14 @@ class ProblemDetailsTest {
     @ParameterizedTest
     @EnumSource
     void exceptionsAreMappedUnlessTheApplicationHandlesThem(WebStack stack) throws Exception {
-        try (var context = stack.start(Failing.class, "holdfast.server=embedded", "holdfast.problemdetails.enabled=true")) {
+        try (var context = stack.start(Failing.class, "holdfast.server=embedded",
+                "holdfast.problemdetails.enabled=true")) {
             for (var expected : Map.of("rejected", 422, "cancelled", 409, "unavailable", 503, "throttled", 429,
                     "not-found", 404, "unknown-outcome", 500).entrySet()) {
                 var response = WebStack.get(context, "/" + expected.getKey(), "Accept", "text/html");
                 assertThat(response.statusCode()).isEqualTo(expected.getValue());
-                assertThat(response.body()).contains("urn:holdfast:problem:" + expected.getKey()).doesNotContain(SECRET);
+                assertThat(response.body()).contains("urn:holdfast:problem:" + expected.getKey())
+                        .doesNotContain(SECRET);
                 assertThat(response.headers().firstValue("Content-Type")).hasValue("application/problem+json");
                 assertThat(response.headers().allValues("Retry-After"))
                         .isEqualTo(expected.getKey().equals("throttled") ? List.of("2") : List.of());

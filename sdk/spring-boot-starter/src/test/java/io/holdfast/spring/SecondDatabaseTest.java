@@ -58,11 +58,11 @@ class SecondDatabaseTest {
         }
 
         @Bean
-JdbcTemplate template(@Qualifier("notes") DataSource notes) {
-return new JdbcTemplate(notes);
-}
+        JdbcTemplate template(@Qualifier("notes") DataSource notes) {
+            return new JdbcTemplate(notes);
+        }
 
-@Bean
+        @Bean
         PlatformTransactionManager ofGoods(@Qualifier("goods") DataSource goods) {
             return new DataSourceTransactionManager(goods);
         }
@@ -180,7 +180,9 @@ return new JdbcTemplate(notes);
             Holdfast holdfast = context.getBean(Holdfast.class);
             for (String manager : List.of("ofGoods", "ofNotes", "ofEntities")) {
                 assertThatThrownBy(() -> holdfast.tcc().run(() -> transaction(context, manager)
-                        .executeWithoutResult(status -> context.getBean(JdbcTemplate.class).update("insert into note values (1)"))).get())
+                        .executeWithoutResult(
+                                status -> context.getBean(JdbcTemplate.class).update("insert into note values (1)")))
+                        .get())
                         .hasMessageContaining("writes in a global transaction, outside a branch");
             }
         });

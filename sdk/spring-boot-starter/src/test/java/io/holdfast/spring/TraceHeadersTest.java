@@ -43,7 +43,8 @@ class TraceHeadersTest {
             RestClient http = context.getBean(RestClient.class);
             context.getBean(Holdfast.class).tcc().run(() -> {
                 assertThat(http.get().uri(url).retrieve().body(String.class)).isEqualTo("request-1");
-                assertThat(http.get().uri(url).header("x-trace-id", "own").retrieve().body(String.class)).isEqualTo("own");
+                assertThat(http.get().uri(url).header("x-trace-id", "own").retrieve().body(String.class))
+                        .isEqualTo("own");
             }).get();
         }
     }

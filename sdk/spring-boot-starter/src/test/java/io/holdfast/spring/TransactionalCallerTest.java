@@ -1,47 +1,48 @@
 package io.holdfast.spring;
 
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import java.util.ArrayList;
-import org.springframework.transaction.support.TransactionSynchronization;
-import io.holdfast.client.internal.propagation.OutgoingRequest;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.zaxxer.hikari.HikariDataSource;
-import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import io.holdfast.api.Branch;
+import io.holdfast.api.Cancel;
+import io.holdfast.api.CancelledException;
+import io.holdfast.api.Confirm;
+import io.holdfast.api.GlobalTransaction;
+import io.holdfast.api.Try;
+import io.holdfast.api.UnknownOutcomeException;
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Messages;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
+import io.holdfast.fence.internal.TimedConnection;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
-import org.springframework.jdbc.datasource.DataSourceUtils;
-import java.sql.Connection;
-import io.holdfast.api.Branch;
-import org.junit.jupiter.api.BeforeEach;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.retry.annotation.EnableRetry;
-import java.io.IOException;
-import java.time.Duration;
 import org.springframework.context.ConfigurableApplicationContext;
-import io.holdfast.api.GlobalTransaction;
-import io.holdfast.api.Confirm;
-import java.util.List;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.Tag;
-import io.holdfast.api.CancelledException;
-import javax.sql.DataSource;
-import io.holdfast.client.Messages;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.sql.SQLException;
-import org.springframework.retry.annotation.Backoff;
-import io.holdfast.client.Holdfast;
-import org.springframework.transaction.annotation.Propagation;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.transaction.event.TransactionalApplicationListener;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.holdfast.api.Cancel;
-import io.holdfast.api.UnknownOutcomeException;
-import io.holdfast.fence.internal.TimedConnection;
-import io.holdfast.client.TransactionContext;
-import io.holdfast.api.Try;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.retry.annotation.Backoff;
+import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.retry.annotation.Retryable;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 /** The commit of a caller's database transaction decides its TCC. */
 class TransactionalCallerTest {
 
@@ -157,7 +158,8 @@ class TransactionalCallerTest {
     }
 
     void run(Code test) {
-        Banks.on(pool, Banks.Bank.class, Banks.Till.class, Shop.class, Retries.class).withBean(Provider.class, Provider::new)
+        Banks.on(pool, Banks.Bank.class, Banks.Till.class, Shop.class, Retries.class)
+                .withBean(Provider.class, Provider::new)
                 .withBean("jdbc", JdbcTemplate.class, () -> new JdbcTemplate(pool))
                 .withBean("other", JdbcTemplate.class, () -> new JdbcTemplate(database))
                 .withPropertyValues("holdfast.branches.gateway.fence=intent").run(started -> {
@@ -196,11 +198,11 @@ class TransactionalCallerTest {
     }
 
     void expect(String state) throws InterruptedException {
-long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-while (!state().equals(state) && System.nanoTime() < deadline) {
-Thread.sleep(5);
-}
-assertThat(state()).isEqualTo(state);
+        long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+        while (!state().equals(state) && System.nanoTime() < deadline) {
+            Thread.sleep(5);
+        }
+        assertThat(state()).isEqualTo(state);
     }
 
     static final String CONFIRMED = "1 70/0/30 [try, confirm]";
@@ -227,10 +229,14 @@ assertThat(state()).isEqualTo(state);
                 shop.global(this::buy);
                 throw new ArithmeticException();
             })).isInstanceOf(ArithmeticException.class),
-                    () -> assertThatThrownBy(() -> shop.local(() -> assertThatThrownBy(() -> shop.global(this::buyAndFail))
-                            .isInstanceOf(ArithmeticException.class))).isInstanceOf(CancelledException.class),
-                    () -> assertThatThrownBy(() -> shop.order(() -> assertThatThrownBy(() -> shop.nested(this::buyAndFail))
-                            .isInstanceOf(ArithmeticException.class))).isInstanceOf(CancelledException.class),
+                    () -> assertThatThrownBy(
+                            () -> shop.local(() -> assertThatThrownBy(() -> shop.global(this::buyAndFail))
+                                    .isInstanceOf(ArithmeticException.class)))
+                            .isInstanceOf(CancelledException.class),
+                    () -> assertThatThrownBy(
+                            () -> shop.order(() -> assertThatThrownBy(() -> shop.nested(this::buyAndFail))
+                                    .isInstanceOf(ArithmeticException.class)))
+                            .isInstanceOf(CancelledException.class),
                     () -> shop.order(() -> {
                         buy();
                         TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
@@ -330,11 +336,13 @@ assertThat(state()).isEqualTo(state);
     void workOutsideTheDecidingTransactionIsRefusedUnlessItIsIndependent() {
         pool.setMaximumPoolSize(3);
         run(() -> {
-            assertThatThrownBy(() -> shop.order(() -> jdbc().execute("truncate table orders"))).hasMessageContaining("would commit");
-assertThatThrownBy(() -> shop.order(() -> shop.separate(this::save))).hasMessageContaining("T13");
+            assertThatThrownBy(() -> shop.order(() -> jdbc().execute("truncate table orders")))
+                    .hasMessageContaining("would commit");
+            assertThatThrownBy(() -> shop.order(() -> shop.separate(this::save))).hasMessageContaining("T13");
             assertThatThrownBy(() -> shop.order(() -> context.getBean("other", JdbcTemplate.class)
                     .update("insert into orders values (1)"))).hasMessageContaining("T13");
-            assertThatThrownBy(() -> shop.order(() -> shop.separate(this::reserve))).hasMessageContaining("outside the database transaction");
+            assertThatThrownBy(() -> shop.order(() -> shop.separate(this::reserve)))
+                    .hasMessageContaining("outside the database transaction");
             assertThatThrownBy(() -> shop.order(() -> {
                 TransactionContext.independently(this::save);
                 buyAndFail();
@@ -371,53 +379,54 @@ assertThatThrownBy(() -> shop.order(() -> shop.separate(this::save))).hasMessage
         });
     }
 
-@Test
-void aRequestFromACommitCallbackCannotReserve() {
-run(() -> {
-List<Boolean> carriesHeader = new ArrayList<>();
-shop.order(() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-@Override
-public void beforeCommit(boolean isReadOnly) {
-carriesHeader.add(OutgoingRequest.begin() != null);
-}
+    @Test
+    void aRequestFromACommitCallbackCannotReserve() {
+        run(() -> {
+            List<Boolean> carriesHeader = new ArrayList<>();
+            shop.order(
+                    () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void beforeCommit(boolean isReadOnly) {
+                            carriesHeader.add(OutgoingRequest.begin() != null);
+                        }
 
-@Override
-public void afterCommit() {
-carriesHeader.add(OutgoingRequest.begin() != null);
-}
-}));
-assertThat(carriesHeader).containsExactly(true, false);
-});
-}
+                        @Override
+                        public void afterCommit() {
+                            carriesHeader.add(OutgoingRequest.begin() != null);
+                        }
+                    }));
+            assertThat(carriesHeader).containsExactly(true, false);
+        });
+    }
 
-@Test
-void theCallbacksOfALocalTryFollowTheCommitOfItsCaller() {
-Banks.on(pool, Shop.class).withBean(Banks.Bank.class, () -> new Announcing(pool, calls)).run(started -> {
-started.getBean(Shop.class).order(() -> {
-started.getBean(Banks.Money.class).hold(30);
-calls.add("body");
-});
-assertThat(state()).isEqualTo("0 70/0/30 [body, callback]");
-});
-}
+    @Test
+    void theCallbacksOfALocalTryFollowTheCommitOfItsCaller() {
+        Banks.on(pool, Shop.class).withBean(Banks.Bank.class, () -> new Announcing(pool, calls)).run(started -> {
+            started.getBean(Shop.class).order(() -> {
+                started.getBean(Banks.Money.class).hold(30);
+                calls.add("body");
+            });
+            assertThat(state()).isEqualTo("0 70/0/30 [body, callback]");
+        });
+    }
 
-static class Announcing extends Banks.Bank {
-private final List<String> calls;
+    static class Announcing extends Banks.Bank {
+        private final List<String> calls;
 
-Announcing(DataSource db, List<String> calls) {
-super(db);
-this.calls = calls;
-}
+        Announcing(DataSource db, List<String> calls) {
+            super(db);
+            this.calls = calls;
+        }
 
-@Override
-public void hold(int amount) {
-super.hold(amount);
-TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-@Override
-public void beforeCommit(boolean isReadOnly) {
-calls.add("callback");
-}
-});
-}
-}
+        @Override
+        public void hold(int amount) {
+            super.hold(amount);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean isReadOnly) {
+                    calls.add("callback");
+                }
+            });
+        }
+    }
 }

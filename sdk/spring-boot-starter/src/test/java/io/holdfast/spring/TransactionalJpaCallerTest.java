@@ -1,36 +1,37 @@
 package io.holdfast.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.api.RejectedException;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.LockModeType;
 import jakarta.persistence.Version;
 import org.junit.jupiter.api.Test;
-import io.holdfast.api.RejectedException;
-import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
-import jakarta.persistence.Id;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
-import org.springframework.orm.jpa.SharedEntityManagerCreator;
-import jakarta.persistence.EntityManager;
-import jakarta.persistence.Entity;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
 import org.springframework.jdbc.core.JdbcTemplate;
-import static org.assertj.core.api.Assertions.assertThat;
-import jakarta.persistence.EntityManagerFactory;
-import jakarta.persistence.LockModeType;
+import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 /** A caller and its local Try share a database transaction, and its session. */
 class TransactionalJpaCallerTest extends JpaApplication {
 
     static final int BY_QUERY = 7;
 
-@Entity(name = "Article")
+    @Entity(name = "Article")
     static class Article {
         @Id
         public long id = 1;
         public int free = 100;
         public int sold;
-@Version
-public int version;
+        @Version
+        public int version;
         public String note = "";
     }
 
@@ -42,17 +43,18 @@ public int version;
         }
 
         private Article locked() {
-            return entities.createQuery("from Article", Article.class).setLockMode(LockModeType.PESSIMISTIC_WRITE).getSingleResult();
+            return entities.createQuery("from Article", Article.class).setLockMode(LockModeType.PESSIMISTIC_WRITE)
+                    .getSingleResult();
         }
 
         @Override
         @Transactional
         public void hold(int amount) {
             if (amount == BY_QUERY) {
-entities.createQuery("update Article set free = free - 7").executeUpdate();
-return;
-}
-Article article = locked();
+                entities.createQuery("update Article set free = free - 7").executeUpdate();
+                return;
+            }
+            Article article = locked();
             article.free -= amount;
             if (article.free < 0) {
                 throw new RejectedException("sold out");
@@ -72,37 +74,41 @@ Article article = locked();
 
     @Test
     void neitherOverwritesNewerValues() {
-        application(Article.class).withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
-                .withPropertyValues("holdfast.wait=30s").withBean(Articles.class).withBean(TransactionalCallerTest.Shop.class).run(context -> {
+        application(Article.class)
+                .withConfiguration(
+                        AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
+                .withPropertyValues("holdfast.wait=30s").withBean(Articles.class)
+                .withBean(TransactionalCallerTest.Shop.class).run(context -> {
                     TransactionalCallerTest.Shop shop = context.getBean(TransactionalCallerTest.Shop.class);
                     Banks.Money articles = context.getBean(Banks.Money.class);
                     EntityManager entities = entities(context);
                     JdbcTemplate other = new JdbcTemplate(pool.getDataSource());
                     shop.local(() -> entities.persist(new Article()));
                     EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
-                    TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(factory.createEntityManager()));
+                    TransactionSynchronizationManager.bindResource(factory,
+                            new EntityManagerHolder(factory.createEntityManager()));
 
                     assertThatThrownBy(() -> shop.order(() -> {
-entities.find(Article.class, 1L);
-other.update("update Article set free = 90, version = version + 1");
-articles.hold(30);
-})).hasStackTraceContaining("OptimisticLock");
-assertThatThrownBy(() -> shop.order(() -> {
-Article article = entities.find(Article.class, 1L);
-articles.hold(BY_QUERY);
-article.note = "stale";
-})).hasMessageContaining("before a branch updated");
-assertThatThrownBy(() -> shop.order(() -> {
-Article article = entities.find(Article.class, 1L);
-articles.hold(BY_QUERY);
-entities.clear();
-entities.merge(article);
-})).hasMessageContaining("before a branch updated");
-shop.order(() -> {
-Article article = entities.find(Article.class, 1L);
-articles.hold(30);
-article.note = "ordered";
-});
+                        entities.find(Article.class, 1L);
+                        other.update("update Article set free = 90, version = version + 1");
+                        articles.hold(30);
+                    })).hasStackTraceContaining("OptimisticLock");
+                    assertThatThrownBy(() -> shop.order(() -> {
+                        Article article = entities.find(Article.class, 1L);
+                        articles.hold(BY_QUERY);
+                        article.note = "stale";
+                    })).hasMessageContaining("before a branch updated");
+                    assertThatThrownBy(() -> shop.order(() -> {
+                        Article article = entities.find(Article.class, 1L);
+                        articles.hold(BY_QUERY);
+                        entities.clear();
+                        entities.merge(article);
+                    })).hasMessageContaining("before a branch updated");
+                    shop.order(() -> {
+                        Article article = entities.find(Article.class, 1L);
+                        articles.hold(30);
+                        article.note = "ordered";
+                    });
                     shop.local(() -> entities.find(Article.class, 1L).note += " and seen");
                     assertThatThrownBy(() -> shop.order(() -> {
                         entities.find(Article.class, 1L).note = "rejected";
@@ -110,7 +116,8 @@ article.note = "ordered";
                         articles.hold(100);
                     })).isInstanceOf(RejectedException.class);
 
-                    assertThat(other.queryForMap("select free, sold, note from Article").values()).containsExactly(60, 30, "ordered and seen");
+                    assertThat(other.queryForMap("select free, sold, note from Article").values()).containsExactly(60,
+                            30, "ordered and seen");
                 });
     }
 }

@@ -42,10 +42,12 @@ enum WebStack {
         return new SpringApplicationBuilder(application, server).sources(Applications.starter()).web(type)
                 .initializers(context -> context.getEnvironment().getPropertySources()
                         .remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
-                .properties("server.port=0", "server.address=127.0.0.1", "server.shutdown=immediate").properties(properties).run();
+                .properties("server.port=0", "server.address=127.0.0.1", "server.shutdown=immediate")
+                .properties(properties).run();
     }
 
-    static HttpResponse<String> get(ConfigurableApplicationContext context, String path, String... headers) throws Exception {
+    static HttpResponse<String> get(ConfigurableApplicationContext context, String path, String... headers)
+            throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                 URI.create("http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + path));
         return HttpClient.newHttpClient().send((headers.length == 0 ? request : request.headers(headers)).build(),

@@ -1,12 +1,12 @@
 package io.holdfast.test;
 
-import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.api.Operation;
 import io.holdfast.api.RejectedException;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Deliveries;
+import io.holdfast.fence.internal.CallerConnection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -161,12 +161,12 @@ final class Faults implements Deliveries {
 
     private static <T extends @Nullable Object> T twice(Callable<T> delivery) throws Exception {
         if (CallerConnection.isHeld()) {
-// Another thread would wait for the transaction of the caller.
-T first = delivery.call();
-delivery.call();
-return first;
-}
-CompletableFuture<T> other = new CompletableFuture<>();
+            // Another thread would wait for the transaction of the caller.
+            T first = delivery.call();
+            delivery.call();
+            return first;
+        }
+        CompletableFuture<T> other = new CompletableFuture<>();
         Callable<T> second = TransactionContext.propagating(delivery);
         new DaemonThreads("holdfast-second-delivery-").newThread(() -> {
             try {

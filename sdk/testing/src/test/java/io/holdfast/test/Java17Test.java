@@ -60,7 +60,9 @@ class Java17Test {
             String advice = "Install JDK 17 and set HOLDFAST_TEST_JDK17 to its directory";
             return installed.filter(jdk -> String.valueOf(jdk.getFileName()).contains("-17")
                     && Files.isExecutable(jdk.resolve("bin/javac"))).findFirst()
-                    .orElseGet(() -> "1".equals(System.getenv("HOLDFAST_REQUIRE_ALL")) ? Assertions.fail(advice) : Assumptions.abort(advice));
+                    .orElseGet(() -> "1".equals(System.getenv("HOLDFAST_REQUIRE_ALL"))
+                            ? Assertions.fail(advice)
+                            : Assumptions.abort(advice));
         }
     }
 
@@ -71,7 +73,8 @@ class Java17Test {
         Path output = directory.resolve("output");
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String url = "http://localhost:" + server.getLocalPort();
-            Process process = new ProcessBuilder(jdk17().resolve("bin/java").toString(), "-XX:TieredStopAtLevel=1", "-cp",
+            Process process = new ProcessBuilder(jdk17().resolve("bin/java").toString(), "-XX:TieredStopAtLevel=1",
+                    "-cp",
                     System.getProperty("java.class.path") + File.pathSeparator + launcher,
                     Files.writeString(directory.resolve("ShopTest.java"), PROGRAM).toString(), "embedded", "typo", url)
                     .redirectErrorStream(true).redirectOutput(output.toFile()).start();
@@ -81,8 +84,10 @@ class Java17Test {
                 process.destroyForcibly();
             }
             String requirement = " runs the coordinator in this JVM, which requires Java 21 or later, but this is Java 17";
-            assertThat(output).content().contains("@HoldfastTest" + requirement, "holdfast.server=embedded" + requirement,
-                    "typo is not allowed", "created a client for " + url).doesNotContain("UnsupportedClassVersionError");
+            assertThat(output).content()
+                    .contains("@HoldfastTest" + requirement, "holdfast.server=embedded" + requirement,
+                            "typo is not allowed", "created a client for " + url)
+                    .doesNotContain("UnsupportedClassVersionError");
         }
     }
 }

@@ -38,7 +38,8 @@ final class RetryingCaller {
             if (mine != attempt || reply instanceof Reply.Refused refused && refused.code() == ErrorCode.OVERLOADED) {
                 return;
             }
-            if (reply instanceof Reply.Refused refused && (refused.code() == ErrorCode.NO_LEADER || refused.code() == ErrorCode.UNSUPPORTED)
+            if (reply instanceof Reply.Refused refused
+                    && (refused.code() == ErrorCode.NO_LEADER || refused.code() == ErrorCode.UNSUPPORTED)
                     && (plan.hasOwner() || plan.isImported || plan.begin().order().reversed())) {
                 // The command needs newer rules. In a real cluster, the server activates them.
                 requests.submit(random, new Command.Activate(world.supportedRules()), activated -> {

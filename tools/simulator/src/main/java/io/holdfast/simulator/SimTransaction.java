@@ -148,7 +148,8 @@ final class SimTransaction {
     Command.Prepare prepare() {
         // A result would vouch for the Try of another service, which may have failed.
         return new Command.Prepare(gid, callback, List.of(),
-                isJoined ? List.of() : List.of(new Command.TryResult(branchId(0), Payload.of(new byte[3])))).ownedBy("shop");
+                isJoined ? List.of() : List.of(new Command.TryResult(branchId(0), Payload.of(new byte[3]))))
+                .ownedBy("shop");
     }
 
     Command.Resolve resolve(Decision decision, String result) {

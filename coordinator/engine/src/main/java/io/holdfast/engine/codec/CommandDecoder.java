@@ -101,7 +101,8 @@ final class CommandDecoder {
     }
 
     private static Command decide(io.holdfast.wire.log.v1.Decide from) throws InvalidProtocolBufferException {
-        return new Command.Decide(from.getGid(), decision(from.getDecision()), from.getReason(), tryResults(from.getTryResultsList()),
+        return new Command.Decide(from.getGid(), decision(from.getDecision()), from.getReason(),
+                tryResults(from.getTryResultsList()),
                 from.hasCalls() ? calls(from.getCalls()) : Command.CallChanges.NONE, from.getGivenUpList(),
                 from.getKindValue() == 0 ? null : KindCodec.kind(from.getKindValue()));
     }

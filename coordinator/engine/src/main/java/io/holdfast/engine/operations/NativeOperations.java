@@ -192,7 +192,8 @@ public final class NativeOperations {
     }
 
     /** Decides a prepared TCC as its caller's database transaction has ended. */
-    public CompletableFuture<Reply.Done> resolve(Coordinator coordinator, String gid, Decision decision, String reason) {
+    public CompletableFuture<Reply.Done> resolve(Coordinator coordinator, String gid, Decision decision,
+            String reason) {
         Bounds.knownGid("gid", gid);
         Bounds.prose("reason", reason, Bounds.MAX_REASON_CHARS);
         require(decision == Decision.CANCEL || reason.isEmpty(), "reason", Decision.CANCEL);

@@ -95,7 +95,9 @@ final class KindDiagnosis {
         if (isTwoPhaseMessage) {
             return "The sender has neither submitted nor aborted the message";
         }
-        return isWorkflow ? "The client has not finished the workflow" : "The caller has not reported whether its database transaction committed";
+        return isWorkflow
+                ? "The client has not finished the workflow"
+                : "The caller has not reported whether its database transaction committed";
     }
 
     WaitReason preparedReason() {

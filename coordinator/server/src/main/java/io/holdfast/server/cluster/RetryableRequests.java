@@ -15,7 +15,8 @@ final class RetryableRequests {
     private static final String OPERATOR = "/operator/";
     private static final Set<String> OTHERS = Set.of(API + "gids", API + "heartbeats");
     private static final String GRPC = "/holdfast.v1.Coordinator/";
-    private static final Set<String> CALLS = Set.of("NewGids", "Register", "Bind", "Decide", "Prepare", "Resolve", "Get", "List", "Wait",
+    private static final Set<String> CALLS = Set.of("NewGids", "Register", "Bind", "Decide", "Prepare", "Resolve",
+            "Get", "List", "Wait",
             "Heartbeat", "VerifyContext", "Hello");
 
     private RetryableRequests() {

@@ -34,7 +34,8 @@ public final class ServerOperations {
             .with(PUBLIC, Set.of(POST, DELETE), REST, "session")
             .with(LISTING, GET, REST, "session", "topics", "tenants")
             .with(TRANSACTION, POST, REST, "gids", "transactions", "sagas", "heartbeats", "transactions/:gid/branches",
-                    "transactions/:gid/decision", "transactions/:gid/prepare", "transactions/:gid/resolve", "transactions/:gid/block")
+                    "transactions/:gid/decision", "transactions/:gid/prepare", "transactions/:gid/resolve",
+                    "transactions/:gid/block")
             .with(QUERY, GET, REST, "transactions/:gid", "transactions/:gid/wait", "transactions/:gid/events")
             .with(TRANSACTION, POST, GRPC, "NewGids", "Begin", "Register", "Bind", "Decide", "Prepare", "Resolve",
                     "Heartbeat", "Try", "VerifyContext", "Connect")

@@ -55,7 +55,8 @@ final class CallRequest {
 
     /** dtm uses GET for calls without a payload, except for XA and workflows. GET must not change anything, so other interfaces never use it. */
     private static boolean isGet(Call call) {
-        return call.body().sizeBytes() == 0 && Exchange.isOfDtm(call) && !call.isCommitCheck() && !DtmWords.isAlwaysPost(call.wire());
+        return call.body().sizeBytes() == 0 && Exchange.isOfDtm(call) && !call.isCommitCheck()
+                && !DtmWords.isAlwaysPost(call.wire());
     }
 
     /**

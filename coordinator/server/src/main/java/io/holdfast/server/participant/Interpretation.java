@@ -40,7 +40,8 @@ final class Interpretation {
             return of(status, body, false, false);
         }
         return new Result.Unknown(Trouble.UNEXPECTED_ANSWER, "a commit check must return 200 with"
-                + " {\"decision\":\"confirm\"} or 409 with {\"decision\":\"cancel\"}, but returned " + detail(status, body));
+                + " {\"decision\":\"confirm\"} or 409 with {\"decision\":\"cancel\"}, but returned "
+                + detail(status, body));
     }
 
     private static Pattern decision(String value) {

@@ -80,7 +80,8 @@ final class TracedCoordinator extends ForwardingCoordinator {
             SpanBuilder builder = spans.builder(name, SpanKind.SERVER).setStartTimestamp(start);
             Span span;
             if (transaction == null) {
-                span = spans.start(builder, caller).setAttribute("txn.id", command.gid()).setAttribute("txn.phase", phase);
+                span = spans.start(builder, caller).setAttribute("txn.id", command.gid()).setAttribute("txn.phase",
+                        phase);
             } else {
                 span = spans.start(builder, caller, transaction).setAttribute("txn.state", transaction.state().name());
                 Spans.describe(span, phase, transaction);

@@ -41,6 +41,8 @@ final class TracedParticipants extends ForwardingParticipants {
 
     /** The engine uses TRY only to ask the owner of a prepared transaction. */
     static String phase(Call call) {
-        return call.operation() == Operation.TRY || call.isCommitCheck() ? "callback" : DtmWords.operation(call.wire(), call.operation());
+        return call.operation() == Operation.TRY || call.isCommitCheck()
+                ? "callback"
+                : DtmWords.operation(call.wire(), call.operation());
     }
 }

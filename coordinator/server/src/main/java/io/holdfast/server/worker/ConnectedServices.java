@@ -178,7 +178,8 @@ final class ConnectedServices {
         if (address == null) {
             return "";
         }
-        Audience audience = current.audience(address.name(), transaction.gid(), StreamPolicy.deliveryAttributes(transaction));
+        Audience audience = current.audience(address.name(), transaction.gid(),
+                StreamPolicy.deliveryAttributes(transaction));
         if (audience.sender() != null) {
             return "token " + audience.sender();
         }

@@ -159,7 +159,9 @@ final class NodeLink implements AutoCloseable {
         Stream next = new Stream();
         stream = next;
         var unused = stub.work(next);
-        next.send(WorkerFrame.newBuilder().setHello(WorkerHello.newBuilder().setName(name).setSlots(slots).setClientVersion(Version.CURRENT)).build());
+        next.send(WorkerFrame.newBuilder()
+                .setHello(WorkerHello.newBuilder().setName(name).setSlots(slots).setClientVersion(Version.CURRENT))
+                .build());
         next.ping();
     }
 

@@ -28,7 +28,8 @@ public final class BranchTimeouts {
         settings.forEach((key, value) -> {
             if (key.startsWith(BRANCHES) && key.endsWith(SUFFIX)) {
                 if (key.length() <= BRANCHES.length() + SUFFIX.length()) {
-                    throw new IllegalArgumentException(key + " names no branch; allowed: " + key("NAME") + ", " + GLOBAL);
+                    throw new IllegalArgumentException(
+                            key + " names no branch; allowed: " + key("NAME") + ", " + GLOBAL);
                 }
                 byKey.put(key, Durations.parse(key, value, MAX));
             }

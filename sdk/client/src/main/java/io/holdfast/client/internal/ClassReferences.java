@@ -1,9 +1,9 @@
 package io.holdfast.client.internal;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
 
 /** Finds references to a type in the constant pool of a class file. */
 public final class ClassReferences {
@@ -15,7 +15,8 @@ public final class ClassReferences {
     public static boolean include(Class<?> owner, Class<?>... anyOf) {
         try (InputStream file = owner.getResourceAsStream("/" + internalName(owner) + ".class")) {
             return file != null
-                    && Stream.of(anyOf).map(ClassReferences::internalName).anyMatch(new String(file.readAllBytes(), StandardCharsets.ISO_8859_1)::contains);
+                    && Stream.of(anyOf).map(ClassReferences::internalName)
+                            .anyMatch(new String(file.readAllBytes(), StandardCharsets.ISO_8859_1)::contains);
         } catch (IOException unreadable) {
             return false;
         }

@@ -65,6 +65,7 @@ public record ClientSettings(String server, Duration deadline, Duration waiting,
     static boolean isKnown(String key) {
         String name = key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : "";
         return KNOWN.contains(name)
-                || name.startsWith("branches.") && (name.endsWith(URL) || name.endsWith(".fence") || name.endsWith(BranchTimeouts.SUFFIX));
+                || name.startsWith("branches.")
+                        && (name.endsWith(URL) || name.endsWith(".fence") || name.endsWith(BranchTimeouts.SUFFIX));
     }
 }

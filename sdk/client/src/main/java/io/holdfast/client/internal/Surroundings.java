@@ -1,9 +1,9 @@
 package io.holdfast.client.internal;
 
-import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.caller.LocalTransaction;
-import io.holdfast.fence.Fence;
+import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.participant.ListenerPhase;
+import io.holdfast.fence.Fence;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,24 +16,24 @@ public interface Surroundings {
     };
 
     /** Runs a Try so that it shares nothing with its caller, except a database transaction that is open on the database of its fence. */
-default <T extends @Nullable Object> T runTry(Fence fence, Callable<T> work) throws Exception {
-return work.call();
-}
+    default <T extends @Nullable Object> T runTry(Fence fence, Callable<T> work) throws Exception {
+        return work.call();
+    }
 
-/** The read-write database transaction of this thread; null if there is none whose commit can be observed. */
-default @Nullable LocalTransaction localTransaction() {
-return null;
-}
+    /** The read-write database transaction of this thread; null if there is none whose commit can be observed. */
+    default @Nullable LocalTransaction localTransaction() {
+        return null;
+    }
 
-/** The check for the markers in a {@link #localTransaction}. */
-default CommitCheck commitCheck(ClientRuntime client) {
-throw new IllegalStateException("no framework manages the database transactions of this client");
-}
+    /** The check for the markers in a {@link #localTransaction}. */
+    default CommitCheck commitCheck(ClientRuntime client) {
+        throw new IllegalStateException("no framework manages the database transactions of this client");
+    }
 
-/** Runs code outside the {@link #localTransaction}. */
-default void outsideLocalTransaction(Runnable code) {
-code.run();
-}
+    /** Runs code outside the {@link #localTransaction}. */
+    default void outsideLocalTransaction(Runnable code) {
+        code.run();
+    }
 
     /** Runs a global transaction so that its caller keeps no connection or cached result from one query to the next. */
     default <T> T around(Supplier<T> transaction) {

@@ -30,35 +30,35 @@ public final class Watchers {
             return work.get();
         }
         Run run = begin(gid, mode);
-Outcome<T> outcome = null;
-try {
-outcome = work.get();
-return outcome;
-} finally {
-run.end(outcome);
-}
-}
+        Outcome<T> outcome = null;
+        try {
+            outcome = work.get();
+            return outcome;
+        } finally {
+            run.end(outcome);
+        }
+    }
 
-/** A transaction that this process waits for. */
-public interface Run {
+    /** A transaction that this process waits for. */
+    public interface Run {
 
-/** @param outcome null after an exception */
-void end(@Nullable Outcome<?> outcome);
-}
+        /** @param outcome null after an exception */
+        void end(@Nullable Outcome<?> outcome);
+    }
 
-public Run begin(String gid, Mode mode) {
-long beganNanos = System.nanoTime();
-all.forEach(watcher -> watcher.began(gid, mode));
-return outcome -> {
-Duration took = Duration.ofNanos(System.nanoTime() - beganNanos);
-for (Watcher watcher : all) {
-if (outcome != null) {
-watcher.ended(mode, outcome, took);
-}
-watcher.left(gid);
-}
-};
-}
+    public Run begin(String gid, Mode mode) {
+        long beganNanos = System.nanoTime();
+        all.forEach(watcher -> watcher.began(gid, mode));
+        return outcome -> {
+            Duration took = Duration.ofNanos(System.nanoTime() - beganNanos);
+            for (Watcher watcher : all) {
+                if (outcome != null) {
+                    watcher.ended(mode, outcome, took);
+                }
+                watcher.left(gid);
+            }
+        };
+    }
 
     /** The deliveries to the participant of a branch. */
     Deliveries of(String branch, Deliveries deliveries) {

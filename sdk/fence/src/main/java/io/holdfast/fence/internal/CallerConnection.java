@@ -1,12 +1,12 @@
 package io.holdfast.fence.internal;
 
-import io.holdfast.fence.internal.routing.RoutingDataSource;
-import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.Fence;
-import javax.sql.DataSource;
-import java.sql.SQLException;
+import io.holdfast.fence.internal.routing.Routes;
+import io.holdfast.fence.internal.routing.RoutingDataSource;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.concurrent.Callable;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 /**
  * Marks a thread that uses a fence while its own database transaction holds a connection. It must not wait for a second one: every

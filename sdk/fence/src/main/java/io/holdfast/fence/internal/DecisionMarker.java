@@ -2,10 +2,10 @@ package io.holdfast.fence.internal;
 
 import io.holdfast.api.Operation;
 import io.holdfast.fence.BranchCall;
-import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Fence;
-import java.sql.SQLException;
+import io.holdfast.fence.FenceResult;
 import java.sql.Connection;
+import java.sql.SQLException;
 /**
  * The fence row whose commit confirms a TCC. The commit check treats it like {@link MessageMarkers the marker of a message}. For the thread
  * of its database transaction.

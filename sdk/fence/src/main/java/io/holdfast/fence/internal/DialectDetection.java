@@ -12,7 +12,7 @@ public final class DialectDetection {
     }
 
     /** The database has no dialect, or its driver cannot carry a fence. */
-    public     static final class UnsupportedException extends IllegalArgumentException {
+    public static final class UnsupportedException extends IllegalArgumentException {
 
         private static final long serialVersionUID = 1L;
 

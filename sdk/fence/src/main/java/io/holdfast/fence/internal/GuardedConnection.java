@@ -140,17 +140,17 @@ public final class GuardedConnection implements InvocationHandler {
         }
     }
 
-/** Returns a check that throws for a statement that would commit the transaction of this connection. */
-public static Consumer<String> commitCheck(Connection connection) throws SQLException {
-Pattern commits = DialectDetection.of(connection) == Dialect.POSTGRESQL ? COMMITS : COMMITS_IMPLICITLY;
-return sql -> requireNoCommit(commits, sql);
-}
+    /** Returns a check that throws for a statement that would commit the transaction of this connection. */
+    public static Consumer<String> commitCheck(Connection connection) throws SQLException {
+        Pattern commits = DialectDetection.of(connection) == Dialect.POSTGRESQL ? COMMITS : COMMITS_IMPLICITLY;
+        return sql -> requireNoCommit(commits, sql);
+    }
 
-private static void requireNoCommit(Pattern commits, String sql) {
-Matcher keyword = commits.matcher(sql);
-if (keyword.lookingAt()) {
-throw new IllegalStateException("the statement \"" + keyword.group(1) + "\" would commit the transaction"
-+ " of a branch or caller before its method has completed. Run it outside that transaction; use delete instead of truncate");
-}
-}
+    private static void requireNoCommit(Pattern commits, String sql) {
+        Matcher keyword = commits.matcher(sql);
+        if (keyword.lookingAt()) {
+            throw new IllegalStateException("the statement \"" + keyword.group(1) + "\" would commit the transaction"
+                    + " of a branch or caller before its method has completed. Run it outside that transaction; use delete instead of truncate");
+        }
+    }
 }

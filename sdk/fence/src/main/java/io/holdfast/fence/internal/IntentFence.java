@@ -61,10 +61,10 @@ public final class IntentFence implements Fence, Routed {
     }
 
     IntentRows rows() {
- return rows;
-}
+        return rows;
+    }
 
-private static void add(Map<String, String> beginnings, Transition transition) {
+    private static void add(Map<String, String> beginnings, Transition transition) {
         @Nullable
         BranchState found = transition.found();
         boolean runs = transition.result() == FenceResult.RAN;

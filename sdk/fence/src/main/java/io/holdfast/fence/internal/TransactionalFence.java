@@ -1,9 +1,9 @@
 package io.holdfast.fence.internal;
 
-import io.holdfast.fence.Dialect;
 import io.holdfast.api.OngoingException;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Delivery;
+import io.holdfast.fence.Dialect;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
@@ -43,8 +43,9 @@ public final class TransactionalFence extends InDatabase<BranchRows> implements 
         AtomicBoolean begun = new AtomicBoolean();
         Committed committed = Attempts.run(transactions, delivery.timeout(), begun::get, (connection, met) -> {
             // On PostgreSQL, a duplicate key would abort the transaction of the caller.
-boolean mayExist = met || rows instanceof BarrierTable && CallerConnection.isHeld() && DialectDetection.of(connection) == Dialect.POSTGRESQL;
-Transition transition = rows.begin(connection, call, mayExist, System.currentTimeMillis());
+            boolean mayExist = met || rows instanceof BarrierTable && CallerConnection.isHeld()
+                    && DialectDetection.of(connection) == Dialect.POSTGRESQL;
+            Transition transition = rows.begin(connection, call, mayExist, System.currentTimeMillis());
             if (transition.result() != FenceResult.RAN) {
                 return new Committed(new Passage(transition.result(), null), null);
             }
@@ -103,22 +104,23 @@ Transition transition = rows.begin(connection, call, mayExist, System.currentTim
     }
 
     /** Whether this thread has a transaction open on the database that it has selected. */
-boolean isOnOpenTransaction() throws SQLException {
-Connection open = transactions.currentConnection();
-Routes routes = routes();
-return open != null && (routes == null || !routes.isSelectable() || routes.routeOf(open).equals(routes.current()));
-}
+    boolean isOnOpenTransaction() throws SQLException {
+        Connection open = transactions.currentConnection();
+        Routes routes = routes();
+        return open != null
+                && (routes == null || !routes.isSelectable() || routes.routeOf(open).equals(routes.current()));
+    }
 
-/** Whether a framework opens its transactions, and not code of the application. */
-public boolean isManaged() {
-return transactions instanceof ForwardingTransactions;
-}
+    /** Whether a framework opens its transactions, and not code of the application. */
+    public boolean isManaged() {
+        return transactions instanceof ForwardingTransactions;
+    }
 
-public boolean hasRow(BranchCall call, Connection transaction) throws SQLException {
-return database.rows().hasRow(transaction, call);
-}
+    public boolean hasRow(BranchCall call, Connection transaction) throws SQLException {
+        return database.rows().hasRow(transaction, call);
+    }
 
-@Override
+    @Override
     public @Nullable BooleanSupplier watchWrites(BranchCall call) throws SQLException {
         Connection connection = transactions.currentConnection();
         if (connection == null) {

@@ -1,8 +1,8 @@
 package io.holdfast.processor.internal;
 
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
-import java.util.Arrays;
 import javax.lang.model.element.AnnotationMirror;
 import javax.lang.model.element.AnnotationValue;
 import javax.lang.model.element.Element;

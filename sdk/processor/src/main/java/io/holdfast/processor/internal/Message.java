@@ -52,7 +52,8 @@ public enum Message {
     T02(Kind.ERROR, "%s is private, so Spring cannot proxy it. Make it public"),
     T03(Kind.ERROR, "%s is static, so Spring cannot proxy it. Make it an instance method of a bean"),
     T04(Kind.ERROR, "%s is final, so Spring cannot proxy it. Remove final (records are implicitly final)"),
-    T05(Kind.ERROR, "%s has a read-only transaction, whose commit cannot decide a global transaction. Add @Transactional without readOnly"),
+    T05(Kind.ERROR,
+            "%s has a read-only transaction, whose commit cannot decide a global transaction. Add @Transactional without readOnly"),
     T06(Kind.ERROR, "%s is also @Async, so its outcome would be lost. Remove one of the annotations"),
     T07(Kind.ERROR, "%s returns %s, so the transaction would be decided before the result is available. Return the"
             + " value itself"),
@@ -68,7 +69,7 @@ public enum Message {
             + " TransactionContext.propagating"),
     T13(Kind.WARNING, "%s writes outside a branch, so the write would remain if the transaction is cancelled. Move"
             + " it into a branch, or add @Transactional"),
-T14(Kind.ERROR, "%s would make another reservation on each retry. Move @Retryable to the @GlobalTransaction"
+    T14(Kind.ERROR, "%s would make another reservation on each retry. Move @Retryable to the @GlobalTransaction"
             + " method"),
     T15(Kind.WARNING, "this client does not propagate the transaction, so changes in the called service would remain"
             + " after a cancellation. Use the builder that Spring injects"),

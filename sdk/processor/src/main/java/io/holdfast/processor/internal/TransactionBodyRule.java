@@ -138,7 +138,8 @@ final class TransactionBodyRule implements BodyRule {
                 || place.calls(call, JDBC_WRITES::contains, JDBC)
                 || place.calls(call, JPA_WRITES::contains, ENTITY_MANAGER);
         ExecutableElement method = place.method();
-if (writes && place.isInTransaction() && place.role() == null && (method == null || !Annotations.isTransactional(method))) {
+        if (writes && place.isInTransaction() && place.role() == null
+                && (method == null || !Annotations.isTransactional(method))) {
             place.report(call, Message.T13,
                     place.isInBody() || method == null ? "the body" : method.getSimpleName());
         }

@@ -51,13 +51,15 @@ class CheckoutExampleIT {
     void readmeCommandsWork() throws Exception {
         try (CheckoutExample example = new CheckoutExample(scratch, settings)) {
             example.start();
-            String commands = COMMANDS.matcher(Files.readString(CheckoutExample.DIRECTORY.resolve("README.md"))).results()
+            String commands = COMMANDS.matcher(Files.readString(CheckoutExample.DIRECTORY.resolve("README.md")))
+                    .results()
                     .map(block -> block.group(1)).collect(Collectors.joining())
                     .replace("127.0.0.1:8080", example.address(Component.ORDER))
                     .replace("127.0.0.1:8081", example.address(Component.STOCK))
                     .replace("127.0.0.1:8082", example.address(Component.PAYMENT));
             assertThat(DeploymentFiles.run(scratch, "sh", "-ec", commands).said()).containsSubsequence("ALICE200",
-                    "\"totalCents\":700", "\"totalCents\":700", "\"available\":998", "\"availableCents\":999300", "insufficient-funds");
+                    "\"totalCents\":700", "\"totalCents\":700", "\"available\":998", "\"availableCents\":999300",
+                    "insufficient-funds");
             assertThat(example.createCart("alice", Map.of("tea", -1)).status()).isEqualTo(400);
             assertThat(example.createCart("alice", Map.of("coffee", 1)).status()).isEqualTo(400);
             example.stop();
@@ -119,7 +121,8 @@ class CheckoutExampleIT {
             }
             try {
                 Eventually.holds("orders are placed", TIMEOUT,
-                        () -> acknowledgedOrders.size() >= ORDERS_BEFORE_CRASH || buyers.stream().anyMatch(Future::isDone));
+                        () -> acknowledgedOrders.size() >= ORDERS_BEFORE_CRASH
+                                || buyers.stream().anyMatch(Future::isDone));
                 Eventually.holds("one trace spans all processes", TIMEOUT, () -> traces.spans().stream()
                         .collect(Collectors.groupingBy(OtlpReceiver.Span::traceId,
                                 Collectors.mapping(OtlpReceiver.Span::service, Collectors.toSet())))
@@ -137,7 +140,8 @@ class CheckoutExampleIT {
         try {
             while (true) {
                 checkOut(example, example.createCart(customer, Map.of("tea", 2, "milk", 1)));
-                assertThat(checkOut(example, example.createCart(customer, Map.of("tea", 1, "caviar", 1))).status()).isNotEqualTo(200);
+                assertThat(checkOut(example, example.createCart(customer, Map.of("tea", 1, "caviar", 1))).status())
+                        .isNotEqualTo(200);
                 checkOut(example, example.createCart(customer, Map.of("milk", 1)));
                 assertThat(checkOut(example, example.createCart("bob", Map.of("tea", 1))).status()).isNotEqualTo(200);
                 checkOut(example, example.createCart("alice", Map.of("tea", 1)));
@@ -162,8 +166,11 @@ class CheckoutExampleIT {
         private static final String ORDERS = " from purchase_order o join cart c on c.id = o.cart_id ";
 
         void addBuyers() {
-            payment.update("insert into account select 'buyer' || n, ?, 0 from generate_series(0, ?) n", OPENING_CENTS, BUYERS);
-            order.update("insert into coupon select 'C' || n, 'buyer' || n % ?, 10, 'AVAILABLE' from generate_series(1, 2000) n", BUYERS);
+            payment.update("insert into account select 'buyer' || n, ?, 0 from generate_series(0, ?) n", OPENING_CENTS,
+                    BUYERS);
+            order.update(
+                    "insert into coupon select 'C' || n, 'buyer' || n % ?, 10, 'AVAILABLE' from generate_series(1, 2000) n",
+                    BUYERS);
         }
 
         boolean areSettled() {
@@ -173,11 +180,14 @@ class CheckoutExampleIT {
         }
 
         void verify(Set<String> acknowledged) {
-            assertThat(order.queryForList("select id::text from purchase_order", String.class)).containsAll(acknowledged);
+            assertThat(order.queryForList("select id::text from purchase_order", String.class))
+                    .containsAll(acknowledged);
             assertMatchesOrders(payment, "select order_id as id, customer, cents from payment",
                     "select o.id, customer, o.total_cents as cents" + ORDERS);
-            assertMatchesOrders(payment, "select customer, " + OPENING_CENTS + " - available_cents as spent from account"
-                    + " where available_cents <> case customer when 'bob' then 100 else " + OPENING_CENTS + " end",
+            assertMatchesOrders(payment,
+                    "select customer, " + OPENING_CENTS + " - available_cents as spent from account"
+                            + " where available_cents <> case customer when 'bob' then 100 else " + OPENING_CENTS
+                            + " end",
                     "select customer, sum(o.total_cents)::bigint as spent" + ORDERS + "group by customer");
             assertMatchesOrders(stock, "select sku, sold, available from stock_item where sold + available <> 0",
                     "select sku, sum(quantity)::int as sold, 1000 - sum(quantity)::int as available" + ORDERS

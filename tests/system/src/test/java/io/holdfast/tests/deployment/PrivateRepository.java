@@ -10,6 +10,7 @@ final class PrivateRepository {
 
     /** The option that selects it in Maven and Gradle. */
     static String option(Path scratch) {
-        return "-Dmaven.repo.local=" + System.getProperty("holdfast.repository", scratch.resolve("repository").toString());
+        return "-Dmaven.repo.local="
+                + System.getProperty("holdfast.repository", scratch.resolve("repository").toString());
     }
 }

@@ -59,7 +59,8 @@ record LocalTransaction(Scope scope, Event event) {
                 case NONE, ROLLS_BACK_TO_LATER_SAVEPOINT, RELEASES_SAVEPOINT_AROUND_TCC, CATCHES_FAILURE_OF_TCC ->
                     Set.of(Decision.CONFIRM);
                 case THROWS, COMMITS_IMPLICITLY, SETS_ROLLBACK_ONLY, CATCHES_INNER_ROLLBACK, CONTINUES_AFTER_ROLLBACK,
-                        ROLLS_BACK_SAVEPOINT_AROUND_TCC, THROWS_BEFORE_COMMIT -> Set.of(Decision.CANCEL);
+                        ROLLS_BACK_SAVEPOINT_AROUND_TCC, THROWS_BEFORE_COMMIT ->
+                    Set.of(Decision.CANCEL);
                 case CATCHES_SQL_ERROR -> Set.of(dbms.survivesErrors() ? Decision.CONFIRM : Decision.CANCEL);
                 // The database chooses the victim of a deadlock, and kills a session asynchronously.
                 case CONTINUES_AFTER_DEADLOCK, LOSES_CONNECTION_AT_COMMIT, ROLLS_BACK_SAVEPOINT_AROUND_CALLS ->

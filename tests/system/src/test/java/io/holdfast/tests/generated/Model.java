@@ -92,7 +92,8 @@ final class Model {
         Balance change = Balance.debit(Operation.ACTION, amount).plus(Balance.credit(Operation.ACTION, amount));
         String database = run.program().caller().databasesOf(run.program().tenant()).getFirst();
         Map<String, Map<Operation, Balance>> found = ledger.of(run, account);
-        if (!found.equals(decision == Decision.CONFIRM ? Map.of(database, Map.of(Operation.ACTION, change)) : Map.of())) {
+        if (!found
+                .equals(decision == Decision.CONFIRM ? Map.of(database, Map.of(Operation.ACTION, change)) : Map.of())) {
             add(Mismatch.Type.WRONG_DATA, "the decision is " + decision + ", but the caller's account #" + account
                     + " has " + (found.isEmpty() ? "no entries" : found) + "; last error: " + run.lastError());
         }
@@ -110,7 +111,8 @@ final class Model {
         }
         return call.route() == Call.Route.OTHER_THREAD
                 ? run.hasError("outside the database transaction of its caller")
-                : (call.kind() == Kind.TCC_INTENT || call.kind() == Kind.XA) && run.hasError("needs a second connection");
+                : (call.kind() == Kind.TCC_INTENT || call.kind() == Kind.XA)
+                        && run.hasError("needs a second connection");
     }
 
     private static boolean mustCancel(Transaction transaction) {

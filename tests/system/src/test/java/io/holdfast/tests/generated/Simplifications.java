@@ -22,7 +22,8 @@ final class Simplifications {
         LocalTransaction local = program.local();
         return local == null
                 ? Stream.empty()
-                : Stream.of(program.within(null), program.within(new LocalTransaction(local.scope(), LocalTransaction.Event.NONE)))
+                : Stream.of(program.within(null),
+                        program.within(new LocalTransaction(local.scope(), LocalTransaction.Event.NONE)))
                         .filter(other -> !other.equals(program));
     }
 

@@ -61,11 +61,13 @@ final class TransactionalCaller {
                     body(calls);
                     end(status);
                 });
-                case OUTER_METHOD -> methods.inLocal(status -> around(status, () -> methods.inGlobal(() -> body(calls))));
+                case OUTER_METHOD ->
+                    methods.inLocal(status -> around(status, () -> methods.inGlobal(() -> body(calls))));
                 case OUTER_TEMPLATE -> application.template(Propagation.REQUIRED)
                         .executeWithoutResult(status -> around(status, () -> plan.get().run(() -> body(calls)).get()));
             }
-            run.reportDecision(root, hasIgnoredFailure || local.event().requestsRollback() ? Decision.CANCEL : Decision.CONFIRM);
+            run.reportDecision(root,
+                    hasIgnoredFailure || local.event().requestsRollback() ? Decision.CANCEL : Decision.CONFIRM);
         } catch (UnknownOutcomeException e) {
             run.noteError(e.toString());
         } catch (RuntimeException e) {
@@ -122,7 +124,8 @@ final class TransactionalCaller {
             });
             case THROWS_BEFORE_COMMIT -> SpringApplication.beforeCommit(TransactionalCaller::fail);
             case LOSES_CONNECTION_AT_COMMIT -> InterceptedCommits.atCommit(() -> application.update(trouble::kill));
-            case NONE, ROLLS_BACK_SAVEPOINT_AROUND_CALLS, RELEASES_SAVEPOINT_AROUND_TCC, ROLLS_BACK_SAVEPOINT_AROUND_TCC,
+            case NONE, ROLLS_BACK_SAVEPOINT_AROUND_CALLS, RELEASES_SAVEPOINT_AROUND_TCC,
+                    ROLLS_BACK_SAVEPOINT_AROUND_TCC,
                     CATCHES_FAILURE_OF_TCC -> {
                 // Not at this point.
             }

@@ -44,7 +44,8 @@ final class BusinessData {
             responses.forEach((order, response) -> {
                 boolean hasRow = rows.contains(order.id());
                 assertThat(hasRow ? List.of(CONFIRMED) : List.of(CANCELLED, List.<Operation>of()))
-                        .as("allowed %s entries of %s, which has %s row and %s", branch, order, hasRow ? "a" : "no", response)
+                        .as("allowed %s entries of %s, which has %s row and %s", branch, order, hasRow ? "a" : "no",
+                                response)
                         .contains(histories.getOrDefault(order.id(), List.of()));
             });
             assertThat(ledger.accountsWithReservations()).as("%s reservations", branch).isEmpty();

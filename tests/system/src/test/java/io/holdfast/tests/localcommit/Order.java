@@ -12,7 +12,11 @@ record Order(long id, int account, Script script, @Nullable Window window) {
 
     /** The behavior of the business logic. Each failure follows the writes of its method. */
     enum Script {
-        SUCCEEDS, STOCK_REJECTS, PAYMENT_REJECTS, PAYMENT_THROWS, CALLER_THROWS,
+        SUCCEEDS,
+        STOCK_REJECTS,
+        PAYMENT_REJECTS,
+        PAYMENT_THROWS,
+        CALLER_THROWS,
         /** The order violates a constraint when Hibernate flushes it after the body. */
         FLUSH_FAILS
     }

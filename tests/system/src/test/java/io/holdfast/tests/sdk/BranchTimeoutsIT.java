@@ -137,7 +137,8 @@ class BranchTimeoutsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, holdfast.timeout, 15", "false, holdfast.timeout, 15", "true, holdfast.branches.flight.timeout, 9"})
+    @CsvSource({"true, holdfast.timeout, 15", "false, holdfast.timeout, 15",
+            "true, holdfast.branches.flight.timeout, 9"})
     void annotationRanksBetweenTheSettings(boolean isEmbedded, String key, int seconds) {
         Holdfast client = connect(Map.of("holdfast.server", isEmbedded ? "embedded" : server.url(), key, "9s"));
         client.saga().then(register(client, Flight.class)::book, "12A").run().get();
@@ -161,7 +162,8 @@ class BranchTimeoutsIT {
         Stock stock = client.register(Stock.class, proxy(Stock.class, (self, method, arguments) -> {
             long giveUpNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
             while (method.getName().equals("reserve") && System.nanoTime() - giveUpNanos < 0) {
-                try (Connection connection = Fence.joining(db).getConnection(); Statement query = connection.createStatement()) {
+                try (Connection connection = Fence.joining(db).getConnection();
+                        Statement query = connection.createStatement()) {
                     query.execute("select 1");
                 }
             }

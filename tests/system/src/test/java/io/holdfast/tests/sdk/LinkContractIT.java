@@ -164,7 +164,8 @@ class LinkContractIT {
         Choice confirm = new Choice(Decision.CONFIRM, "", Map.of(), List.of(), LIMIT, LIMIT);
         Registration joined = new Registration(List.of(branch("2.1", 0)), true, List.of(), LIMIT);
         return Stream.of(inTcc("prepare", OK, (link, gid) -> prepare(link, gid, CHECK, MAX_RESULT)),
-                inTcc("prepare with too large a result", TOO_LARGE, (link, gid) -> prepare(link, gid, CHECK, MAX_RESULT + 1)),
+                inTcc("prepare with too large a result", TOO_LARGE,
+                        (link, gid) -> prepare(link, gid, CHECK, MAX_RESULT + 1)),
                 inTcc("check without a fence", INVALID, (link, gid) -> prepare(link, gid, "branch:holdfast-commit", 0)),
                 inTcc("check at another branch", INVALID, (link, gid) -> prepare(link, gid, STOCK + "@a", 0)),
                 inTcc("prepare without a Try", "wrong_state", (link, gid) -> {
@@ -190,7 +191,8 @@ class LinkContractIT {
 
     private static TransactionStatus prepare(Link link, String gid, String callback, int resultBytes) {
         return link.prepare(gid,
-                new Preparation(callback, HOUR, Map.of("a", new byte[resultBytes]), List.of(), LIMIT, TraceContext.NONE));
+                new Preparation(callback, HOUR, Map.of("a", new byte[resultBytes]), List.of(), LIMIT,
+                        TraceContext.NONE));
     }
 
     static Stream<Case> decisions() {

@@ -69,9 +69,11 @@ class PreparedOverRestIT {
     void onlyTheOwnerDecides() throws Exception {
         prepare("reported", 3_600_000);
         assertThat(post(ALL + "/reported/decision", CANCEL)).contains("mode_conflict");
-        assertThat(post(ALL + "/reported/operator/cancel", "{\"reason\":\"stuck\"}")).contains("may already have committed");
+        assertThat(post(ALL + "/reported/operator/cancel", "{\"reason\":\"stuck\"}"))
+                .contains("may already have committed");
         for (String operation : List.of("submit", "abort")) {
-            assertThat(post("/api/dtmsvr/" + operation, "{\"gid\":\"reported\",\"trans_type\":\"tcc\"}")).contains("FAILURE");
+            assertThat(post("/api/dtmsvr/" + operation, "{\"gid\":\"reported\",\"trans_type\":\"tcc\"}"))
+                    .contains("FAILURE");
         }
         assertThat(post(ALL + "/reported/resolve", CONFIRM)).contains("CONFIRMED", "\"changed\":true");
         assertThat(post(ALL + "/reported/resolve", CANCEL)).contains("decision_conflict");
@@ -96,7 +98,8 @@ class PreparedOverRestIT {
         post(ALL, "{\"gid\":\"" + gid + "\",\"branches\":[{\"branchId\":\"a\"}],"
                 + "\"policy\":{\"retryBaseMillis\":100,\"retryCapMillis\":100,\"ongoingMillis\":100}}");
         assertThat(post(ALL + "/" + gid + "/prepare", "{\"checkAfterMillis\":" + afterMillis
-                + ",\"callback\":\"http://127.0.0.1:" + owner.getAddress().getPort() + "/check\"}")).contains("\"prepared\":true");
+                + ",\"callback\":\"http://127.0.0.1:" + owner.getAddress().getPort() + "/check\"}"))
+                .contains("\"prepared\":true");
     }
 
     private void await(String gid, String text) throws Exception {

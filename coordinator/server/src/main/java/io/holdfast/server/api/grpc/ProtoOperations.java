@@ -67,13 +67,15 @@ final class ProtoOperations {
                 .thenCompose(done -> afterWait(coordinator, done, request.getWaitMillis()));
     }
 
-    CompletableFuture<TransactionStatus> prepare(Coordinator coordinator, PrepareRequest request, TraceContext metadata) {
+    CompletableFuture<TransactionStatus> prepare(Coordinator coordinator, PrepareRequest request,
+            TraceContext metadata) {
         Coordinator traced = tracing.forRequest(coordinator,
                 GrpcTrace.ofDecision(request.getTraceparent(), request.getTracestate(), metadata));
         return api.operations().prepare(traced, ProtoRequests.preparation(request)).thenApply(ProtoOperations::status);
     }
 
-    CompletableFuture<TransactionStatus> resolve(Coordinator coordinator, ResolveRequest request, TraceContext metadata) {
+    CompletableFuture<TransactionStatus> resolve(Coordinator coordinator, ResolveRequest request,
+            TraceContext metadata) {
         Bounds.number("wait_millis", ProtoRequests.known(request).getWaitMillis(), 0, Bounds.MAX_WAIT_MILLIS);
         Coordinator traced = tracing.forRequest(coordinator,
                 GrpcTrace.ofDecision(request.getTraceparent(), request.getTracestate(), metadata));

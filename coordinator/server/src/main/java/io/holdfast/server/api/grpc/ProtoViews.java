@@ -39,7 +39,8 @@ final class ProtoViews {
                 .setBusinessKey(from.terms().attributes().businessKey()).setMode(ProtoNames.mode(from.mode()))
                 .setKind(ProtoNames.kind(from.kind()))
                 .setState(ProtoNames.state(from.state())).setDecision(ProtoNames.decision(Decisions.of(from)))
-                .setReason(from.reason()).setFinished(from.state().isFinished()).setChanged(changed).setPrepared(from.isPrepared()).build();
+                .setReason(from.reason()).setFinished(from.state().isFinished()).setChanged(changed)
+                .setPrepared(from.isPrepared()).build();
     }
 
     static TransactionSummary summary(io.holdfast.core.Transaction from) {

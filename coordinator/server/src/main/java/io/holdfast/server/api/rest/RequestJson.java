@@ -163,7 +163,8 @@ final class RequestJson {
         JsonBody body = JsonBody.parse(bytes, PREPARE);
         Long afterMillis = body.number("checkAfterMillis", 1, Bounds.MAX_CHECK_AFTER_MILLIS);
         return new Command.Prepare(gid,
-                new Callback(body.text("callback"), afterMillis == null ? Bounds.DEFAULT_CHECK_AFTER_MILLIS : afterMillis),
+                new Callback(body.text("callback"),
+                        afterMillis == null ? Bounds.DEFAULT_CHECK_AFTER_MILLIS : afterMillis),
                 body.texts("givenUp"), tryResults(body));
     }
 

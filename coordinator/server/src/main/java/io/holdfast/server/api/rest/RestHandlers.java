@@ -83,7 +83,8 @@ final class RestHandlers {
         request.requireNoQuery();
         JsonBody body = JsonBody.parse(request.body(), RequestJson.RESOLVE);
         return answer(request,
-                api.operations().resolve(request.coordinator(), request.gid(), RequestJson.decision(body), body.text("reason")),
+                api.operations().resolve(request.coordinator(), request.gid(), RequestJson.decision(body),
+                        body.text("reason")),
                 done -> RestAnswers.state(done.transaction(), status(done)));
     }
 

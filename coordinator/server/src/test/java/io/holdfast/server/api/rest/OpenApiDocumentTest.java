@@ -28,7 +28,8 @@ class OpenApiDocumentTest {
 
     private static final Set<String> REQUESTS = Set.of("BeginRequest", "SagaRequest", "CallPolicy", "Branch",
             "RegisterRequest", "SignInRequest",
-            "DecisionRequest", "PrepareRequest", "ResolveRequest", "HeartbeatRequest", "OperatorRequest", "OperatorBatchRequest", "OperatorFilter");
+            "DecisionRequest", "PrepareRequest", "ResolveRequest", "HeartbeatRequest", "OperatorRequest",
+            "OperatorBatchRequest", "OperatorFilter");
 
     @Test
     void everyOperationOfTheDocumentIsServed() {

@@ -27,7 +27,8 @@ public final class BoundArguments {
         return first -> branch.accept(first, second, third, fourth);
     }
 
-    public static <A, B, C, D, E> Consumer<A> of(Consumer5<? super A, ? super B, ? super C, ? super D, ? super E> branch,
+    public static <A, B, C, D, E> Consumer<A> of(
+            Consumer5<? super A, ? super B, ? super C, ? super D, ? super E> branch,
             B second, C third, D fourth, E fifth) {
         return first -> branch.accept(first, second, third, fourth, fifth);
     }

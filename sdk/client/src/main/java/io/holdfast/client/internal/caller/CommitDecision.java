@@ -1,30 +1,30 @@
 package io.holdfast.client.internal.caller;
 
-import io.holdfast.client.internal.trace.Tracing;
-import io.holdfast.client.internal.trace.TraceScope;
-import io.holdfast.client.internal.link.TransactionStatus;
+import io.holdfast.api.CancelledException;
+import io.holdfast.api.Decision;
+import io.holdfast.api.Mode;
+import io.holdfast.api.NoTransactionException;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Watchers;
+import io.holdfast.client.internal.caller.LocalTransaction.Ending;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
+import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.client.internal.message.CommitCheck;
-import io.holdfast.client.internal.caller.LocalTransaction.Ending;
-import io.holdfast.client.internal.Watchers;
-import io.holdfast.client.internal.ClientRuntime;
-import io.holdfast.api.NoTransactionException;
-import io.holdfast.api.Mode;
-import io.holdfast.api.Decision;
-import io.holdfast.api.CancelledException;
-import io.holdfast.fence.internal.DecisionMarker;
+import io.holdfast.client.internal.trace.TraceScope;
+import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.fence.internal.CallerConnection;
-import io.holdfast.client.Outcome;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.Callable;
-import java.util.Objects;
-import java.time.Duration;
-import java.sql.SQLException;
+import io.holdfast.fence.internal.DecisionMarker;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 /**
  * Makes the commit of the caller's database transaction the decision of a TCC (ADR 0027). The marker row is the only authority: this class
  * reports what it knows about that row, and leaves every doubt to the commit check. For the thread of the caller.
@@ -38,14 +38,14 @@ public final class CommitDecision implements LocalTransaction.Member {
 
     private static final ThreadLocal<@Nullable CommitDecision> COMMITTING = new ThreadLocal<>();
 
-private final ClientRuntime client;
+    private final ClientRuntime client;
     private final OpenTransaction transaction;
     private final LocalTransaction local;
     private final Duration wait;
     private final String gid;
 
     private @Nullable Marked marked;
-private @Nullable CommitDecision outer;
+    private @Nullable CommitDecision outer;
     private @Nullable RuntimeException veto;
     private Progress progress = Progress.NOT_OWNED;
 
@@ -155,20 +155,20 @@ private @Nullable CommitDecision outer;
     }
 
     /** The transaction whose body has ended, and whose commit callbacks this thread runs. Their requests must not reserve independently. */
-public static @Nullable OpenTransaction committingHere() {
-CommitDecision decision = COMMITTING.get();
-return decision != null && decision.local.isCurrent() ? decision.transaction : null;
-}
+    public static @Nullable OpenTransaction committingHere() {
+        CommitDecision decision = COMMITTING.get();
+        return decision != null && decision.local.isCurrent() ? decision.transaction : null;
+    }
 
-@Override
-public void committing() {
-if (committingHere() == null) {
-outer = COMMITTING.get();
-COMMITTING.set(this);
-}
-}
+    @Override
+    public void committing() {
+        if (committingHere() == null) {
+            outer = COMMITTING.get();
+            COMMITTING.set(this);
+        }
+    }
 
-@Override
+    @Override
     public void verify() {
         if (veto != null) {
             throw veto;
@@ -202,16 +202,17 @@ COMMITTING.set(this);
                     .explain(now == null || now.reason().isEmpty() ? String.valueOf(e.getMessage()) : now.reason()), e);
         } catch (NoAnswerException e) {
             // If it is prepared after all, the check finds no marker.
-            throw new CancelledException(gid, "the coordinator did not respond before the commit: " + e.getMessage(), e);
+            throw new CancelledException(gid, "the coordinator did not respond before the commit: " + e.getMessage(),
+                    e);
         }
     }
 
     @Override
     public void ended(Ending ending) {
         if (equals(COMMITTING.get())) {
-COMMITTING.set(outer);
-}
-Marked known = marked;
+            COMMITTING.set(outer);
+        }
+        Marked known = marked;
         if (known == null) {
             return;
         }

@@ -1,8 +1,8 @@
 package io.holdfast.client.internal.caller;
 
-import java.nio.charset.StandardCharsets;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.Registration;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,19 +18,19 @@ final class HeldRequest {
     private final AtomicBoolean isRegistered = new AtomicBoolean();
 
     private HeldRequest(String prefix, String name) {
-this(prefix, new NewBranch(prefix + "by-" + name, "", new byte[0], List.of()));
-}
+        this(prefix, new NewBranch(prefix + "by-" + name, "", new byte[0], List.of()));
+    }
 
-private HeldRequest(String prefix, NewBranch marker) {
-this.prefix = prefix;
-this.marker = marker;
-}
+    private HeldRequest(String prefix, NewBranch marker) {
+        this.prefix = prefix;
+        this.marker = marker;
+    }
 
-/** Decides by its database commit. A second one conflicts with its marker, because a rollback may have removed the Trys of the first. */
-static HeldRequest committing() {
-return new HeldRequest("held-commit.", new NewBranch("held-commit.by-request", "",
-("\"" + UUID.randomUUID() + "\"").getBytes(StandardCharsets.UTF_8), List.of()));
-}
+    /** Decides by its database commit. A second one conflicts with its marker, because a rollback may have removed the Trys of the first. */
+    static HeldRequest committing() {
+        return new HeldRequest("held-commit.", new NewBranch("held-commit.by-request", "",
+                ("\"" + UUID.randomUUID() + "\"").getBytes(StandardCharsets.UTF_8), List.of()));
+    }
 
     /** It happens once, so a repetition has the same branch ids. */
     static HeldRequest deciding(String fingerprint) {

@@ -1,9 +1,9 @@
 package io.holdfast.client.internal.caller;
 
 import io.holdfast.client.internal.message.CommitCheck;
-import java.util.function.BooleanSupplier;
-import java.sql.SQLException;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.function.BooleanSupplier;
 /** A read-write database transaction that a framework has opened for a caller. For its thread, unless a method says otherwise. */
 public interface LocalTransaction {
 
@@ -25,10 +25,10 @@ public interface LocalTransaction {
         }
 
         /** Called before the callbacks of the commit. */
-default void committing() {
-}
+        default void committing() {
+        }
 
-/** Called after the last statement of the application. An exception rolls the transaction back. */
+        /** Called after the last statement of the application. An exception rolls the transaction back. */
         default void verify() {
         }
 

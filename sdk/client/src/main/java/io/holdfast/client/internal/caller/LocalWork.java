@@ -1,8 +1,8 @@
 package io.holdfast.client.internal.caller;
 
-import io.holdfast.client.internal.propagation.OutgoingRequest;
-import io.holdfast.client.internal.caller.LocalTransaction.Ending;
 import io.holdfast.api.CancelledException;
+import io.holdfast.client.internal.caller.LocalTransaction.Ending;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 /** Keeps the reservations that code makes in a database transaction from being confirmed if that code is rolled back. */
 final class LocalWork {
 

@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.caller;
 
-import io.holdfast.client.internal.link.Preparation;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
@@ -21,6 +20,7 @@ import io.holdfast.client.internal.link.Choice;
 import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.link.NoAnswerException;
+import io.holdfast.client.internal.link.Preparation;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.TransactionStatus;
@@ -93,8 +93,8 @@ public final class OpenTransaction {
     private volatile @Nullable HeldRequest heldRequest;
     private volatile TraceLocation trace = TraceLocation.NONE;
 
-/** The database transaction whose commit decides; null if the end of the body does. */
-private volatile @Nullable LocalTransaction deciding;
+    /** The database transaction whose commit decides; null if the end of the body does. */
+    private volatile @Nullable LocalTransaction deciding;
 
     /** What this process does in the transaction. */
     private enum Role {
@@ -182,25 +182,25 @@ private volatile @Nullable LocalTransaction deciding;
     }
 
     void decideBy(LocalTransaction local) {
-deciding = local;
-}
+        deciding = local;
+    }
 
-/** Whether the commit of a database transaction decides. */
-public boolean isDecidedByCommit() {
-return deciding != null;
-}
+    /** Whether the commit of a database transaction decides. */
+    public boolean isDecidedByCommit() {
+        return deciding != null;
+    }
 
-/** Whether that is the transaction of this thread, so that its writes share the outcome. */
-public boolean isDecidedHere() {
-LocalTransaction local = deciding;
-return local != null && local.isCurrent();
-}
+    /** Whether that is the transaction of this thread, so that its writes share the outcome. */
+    public boolean isDecidedHere() {
+        LocalTransaction local = deciding;
+        return local != null && local.isCurrent();
+    }
 
-boolean hasBegun() {
-return hasBegun;
-}
+    boolean hasBegun() {
+        return hasBegun;
+    }
 
-public Surroundings surroundings() {
+    public Surroundings surroundings() {
         return client.surroundings();
     }
 
@@ -541,8 +541,8 @@ public Surroundings surroundings() {
     /** A request to another service, whose branches join this transaction. After the end it is expired. */
     OutgoingRequest outgoing() {
         OutgoingRequest request = request(nextCall(true));
-LocalWork.beforeRequest(this, request);
-return request;
+        LocalWork.beforeRequest(this, request);
+        return request;
     }
 
     /** A request for which the other service refuses every branch. */
@@ -695,18 +695,20 @@ return request;
     }
 
     /** From now on only {@link #resolve} or the commit check decides. */
-void prepare(String check, Duration checkAfter) {
-if (role == Role.HOLDER) {
-requireHeld();
-}
-client.link().prepare(gid, new Preparation(check, checkAfter, tryResults, requests.unsuccessful(), terms.limit(), trace.context()));
-}
+    void prepare(String check, Duration checkAfter) {
+        if (role == Role.HOLDER) {
+            requireHeld();
+        }
+        client.link().prepare(gid, new Preparation(check, checkAfter, tryResults, requests.unsuccessful(),
+                terms.limit(), trace.context()));
+    }
 
-void resolve(Decision decision, String reason, Duration wait) {
-client.link().resolve(gid, new Choice(decision, reason, Map.of(), List.of(), wait, terms.limit(), trace.context()));
-}
+    void resolve(Decision decision, String reason, Duration wait) {
+        client.link().resolve(gid,
+                new Choice(decision, reason, Map.of(), List.of(), wait, terms.limit(), trace.context()));
+    }
 
-private <T extends @Nullable Object> Outcome<T> confirm(T value, Duration wait) {
+    private <T extends @Nullable Object> Outcome<T> confirm(T value, Duration wait) {
         client.surroundings().beforeWaiting();
         TransactionStatus status;
         try {

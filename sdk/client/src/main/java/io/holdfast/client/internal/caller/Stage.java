@@ -28,7 +28,8 @@ final class Stage {
         List<Planned> here = new ArrayList<>();
         List<Callable<Void>> tasks = new ArrayList<>();
         for (Planned planned : stage) {
-            if (client.needsCallerThread(planned.contract()) || client.offer(planned.contract()) != null && client.surroundings().localTransaction() != null) {
+            if (client.needsCallerThread(planned.contract())
+                    || client.offer(planned.contract()) != null && client.surroundings().localTransaction() != null) {
                 here.add(planned);
             } else {
                 tasks.add(ThreadContexts.capture(() -> inOrder(List.of(planned))));

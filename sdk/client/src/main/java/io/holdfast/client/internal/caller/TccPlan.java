@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.caller;
 
-import java.util.function.Supplier;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
@@ -24,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a TCC, or a part of the one that it meets on its thread. */
@@ -106,28 +106,30 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
             return join(met, body);
         }
         refuseStray();
-LocalTransaction local = scope == null ? client.surroundings().localTransaction() : null;
-if (local != null) {
-return decideByCommit(local, body);
-}
-requireNothingOpen();
-OpenTransaction transaction = open(scope, () -> HeldRequest.deciding(Fingerprint.of(Arrays.asList(input, payloads()))));
+        LocalTransaction local = scope == null ? client.surroundings().localTransaction() : null;
+        if (local != null) {
+            return decideByCommit(local, body);
+        }
+        requireNothingOpen();
+        OpenTransaction transaction = open(scope,
+                () -> HeldRequest.deciding(Fingerprint.of(Arrays.asList(input, payloads()))));
         Outcome<T> outcome = client.awaited(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
         transaction.afterOutcome(outcome);
         return outcome;
     }
 
     private <T extends @Nullable Object> Outcome<T> decideByCommit(LocalTransaction local, Callable<T> body) {
-if (gid != null && held == null) {
-throw new IllegalStateException("gid(...) is not allowed while a database transaction is open: a repeated call would skip"
-+ " the branches, but not the writes around them. Remove it, and store the id in a unique column instead");
-}
-OpenTransaction transaction = open(null, HeldRequest::committing);
-return new CommitDecision(client, transaction, local, wait == null ? client.settings().waiting() : wait)
-.run(() -> prepare(transaction, held != null), () -> asBody(transaction, body));
-}
+        if (gid != null && held == null) {
+            throw new IllegalStateException(
+                    "gid(...) is not allowed while a database transaction is open: a repeated call would skip"
+                            + " the branches, but not the writes around them. Remove it, and store the id in a unique column instead");
+        }
+        OpenTransaction transaction = open(null, HeldRequest::committing);
+        return new CommitDecision(client, transaction, local, wait == null ? client.settings().waiting() : wait)
+                .run(() -> prepare(transaction, held != null), () -> asBody(transaction, body));
+    }
 
-@SuppressWarnings("NullAway") // the value is read only if the body has returned one
+    @SuppressWarnings("NullAway") // the value is read only if the body has returned one
     private <T extends @Nullable Object> Outcome<T> execute(OpenTransaction transaction, Callable<T> body,
             boolean hasValue) {
         transaction.traceFrom(TraceScope.current());
@@ -203,11 +205,11 @@ return new CommitDecision(client, transaction, local, wait == null ? client.sett
     }
 
     /** @param request is needed if the plan resumes a transaction */
-private OpenTransaction open(@Nullable Scope scope, Supplier<HeldRequest> request) {
+    private OpenTransaction open(@Nullable Scope scope, Supplier<HeldRequest> request) {
         if (held != null && gid != null && !gid.equals(held)) {
             throw new IllegalStateException("this plan resumes transaction " + held + ", so gid(...) is not allowed");
         }
-        
+
         markIfAfterCommit();
         OpenTransaction.Terms terms = new OpenTransaction.Terms(gid != null || scope instanceof BranchScope,
                 deadline == null ? client.settings().deadline() : deadline, labels, answerLimit());
@@ -273,9 +275,11 @@ private OpenTransaction open(@Nullable Scope scope, Supplier<HeldRequest> reques
         OpenTransaction met = scope.transaction();
         if (gid != null || held != null) {
             throw new IllegalStateException(
-                    "these calls join transaction " + met.gid() + (held == null ? ", so gid(...) is not allowed" : ", so they cannot resume another one. Remove @GlobalTransaction from the method that calls resume"));
-}
-try {
+                    "these calls join transaction " + met.gid() + (held == null
+                            ? ", so gid(...) is not allowed"
+                            : ", so they cannot resume another one. Remove @GlobalTransaction from the method that calls resume"));
+        }
+        try {
             scope.beforePart();
             return new Outcomes.Joined<>(met.gid(), met.within(() -> {
                 List<Planned> all = plan(met);
@@ -305,10 +309,10 @@ try {
         }
         requireNothingOpen();
         if (held != null && deadline != null) {
-throw new IllegalStateException("the deadline of transaction " + held
-+ " cannot be changed. Set deadline(...) before the first hold()");
-}
-OpenTransaction transaction = open(scope, HeldRequest::adding);
+            throw new IllegalStateException("the deadline of transaction " + held
+                    + " cannot be changed. Set deadline(...) before the first hold()");
+        }
+        OpenTransaction transaction = open(scope, HeldRequest::adding);
         TraceScope trace = client.tracing().transaction(Tracing.Type.TCC, transaction.gid());
         try {
             transaction.traceFrom(trace.location());

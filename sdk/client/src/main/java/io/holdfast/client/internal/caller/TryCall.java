@@ -129,11 +129,12 @@ public final class TryCall {
 
     private Held here(BranchRequest request, Offer offer) throws Exception {
         if (caller.isDecidedByCommit() && !caller.isDecidedHere()) {
-throw new CancelledException(gid, "branch " + planned.contract().name() + " is implemented in this application, and is"
-+ " called outside the database transaction of its caller, whose connection or locks it could wait for. Call it"
-+ " on the thread of that transaction, and not in a REQUIRES_NEW or NOT_SUPPORTED method", null);
-}
-Passage passage;
+            throw new CancelledException(gid, "branch " + planned.contract().name()
+                    + " is implemented in this application, and is"
+                    + " called outside the database transaction of its caller, whose connection or locks it could wait for. Call it"
+                    + " on the thread of that transaction, and not in a REQUIRES_NEW or NOT_SUPPORTED method", null);
+        }
+        Passage passage;
         try {
             client.surroundings().beforeWaiting();
             passage = client.surroundings().runTry(offer.access().fence(), () -> offer.tryHere(request));

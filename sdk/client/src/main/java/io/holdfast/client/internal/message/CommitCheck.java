@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.message;
 
-import io.holdfast.fence.internal.DecisionMarker;
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.Message;
@@ -18,6 +17,7 @@ import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceResult;
+import io.holdfast.fence.internal.DecisionMarker;
 import io.holdfast.fence.internal.MessageMarkers;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -84,27 +84,27 @@ public final class CommitCheck implements Participant, Messages {
     }
 
     /** Until {@link #close}, checks of this gid are postponed without using a connection. */
-public void open(String gid) {
+    public void open(String gid) {
         open.add(gid);
     }
 
     public void close(String gid) {
-open.remove(gid);
-}
+        open.remove(gid);
+    }
 
-void ended(String gid) {
-unchecked.add(gid);
-close(gid);
-}
+    void ended(String gid) {
+        unchecked.add(gid);
+        close(gid);
+    }
 
-/** Where the coordinator reaches the check for a marker in this transaction. */
-public String addressWithin(Connection transaction) throws SQLException {
-return access.addressWithin(transaction).toString();
-}
+    /** Where the coordinator reaches the check for a marker in this transaction. */
+    public String addressWithin(Connection transaction) throws SQLException {
+        return access.addressWithin(transaction).toString();
+    }
 
-public DecisionMarker decisionMarker(String gid, Connection transaction) {
-return new DecisionMarker(fence, gid, transaction);
-}
+    public DecisionMarker decisionMarker(String gid, Connection transaction) {
+        return new DecisionMarker(fence, gid, transaction);
+    }
 
     /** Called before this process stops taking calls. */
     public void awaitChecks() {

@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.message;
 
-import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.Message;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.BodyScope;
@@ -14,6 +13,7 @@ import io.holdfast.client.internal.link.NewBranch;
 import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.message.Commits.Phase;
 import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.fence.internal.MessageMarkers;
 import io.holdfast.fence.internal.MessageMarkers.Claim;
@@ -57,9 +57,9 @@ final class MessagePlan extends CallList<Message> implements Message {
     public String send() {
         begin();
         if (!CurrentScope.isDecidedHere()) {
-requireNoBody();
-}
-return commits.framework().send((transaction, phase) -> write(transaction, phase, phase == Phase.CALLBACK));
+            requireNoBody();
+        }
+        return commits.framework().send((transaction, phase) -> write(transaction, phase, phase == Phase.CALLBACK));
     }
 
     @Override

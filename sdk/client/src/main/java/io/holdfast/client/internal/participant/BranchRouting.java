@@ -115,18 +115,20 @@ public final class BranchRouting {
     }
 
     /** Saves the first callers the second connection of {@link #requireReachable}, which they might all wait for while holding one. */
-void probeDefault() {
-try {
-String route = routes.isSelectable() ? null : tenants.<@Nullable String>asCoordinator(null, routes::current);
-if (route != null) {
-reachable.add(new TenantRoute(null, route));
-}
-} catch (SQLException | RuntimeException reportedByFirstCall) {
-// The application may have no usable database without a tenant.
-}
-}
+    void probeDefault() {
+        try {
+            String route = routes.isSelectable()
+                    ? null
+                    : tenants.<@Nullable String>asCoordinator(null, routes::current);
+            if (route != null) {
+                reachable.add(new TenantRoute(null, route));
+            }
+        } catch (SQLException | RuntimeException reportedByFirstCall) {
+            // The application may have no usable database without a tenant.
+        }
+    }
 
-private void requireReachable(String route, @Nullable String tenant) throws SQLException {
+    private void requireReachable(String route, @Nullable String tenant) throws SQLException {
         if (routes.isSelectable()) {
             return;
         }

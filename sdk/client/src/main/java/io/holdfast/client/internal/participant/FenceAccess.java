@@ -55,10 +55,10 @@ public final class FenceAccess {
                 String id = fence.id();
                 check.verify(fence, DatabaseCheck.DEFAULT_ROUTE, null);
                 BranchRouting routes = id.isEmpty() ? null : routing();
-if (routes != null) {
-routes.probeDefault();
-}
-known = new BranchAddress(branch,
+                if (routes != null) {
+                    routes.probeDefault();
+                }
+                known = new BranchAddress(branch,
                         !id.isEmpty() ? id : isRouted() ? withoutDefault : BranchAddress.NO_FENCE);
                 address = known;
             } catch (Exception e) {
@@ -134,10 +134,10 @@ known = new BranchAddress(branch,
     }
 
     public Fence fence() {
-return fence;
-}
+        return fence;
+    }
 
-public String fenceKind() {
+    public String fenceKind() {
         return fence.kind();
     }
 

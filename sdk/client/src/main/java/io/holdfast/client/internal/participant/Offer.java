@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.participant;
 
-import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
@@ -28,6 +27,7 @@ import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
+import io.holdfast.fence.internal.CallerConnection;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

@@ -18,22 +18,21 @@ public final class ArgumentChanges {
      */
     public static @Nullable Object refuse(Method method, byte[] payload, @Nullable Object[] arguments,
             Callable<@Nullable Object> operation) throws Exception {
-        
+
         Object result = operation.call();
-        
-            @Nullable
-            Object[] originals = Arguments.read(method, payload);
-            for (int i = 0; i < arguments.length; i++) {
-                PayloadComparison.Difference change = PayloadComparison.between(arguments[i], originals[i]);
-                if (change != null) {
-                    throw new IllegalStateException("[holdfast P14] " + method.getName() + " modified "
-                            + method.getParameters()[i].getName() + change.path() + ". Its arguments are copies, so"
-                            + " the caller, Confirm, Cancel and Compensate would not see the change. Set the value in"
-                            + " the caller, return it from the Try, or modify a copy. Declare a field that is only a cache transient");
-}
-}
+
+        @Nullable
+        Object[] originals = Arguments.read(method, payload);
+        for (int i = 0; i < arguments.length; i++) {
+            PayloadComparison.Difference change = PayloadComparison.between(arguments[i], originals[i]);
+            if (change != null) {
+                throw new IllegalStateException("[holdfast P14] " + method.getName() + " modified "
+                        + method.getParameters()[i].getName() + change.path() + ". Its arguments are copies, so"
+                        + " the caller, Confirm, Cancel and Compensate would not see the change. Set the value in"
+                        + " the caller, return it from the Try, or modify a copy. Declare a field that is only a cache transient");
+            }
+        }
         return result;
     }
 
-    
 }

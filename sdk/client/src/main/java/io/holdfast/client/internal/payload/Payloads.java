@@ -103,7 +103,8 @@ public final class Payloads {
             JsonNode second = JSON.valueToTree(JSON.treeToValue(without, type));
             // A generated default differs in every read.
             return complete.propertyNames().stream().allMatch(
-                    name -> complete.path(name).equals(first.path(name)) || !first.path(name).equals(second.path(name)));
+                    name -> complete.path(name).equals(first.path(name))
+                            || !first.path(name).equals(second.path(name)));
         } catch (JacksonException isRequired) {
             return false;
         }

@@ -42,7 +42,9 @@ final class SerializationErrors {
 
     private static String field(JavaType type, List<Reference> path) {
         return path.stream().limit(MAX_PATH_LENGTH)
-                .map(step -> step.getPropertyName() == null ? "[" + step.getIndex() + "]" : "." + step.getPropertyName())
+                .map(step -> step.getPropertyName() == null
+                        ? "[" + step.getIndex() + "]"
+                        : "." + step.getPropertyName())
                 .collect(Collectors.joining("", type.getRawClass().getSimpleName(), ""));
     }
 }

@@ -88,11 +88,11 @@ public final class CurrentScope {
     }
 
     /** Whether this thread runs a body in the database transaction whose commit decides. */
-public static boolean isDecidedHere() {
-return Scope.current() instanceof BodyScope body && body.transaction().isDecidedHere();
-}
+    public static boolean isDecidedHere() {
+        return Scope.current() instanceof BodyScope body && body.transaction().isDecidedHere();
+    }
 
-/** Whether this thread runs a body, or a task of one. */
+    /** Whether this thread runs a body, or a task of one. */
     public static boolean isInBody() {
         return Scope.current() instanceof BodyScope;
     }

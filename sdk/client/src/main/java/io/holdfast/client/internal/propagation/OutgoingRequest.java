@@ -1,8 +1,8 @@
 package io.holdfast.client.internal.propagation;
 
-import io.holdfast.client.internal.caller.CommitDecision;
 import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.caller.Capture;
+import io.holdfast.client.internal.caller.CommitDecision;
 import io.holdfast.client.internal.caller.OpenTransaction;
 import java.util.HashMap;
 import java.util.Map;

@@ -10,7 +10,7 @@ public enum StrayWrite {
     /** Of a body or of a task that it waits for, outside a branch. */
     IN_BODY("in a global transaction, outside a branch: the write would persist if the transaction is cancelled."
             + " Move it into a branch, or use TransactionContext.independently if this is intended. The method that begins the"
-+ " global transaction can also write in its own database transaction, if it is @Transactional"),
+            + " global transaction can also write in its own database transaction, if it is @Transactional"),
     /** Of a task on a thread that does not carry the transaction, for which a body or one of its Trys waits. */
     IN_TASK("in a task or parallel stream that a global transaction waits for: the write would persist if the"
             + " transaction is cancelled. Write on the thread of a branch, or use"

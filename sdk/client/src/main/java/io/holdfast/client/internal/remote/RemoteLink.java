@@ -478,7 +478,8 @@ public final class RemoteLink implements Link {
         PrepareRequest prepare = PrepareRequest.newBuilder().setGid(gid).setCallback(preparation.callback())
                 .setCheckAfterMillis(preparation.checkAfter().toMillis())
                 .addAllTryResults(tryResults(preparation.tryResults())).addAllGivenUp(preparation.givenUp())
-                .setTraceparent(preparation.trace().traceparent()).setTracestate(preparation.trace().tracestate()).build();
+                .setTraceparent(preparation.trace().traceparent()).setTracestate(preparation.trace().tracestate())
+                .build();
         TransactionStatus prepared = status(exchangeIfSupported(preparation.limit(),
                 StreamRequest.newBuilder().setPrepare(prepare), StreamReply::getStatus, stub -> stub.prepare(prepare)));
         heartbeats.decided(gid);

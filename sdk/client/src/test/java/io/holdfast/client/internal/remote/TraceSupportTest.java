@@ -89,7 +89,8 @@ class TraceSupportTest {
             // Connects first, so that a slow start does not outlast the wait for Hello.
             client.link().decide("warm-up", Choice.cancel("", LIMIT));
             accepted.clear();
-            client.link().begin(new NewTransaction("g", false, LIMIT, Map.of(), List.of(), LIMIT).traced(trace, "outer"));
+            client.link()
+                    .begin(new NewTransaction("g", false, LIMIT, Map.of(), List.of(), LIMIT).traced(trace, "outer"));
             client.link()
                     .callTry(new BranchRequest("g", "1", Operation.TRY, "branch:stock", new byte[0], LIMIT, trace));
             client.link().decide("g", Choice.cancel("", LIMIT).traced(trace));

@@ -28,7 +28,8 @@ public final class ReservingCalls {
         List<String> own = httpMethods(task);
         boolean namesEffect = (own.isEmpty() ? httpMethods(caller) : own).stream().anyMatch(EFFECT.asMatchPredicate());
         return task.calls().stream().filter(call -> WritingCalls.annotations(call).contains(GlobalTransaction.class)
-                || RemoteClients.isDubboReference(call.type()) && !RPC_WITHOUT_EFFECT.matcher(call.methodName()).matches()
+                || RemoteClients.isDubboReference(call.type())
+                        && !RPC_WITHOUT_EFFECT.matcher(call.methodName()).matches()
                 || RemoteClients.clientOf(call) != null
                         && (hasEffect(call) || namesEffect && ANY_METHOD.matcher(call.methodName()).matches()))
                 .findFirst();

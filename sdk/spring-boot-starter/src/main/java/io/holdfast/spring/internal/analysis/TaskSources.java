@@ -13,7 +13,8 @@ public final class TaskSources {
     }
 
     /** @param type the class of the bean, without its proxies */
-    public static Set<MethodName> of(ConfigurableListableBeanFactory beans, Object bean, Class<?> type, Method handler) {
+    public static Set<MethodName> of(ConfigurableListableBeanFactory beans, Object bean, Class<?> type,
+            Method handler) {
         ClassCode code = new ClassCode(type.getClassLoader());
         Set<MethodName> methods = new HashSet<>();
         addWithHelpers(code, type, ClassCode.signature(handler), methods);

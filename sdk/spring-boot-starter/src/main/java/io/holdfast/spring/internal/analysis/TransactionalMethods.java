@@ -1,18 +1,19 @@
 package io.holdfast.spring.internal.analysis;
 
-import java.util.Set;
 import java.lang.reflect.Method;
-import org.springframework.transaction.interceptor.TransactionAttribute;
-import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
-import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
-import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
+import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttribute;
 /** Reads {@code @Transactional} annotations. Needs Spring's transaction module. */
 public final class TransactionalMethods {
 
     private static final Set<Integer> WITH_TRANSACTION = Set.of(TransactionDefinition.PROPAGATION_REQUIRED,
-            TransactionDefinition.PROPAGATION_REQUIRES_NEW, TransactionDefinition.PROPAGATION_MANDATORY, TransactionDefinition.PROPAGATION_NESTED);
+            TransactionDefinition.PROPAGATION_REQUIRES_NEW, TransactionDefinition.PROPAGATION_MANDATORY,
+            TransactionDefinition.PROPAGATION_NESTED);
 
     private TransactionalMethods() {
     }
@@ -20,7 +21,8 @@ public final class TransactionalMethods {
     /** Whether a method always runs in a read-write transaction. */
     public static boolean isReadWrite(Method method, Class<?> type) {
         TransactionAttribute declared = of(method, type);
-        return declared != null && !declared.isReadOnly() && WITH_TRANSACTION.contains(declared.getPropagationBehavior());
+        return declared != null && !declared.isReadOnly()
+                && WITH_TRANSACTION.contains(declared.getPropagationBehavior());
     }
 
     /** Whether it names an exception after which its writes should commit. */

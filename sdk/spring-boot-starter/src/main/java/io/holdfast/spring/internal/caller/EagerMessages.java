@@ -1,20 +1,15 @@
 package io.holdfast.spring.internal.caller;
 
-import io.holdfast.spring.internal.analysis.TransactionalMethods;
-import org.springframework.transaction.support.TransactionOperations;
-import org.springframework.transaction.annotation.Transactional;
-import io.holdfast.client.Holdfast;
-import io.holdfast.client.Tcc;
 import io.holdfast.api.GlobalTransaction;
-import io.holdfast.spring.internal.participant.ClientBean;
-import io.holdfast.spring.internal.participant.ParticipantFences;
-import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.transaction.interceptor.TransactionInterceptor;
-import org.springframework.transaction.PlatformTransactionManager;
-import java.util.List;
+import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
+import io.holdfast.client.Tcc;
 import io.holdfast.client.internal.ClassReferences;
 import io.holdfast.spring.internal.analysis.ReachableCode;
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
+import io.holdfast.spring.internal.participant.ClientBean;
+import io.holdfast.spring.internal.participant.ParticipantFences;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -22,6 +17,11 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.TransactionOperations;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Creates the commit check at startup if the class of any bean may send a message, or run a TCC in a database transaction. Otherwise the first
@@ -39,16 +39,20 @@ public final class EagerMessages implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        List<Class<?>> types = Stream.of(beans.getBeanDefinitionNames()).<Class<?>>map(name -> beans.getType(name, false))
+        List<Class<?>> types = Stream.of(beans.getBeanDefinitionNames())
+                .<Class<?>>map(name -> beans.getType(name, false))
                 .flatMap(type -> Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass))
                 .filter(type -> ReachableCode.isApplication(type) && !isOfStarter(type))
                 .distinct().toList();
-ParticipantFences fences = beans.getBean(ParticipantFences.class);
-if (types.stream().anyMatch(EagerMessages::hasTransactionalCaller) || use(types, GlobalTransaction.class, Tcc.class)
-&& use(types, Transactional.class, TransactionTemplate.class, TransactionOperations.class, PlatformTransactionManager.class, TransactionInterceptor.class) && fences.canCheckCommits()) {
-fences.commitCheck(ClientBean.resolve(beans.getBeanProvider(Holdfast.class)));
-}
-if (use(types, Messages.class)) {
+        ParticipantFences fences = beans.getBean(ParticipantFences.class);
+        if (types.stream().anyMatch(EagerMessages::hasTransactionalCaller)
+                || use(types, GlobalTransaction.class, Tcc.class)
+                        && use(types, Transactional.class, TransactionTemplate.class, TransactionOperations.class,
+                                PlatformTransactionManager.class, TransactionInterceptor.class)
+                        && fences.canCheckCommits()) {
+            fences.commitCheck(ClientBean.resolve(beans.getBeanProvider(Holdfast.class)));
+        }
+        if (use(types, Messages.class)) {
             try {
                 beans.getBean(Messages.class);
             } catch (BeansException unavailable) {
@@ -59,15 +63,16 @@ if (use(types, Messages.class)) {
     }
 
     private static boolean use(List<Class<?>> types, Class<?>... anyOf) {
-return types.stream().anyMatch(type -> ClassReferences.include(type, anyOf));
-}
+        return types.stream().anyMatch(type -> ClassReferences.include(type, anyOf));
+    }
 
-private static boolean hasTransactionalCaller(Class<?> type) {
-return ClassReferences.include(type, GlobalTransaction.class) && Stream.of(type.getDeclaredMethods())
-.anyMatch(method -> TransactionPointcut.annotationOf(method, type) != null && TransactionalMethods.isReadWrite(method, type));
-}
+    private static boolean hasTransactionalCaller(Class<?> type) {
+        return ClassReferences.include(type, GlobalTransaction.class) && Stream.of(type.getDeclaredMethods())
+                .anyMatch(method -> TransactionPointcut.annotationOf(method, type) != null
+                        && TransactionalMethods.isReadWrite(method, type));
+    }
 
-private static boolean isOfStarter(Class<?> type) {
+    private static boolean isOfStarter(Class<?> type) {
         return Objects.equals(type.getProtectionDomain().getCodeSource(),
                 EagerMessages.class.getProtectionDomain().getCodeSource());
     }

@@ -1,9 +1,5 @@
 package io.holdfast.spring.internal.caller;
 
-import io.holdfast.client.internal.propagation.CurrentScope;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import io.holdfast.spring.internal.settings.Library;
-import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.UnknownOutcomeException;
@@ -13,6 +9,9 @@ import io.holdfast.client.Outcome;
 import io.holdfast.client.Tcc;
 import io.holdfast.client.internal.caller.Fingerprint;
 import io.holdfast.client.internal.caller.ReturnedValues;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
+import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.WrongSetupException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -31,6 +30,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -75,22 +75,24 @@ public final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPo
         Class<?> type = ClassUtils.getUserClass(bean);
         if (isEligible(type)) {
             ReflectionUtils.doWithMethods(type, method -> {
-requireBlocking(method);
-requireRollback(method, type);
-},
+                requireBlocking(method);
+                requireRollback(method, type);
+            },
                     method -> AnnotatedElementUtils.hasAnnotation(method, GlobalTransaction.class));
         }
         return bean;
     }
 
     private static void requireRollback(Method method, Class<?> type) {
-if (Library.TRANSACTIONS.isPresent() && TransactionalMethods.commitsAfterException(method, type)) {
-throw new WrongSetupException(type.getSimpleName() + "." + method.getName() + " has noRollbackFor, but every exception"
-+ " cancels its global transaction and rolls back its writes.", "Remove noRollbackFor, and record the failure in the calling method.");
-}
-}
+        if (Library.TRANSACTIONS.isPresent() && TransactionalMethods.commitsAfterException(method, type)) {
+            throw new WrongSetupException(
+                    type.getSimpleName() + "." + method.getName() + " has noRollbackFor, but every exception"
+                            + " cancels its global transaction and rolls back its writes.",
+                    "Remove noRollbackFor, and record the failure in the calling method.");
+        }
+    }
 
-private static void requireBlocking(Method method) {
+    private static void requireBlocking(Method method) {
         String where = "[holdfast T07] " + method.getDeclaringClass().getSimpleName() + "." + method.getName();
         if (ReturnedValues.isSuspending(method)) {
             throw new WrongSetupException(where + " is a suspending function: it would run outside its transaction.",
@@ -106,7 +108,7 @@ private static void requireBlocking(Method method) {
 
     private record Declaration(String deadline, boolean isTransactional) {}
 
-/** An attempt whose outcome was unknown, and what its method has returned. */
+    /** An attempt whose outcome was unknown, and what its method has returned. */
     private record Undecided(String gid, @Nullable Object value) {}
 
     private static final class Advice implements MethodInterceptor {
@@ -130,11 +132,13 @@ private static void requireBlocking(Method method) {
             Fingerprint.assign(plan,
                     Arrays.asList(invocation.getMethod().getName(), Arrays.asList(invocation.getArguments())));
             Declaration declared = declaration(invocation);
-if (declared.isTransactional() && !CurrentScope.isActive() && !TransactionSynchronizationManager.isActualTransactionActive()) {
-throw new IllegalStateException(invocation.getMethod().getName() + " is @Transactional, but has no database transaction"
-+ " whose commit could decide its global transaction. Use a JDBC or JPA transaction manager, or remove @Transactional");
-}
-String deadline = declared.deadline();
+            if (declared.isTransactional() && !CurrentScope.isActive()
+                    && !TransactionSynchronizationManager.isActualTransactionActive()) {
+                throw new IllegalStateException(invocation.getMethod().getName()
+                        + " is @Transactional, but has no database transaction"
+                        + " whose commit could decide its global transaction. Use a JDBC or JPA transaction manager, or remove @Transactional");
+            }
+            String deadline = declared.deadline();
             if (!deadline.isEmpty()) {
                 plan.deadline(Durations.parse("deadline", deadline));
             }
@@ -203,7 +207,8 @@ String deadline = declared.deadline();
             Class<?> type = target == null ? method.getDeclaringClass() : AopUtils.getTargetClass(target);
             return declarations.computeIfAbsent(new MethodClassKey(method, type), key -> {
                 GlobalTransaction mark = TransactionPointcut.annotationOf(method, type);
-                return new Declaration(mark == null ? "" : mark.deadline(), Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type));
+                return new Declaration(mark == null ? "" : mark.deadline(),
+                        Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type));
             });
         }
     }

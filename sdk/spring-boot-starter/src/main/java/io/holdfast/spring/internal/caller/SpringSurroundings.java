@@ -1,22 +1,16 @@
 package io.holdfast.spring.internal.caller;
 
-import io.holdfast.spring.internal.jpa.BypassedEntities;
-import io.holdfast.client.internal.propagation.CurrentScope;
-import org.springframework.util.function.SingletonSupplier;
-import io.holdfast.spring.internal.settings.CheckSwitches;
-import io.holdfast.spring.internal.participant.ParticipantFences;
-import io.holdfast.spring.internal.transaction.ThreadResources;
-import io.holdfast.spring.internal.transaction.LocalTry;
-import io.holdfast.spring.internal.transaction.DatabaseTransaction;
-import io.holdfast.spring.internal.jdbc.BodyWrites;
-import io.holdfast.fence.Fence;
-import io.holdfast.client.TransactionContext;
-import io.holdfast.client.internal.message.CommitCheck;
-import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.TenantSource;
+import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.caller.LocalTransaction;
+import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.participant.ListenerPhase;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.fence.Fence;
 import io.holdfast.spring.internal.analysis.LaterWrites;
+import io.holdfast.spring.internal.jdbc.BodyWrites;
+import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.jpa.EntitiesInBody;
 import io.holdfast.spring.internal.jpa.OpenSessions;
@@ -24,9 +18,14 @@ import io.holdfast.spring.internal.jpa.StaleEntities;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
 import io.holdfast.spring.internal.listener.RunningListeners;
 import io.holdfast.spring.internal.listener.TransactionProgress;
+import io.holdfast.spring.internal.participant.ParticipantFences;
+import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.Library;
+import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.spring.internal.transaction.DynamicTransactions;
+import io.holdfast.spring.internal.transaction.LocalTry;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
+import io.holdfast.spring.internal.transaction.ThreadResources;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -35,6 +34,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * What Spring binds to threads: the EntityManager of a web request, for example. A Try on the same thread must not see it, because it has
@@ -43,46 +43,47 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class SpringSurroundings extends TenantSurroundings {
 
     private final LaterWrites callers;
-private final SingletonSupplier<ParticipantFences> fences;
-private final boolean checksWrites;
+    private final SingletonSupplier<ParticipantFences> fences;
+    private final boolean checksWrites;
 
     public SpringSurroundings(ObjectProvider<TenantSource> tenants, ConfigurableListableBeanFactory beans) {
         super(tenants);
         this.callers = new LaterWrites(beans);
-this.fences = SingletonSupplier.of(() -> beans.getBean(ParticipantFences.class));
-this.checksWrites = CheckSwitches.isOn(beans, BodyWrites.CODE);
+        this.fences = SingletonSupplier.of(() -> beans.getBean(ParticipantFences.class));
+        this.checksWrites = CheckSwitches.isOn(beans, BodyWrites.CODE);
     }
 
     @Override
     public <T extends @Nullable Object> T runTry(Fence fence, Callable<T> work) throws Exception {
-if (Library.JDBC.isPresent() && TransactionSynchronizationManager.isActualTransactionActive()
-&& !DynamicTransactions.isOpen() && (localTransaction() != null || TransactionSynchronizationManager.isCurrentTransactionReadOnly())) {
-return LocalTry.run(fence, work);
-}
-requireNoDatabaseTransaction("it is called");
-return ThreadResources.without(work);
-}
+        if (Library.JDBC.isPresent() && TransactionSynchronizationManager.isActualTransactionActive()
+                && !DynamicTransactions.isOpen()
+                && (localTransaction() != null || TransactionSynchronizationManager.isCurrentTransactionReadOnly())) {
+            return LocalTry.run(fence, work);
+        }
+        requireNoDatabaseTransaction("it is called");
+        return ThreadResources.without(work);
+    }
 
-@Override
-public @Nullable LocalTransaction localTransaction() {
-return Library.JDBC.isPresent() && !DynamicTransactions.isOpen() ? DatabaseTransaction.current() : null;
-}
+    @Override
+    public @Nullable LocalTransaction localTransaction() {
+        return Library.JDBC.isPresent() && !DynamicTransactions.isOpen() ? DatabaseTransaction.current() : null;
+    }
 
-@Override
-public CommitCheck commitCheck(ClientRuntime client) {
-return fences.obtain().commitCheck(client);
-}
+    @Override
+    public CommitCheck commitCheck(ClientRuntime client) {
+        return fences.obtain().commitCheck(client);
+    }
 
-@Override
-public void outsideLocalTransaction(Runnable code) {
-if (localTransaction() instanceof DatabaseTransaction open) {
-open.runSuspended(code);
-} else {
-code.run();
-}
-}
+    @Override
+    public void outsideLocalTransaction(Runnable code) {
+        if (localTransaction() instanceof DatabaseTransaction open) {
+            open.runSuspended(code);
+        } else {
+            code.run();
+        }
+    }
 
-/** With the propagation {@code NOT_SUPPORTED} or {@code SUPPORTS}, Spring keeps connections and sessions without a transaction. */
+    /** With the propagation {@code NOT_SUPPORTED} or {@code SUPPORTS}, Spring keeps connections and sessions without a transaction. */
     @Override
     public <T> T around(Supplier<T> transaction) {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
@@ -130,9 +131,9 @@ code.run();
 
     @Override
     public void beforeBody(@Nullable Object input) {
-if (checksWrites && localTransaction() instanceof DatabaseTransaction open) {
-open.checkOtherConnections();
-}
+        if (checksWrites && localTransaction() instanceof DatabaseTransaction open) {
+            open.checkOtherConnections();
+        }
         if (Library.HIBERNATE.isPresent()) {
             EntitiesInBody.beforeBody(input, callers);
         }
@@ -163,10 +164,10 @@ open.checkOtherConnections();
 
     @Override
     public void afterBranches() {
-LocalTransaction open = Library.HIBERNATE.isPresent() && !CurrentScope.isActive() ? localTransaction() : null;
-if (open != null) {
-BypassedEntities.beforeUpdate(table -> true, open);
-}
+        LocalTransaction open = Library.HIBERNATE.isPresent() && !CurrentScope.isActive() ? localTransaction() : null;
+        if (open != null) {
+            BypassedEntities.beforeUpdate(table -> true, open);
+        }
         if (mayHaveIdleSession()) {
             StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values());
             StaleEntities.reload(SuspendedSessions.holders());
@@ -207,7 +208,7 @@ BypassedEntities.beforeUpdate(table -> true, open);
                     + (name == null ? "" : " (" + name + ")") + ": it could still roll back after the decision."
                     + (ClientRuntime.operation() == null
                             ? " Only a TCC that is run in a read-write JDBC or JPA transaction can follow its commit. Send a message instead of a Saga."
-+ " Remove @Transactional from that method, or set propagation = NOT_SUPPORTED"
+                                    + " Remove @Transactional from that method, or set propagation = NOT_SUPPORTED"
                             : " Send a message, or use the intent fence for this branch. In a workflow, start() a"
                                     + " Saga and query its outcome"));
         }

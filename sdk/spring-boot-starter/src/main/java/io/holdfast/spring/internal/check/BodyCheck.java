@@ -1,7 +1,5 @@
 package io.holdfast.spring.internal.check;
 
-import io.holdfast.spring.internal.settings.Library;
-import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.spring.internal.analysis.AdviceChain;
@@ -10,9 +8,11 @@ import io.holdfast.spring.internal.analysis.CodeRegion;
 import io.holdfast.spring.internal.analysis.IndependentCode;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.ReachableCode.Call;
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.analysis.WritingCalls;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.settings.CheckSwitches;
+import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.WrongSetupException;
 import java.lang.reflect.Method;
 import java.util.Collections;
@@ -90,7 +90,9 @@ public final class BodyCheck implements SmartInitializingSingleton {
     }
 
     private void verifyBody(ReachableCode code, Class<?> type, Method method, CodeRegion body) {
-        Call write = BodyWrites.areRefused(beans, type, method) && !writesInOwnTransaction(type, method, body) ? plainJdbcWrite(body).orElse(null) : null;
+        Call write = BodyWrites.areRefused(beans, type, method) && !writesInOwnTransaction(type, method, body)
+                ? plainJdbcWrite(body).orElse(null)
+                : null;
         if (write != null && !new IndependentCode(code, method).has(region -> plainJdbcWrite(region).isPresent())) {
             throw new WrongSetupException("[holdfast " + BodyWrites.CODE + "] " + write.path() + " writes with JDBC "
                     + StrayWrite.IN_BODY.explanation() + ".",
@@ -103,11 +105,11 @@ public final class BodyCheck implements SmartInitializingSingleton {
     }
 
     private static boolean writesInOwnTransaction(Class<?> type, Method method, CodeRegion body) {
-return Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type)
-&& body.calls().stream().noneMatch(OwnConnectionCheck::opensConnection);
-}
+        return Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type)
+                && body.calls().stream().noneMatch(OwnConnectionCheck::opensConnection);
+    }
 
-private static Optional<Call> plainJdbcWrite(CodeRegion region) {
+    private static Optional<Call> plainJdbcWrite(CodeRegion region) {
         return region.calls().stream().filter(WritingCalls::isPlainJdbc).findFirst();
     }
 }

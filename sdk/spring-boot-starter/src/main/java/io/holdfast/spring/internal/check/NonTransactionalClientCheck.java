@@ -1,10 +1,10 @@
 package io.holdfast.spring.internal.check;
 
 import io.holdfast.api.Cancel;
-import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.RemoteClients;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
+import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
 import java.lang.reflect.Field;
 
@@ -36,16 +36,17 @@ public final class NonTransactionalClientCheck {
     }
 
     public static boolean isUsedByCancel(ParticipantDefinition definition, Object participant) {
-ReachableCode code = new ReachableCode(definition.beans(), participant);
-try {
-return definition.operations().stream().filter(operation -> operation.isAnnotationPresent(Cancel.class))
-.flatMap(cancel -> code.from(cancel).stream()).anyMatch(call -> RemoteClients.clientOf(call) != null);
-} catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
-return false;
-}
-}
+        ReachableCode code = new ReachableCode(definition.beans(), participant);
+        try {
+            return definition.operations().stream().filter(operation -> operation.isAnnotationPresent(Cancel.class))
+                    .flatMap(cancel -> code.from(cancel).stream())
+                    .anyMatch(call -> RemoteClients.clientOf(call) != null);
+        } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
+            return false;
+        }
+    }
 
-private static WrongSetupException refusal(String branch, String fence, Class<?> client, String finding) {
+    private static WrongSetupException refusal(String branch, String fence, Class<?> client, String finding) {
         String setting = HoldfastSettings.fenceKey(branch);
         // Only its own fence binds a branch to one Redis.
         String separate = client.getName().equals(RemoteClients.REDIS_FENCE) ? "redis" : "intent";

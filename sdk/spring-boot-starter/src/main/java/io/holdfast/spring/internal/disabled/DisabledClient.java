@@ -33,16 +33,17 @@ public final class DisabledClient implements Holdfast {
     /** Implements an interface with methods that throw. */
     @SuppressWarnings("ReferenceEquality") // a proxy equals itself only
     public static <T> T refusing(Class<T> type) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (self, method, arguments) -> {
-            if (method.getDeclaringClass() != Object.class) {
-                throw refusal(type.getSimpleName() + "." + method.getName());
-            }
-            return switch (method.getName()) {
-                case "equals" -> self == arguments[0];
-                case "hashCode" -> System.identityHashCode(self);
-                default -> "disabled " + type.getSimpleName();
-            };
-        }));
+        return type
+                .cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (self, method, arguments) -> {
+                    if (method.getDeclaringClass() != Object.class) {
+                        throw refusal(type.getSimpleName() + "." + method.getName());
+                    }
+                    return switch (method.getName()) {
+                        case "equals" -> self == arguments[0];
+                        case "hashCode" -> System.identityHashCode(self);
+                        default -> "disabled " + type.getSimpleName();
+                    };
+                }));
     }
 
     @Override

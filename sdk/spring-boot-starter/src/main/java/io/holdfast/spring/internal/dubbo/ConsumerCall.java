@@ -1,16 +1,16 @@
 package io.holdfast.spring.internal.dubbo;
 
 import io.holdfast.client.TransactionContext;
-import java.util.concurrent.CompletableFuture;
-import org.apache.dubbo.rpc.AppResponse;
 import io.holdfast.client.internal.caller.Attempt;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.GuardedCall;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.dubbo.common.URL;
+import org.apache.dubbo.rpc.AppResponse;
 import org.apache.dubbo.rpc.AsyncRpcResult;
 import org.apache.dubbo.rpc.Invocation;
 import org.apache.dubbo.rpc.Invoker;
@@ -81,8 +81,8 @@ final class ConsumerCall {
         try {
             Result result = call.apply(invocation);
             rethrowRefusal();
-completeInTransaction(result);
-result.whenCompleteWithContext((response, error) -> {
+            completeInTransaction(result);
+            result.whenCompleteWithContext((response, error) -> {
                 if (error == null && !response.hasException()) {
                     attempts.end();
                 } else {
@@ -99,20 +99,21 @@ result.whenCompleteWithContext((response, error) -> {
     }
 
     /** A stage such as {@code thenCompose} runs on the thread that completes the future, and its calls have to join too. */
-@SuppressWarnings("FutureReturnValueIgnored") // the caller gets the future that is completed
-private static void completeInTransaction(Result result) {
-if (result instanceof AsyncRpcResult async && !async.getResponseFuture().isDone()) {
-CompletableFuture<AppResponse> received = async.getResponseFuture();
-CompletableFuture<AppResponse> joined = new CompletableFuture<>();
-Runnable complete = TransactionContext.propagating(() -> {
-received.handle((response, error) -> error == null ? joined.complete(response) : joined.completeExceptionally(error));
-});
-received.whenComplete((response, error) -> complete.run());
-async.setResponseFuture(joined);
-}
-}
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller gets the future that is completed
+    private static void completeInTransaction(Result result) {
+        if (result instanceof AsyncRpcResult async && !async.getResponseFuture().isDone()) {
+            CompletableFuture<AppResponse> received = async.getResponseFuture();
+            CompletableFuture<AppResponse> joined = new CompletableFuture<>();
+            Runnable complete = TransactionContext.propagating(() -> {
+                received.handle((response,
+                        error) -> error == null ? joined.complete(response) : joined.completeExceptionally(error));
+            });
+            received.whenComplete((response, error) -> complete.run());
+            async.setResponseFuture(joined);
+        }
+    }
 
-/** Cancelling the caller's future skips the last callback of the result. */
+    /** Cancelling the caller's future skips the last callback of the result. */
     @SuppressWarnings("FutureReturnValueIgnored") // the caller has the future that is observed
     private void abandonIfCancelled(Result result) {
         if (result instanceof AsyncRpcResult async) {

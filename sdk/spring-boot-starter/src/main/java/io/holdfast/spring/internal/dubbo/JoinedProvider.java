@@ -59,7 +59,8 @@ final class JoinedProvider {
         }
         IncomingRequest incoming;
         try {
-            incoming = IncomingRequest.of(ClientBean.resolve(client), header, Attachments.signature(invocation), target);
+            incoming = IncomingRequest.of(ClientBean.resolve(client), header, Attachments.signature(invocation),
+                    target);
         } catch (IllegalArgumentException | UnavailableException e) {
             return AsyncRpcResult.newDefaultAsyncResult(e, invocation);
         }
@@ -72,11 +73,14 @@ final class JoinedProvider {
     }
 
     /** An injvm provider shares the caller's thread and database transaction. Its filters may hide a failure from the caller. */
-    private Result invokeLocally(Attempt attempt, Invocation invocation, @Nullable ConfigurableListableBeanFactory beans) {
+    private Result invokeLocally(Attempt attempt, Invocation invocation,
+            @Nullable ConfigurableListableBeanFactory beans) {
         BodyScope scope = (BodyScope) attempt.scope();
         Object before = CurrentScope.replace(scope);
         try {
-            Result result = beans == null ? provider.invoke(invocation) : invokeIn(scope.transaction(), invocation, beans);
+            Result result = beans == null
+                    ? provider.invoke(invocation)
+                    : invokeIn(scope.transaction(), invocation, beans);
             return result.whenCompleteWithContext((response, error) -> {
                 if (error != null || response.hasException()) {
                     attempt.abandon();

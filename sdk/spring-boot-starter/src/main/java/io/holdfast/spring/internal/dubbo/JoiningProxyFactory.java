@@ -19,7 +19,8 @@ public final class JoiningProxyFactory implements ProxyFactory {
 
     @Override
     public <T> T getProxy(Invoker<T> invoker, boolean generic) {
-        return next.getProxy(InterceptedInvoker.of(invoker, invocation -> ConsumerCall.run(invoker, invocation)), generic);
+        return next.getProxy(InterceptedInvoker.of(invoker, invocation -> ConsumerCall.run(invoker, invocation)),
+                generic);
     }
 
     @Override

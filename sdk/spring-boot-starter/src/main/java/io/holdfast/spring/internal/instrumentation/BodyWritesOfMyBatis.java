@@ -1,18 +1,18 @@
 package io.holdfast.spring.internal.instrumentation;
 
-import javax.sql.DataSource;
-import io.holdfast.spring.internal.transaction.LocalTry;
-import io.holdfast.spring.internal.transaction.CalledTransactions;
-import org.apache.ibatis.session.Configuration;
 import io.holdfast.client.internal.propagation.CurrentScope;
-import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.spring.internal.jdbc.StatementChecks;
+import io.holdfast.spring.internal.transaction.CalledTransactions;
+import io.holdfast.spring.internal.transaction.DatabaseTransaction;
+import io.holdfast.spring.internal.transaction.LocalTry;
 import java.sql.Statement;
+import javax.sql.DataSource;
 import org.apache.ibatis.executor.statement.StatementHandler;
 import org.apache.ibatis.plugin.Interceptor;
 import org.apache.ibatis.plugin.Intercepts;
 import org.apache.ibatis.plugin.Invocation;
 import org.apache.ibatis.plugin.Signature;
+import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -41,15 +41,15 @@ public final class BodyWritesOfMyBatis implements BeanPostProcessor {
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
             String sql = ((StatementHandler) invocation.getTarget()).getBoundSql().getSql();
-if (LocalTry.isJoining()) {
-// The session of the caller keeps a connection that the fence does not observe.
-CalledTransactions.beforeStatement(sql);
-}
-DataSource database = CurrentScope.isDecidedHere() ? configuration.getEnvironment().getDataSource() : null;
-if (database != null) {
-DatabaseTransaction.beforeStatement(database, sql);
-}
-StatementChecks.run(sql, database != null && DatabaseTransaction.decidesWritesTo(database));
+            if (LocalTry.isJoining()) {
+                // The session of the caller keeps a connection that the fence does not observe.
+                CalledTransactions.beforeStatement(sql);
+            }
+            DataSource database = CurrentScope.isDecidedHere() ? configuration.getEnvironment().getDataSource() : null;
+            if (database != null) {
+                DatabaseTransaction.beforeStatement(database, sql);
+            }
+            StatementChecks.run(sql, database != null && DatabaseTransaction.decidesWritesTo(database));
             return invocation.proceed();
         }
     }

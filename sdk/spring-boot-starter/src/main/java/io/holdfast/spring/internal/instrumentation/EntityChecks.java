@@ -1,8 +1,8 @@
 package io.holdfast.spring.internal.instrumentation;
 
-import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
+import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.jpa.EntitiesBetweenSteps;
 import io.holdfast.spring.internal.jpa.EntitiesInBody;
@@ -61,7 +61,7 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
             EntitiesBesideTransaction.watch(events);
             EntitiesBetweenCalls.watch(events);
             LateLocks.watch(events);
-BypassedEntities.watch(events);
+            BypassedEntities.watch(events);
             new EntityWrites((entity, session) -> {
                 refuseReadOnly();
                 EntitiesWithoutTransaction.onWrite(entity);

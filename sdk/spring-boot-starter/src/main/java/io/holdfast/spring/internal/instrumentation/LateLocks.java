@@ -1,8 +1,8 @@
 package io.holdfast.spring.internal.instrumentation;
 
-import io.holdfast.spring.internal.transaction.LocalTry;
 import io.holdfast.spring.internal.jpa.EntityState;
 import io.holdfast.spring.internal.jpa.StoredCopies;
+import io.holdfast.spring.internal.transaction.LocalTry;
 import io.holdfast.spring.internal.transaction.VerifiedTransactions;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -73,7 +73,8 @@ final class LateLocks implements FlushEntityEventListener {
 
     private static void requireCurrent(EntityEntry entry, SharedSessionContractImplementor session) {
         try (StoredCopies copies = new StoredCopies(session)) {
-            Optional.ofNullable(LocalTry.isJoining() ? copies.latestOf(entry) : copies.of(entry)).flatMap(copy -> EntityState.staleAttribute(entry, copy, session))
+            Optional.ofNullable(LocalTry.isJoining() ? copies.latestOf(entry) : copies.of(entry))
+                    .flatMap(copy -> EntityState.staleAttribute(entry, copy, session))
                     .ifPresent(attribute -> {
                         throw new OptimisticLockingFailureException("the operation loaded " + entry.getEntityName()
                                 + " " + entry.getId() + " before locking it, and " + attribute

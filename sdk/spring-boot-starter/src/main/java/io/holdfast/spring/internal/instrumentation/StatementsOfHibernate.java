@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.instrumentation;
 
-import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.client.internal.propagation.ExpectedTenant;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.jdbc.BetweenSteps;
@@ -8,6 +7,7 @@ import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.UncommittedTables;
 import io.holdfast.spring.internal.transaction.CalledTransactions;
+import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.util.Map;
 import org.hibernate.cfg.AvailableSettings;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
@@ -38,7 +38,7 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
                     checkWrite(sql);
                 }
                 DatabaseTransaction.beforeStatement(factory.getDataSource(), sql);
-ExpectedTenant.verify();
+                ExpectedTenant.verify();
                 UncommittedTables.check(sql);
                 CalledTransactions.beforeStatementOfHibernate(sql);
                 return own == null ? sql : own.inspect(sql);

@@ -19,28 +19,28 @@ public final class BodyWrites {
 
     private static final ThreadLocal<Long> INTENDED = ThreadLocal.withInitial(() -> 0L);
 
-private BodyWrites() {
+    private BodyWrites() {
     }
 
     /** @throws IllegalStateException before a statement that is refused */
     public static void check(String sql) {
         if (StrayWrite.isPossible() && SqlText.mayChangeData(sql)) {
-checkWrite();
-}
-}
+            checkWrite();
+        }
+    }
 
-/** How many writes of this thread were allowed because their method has suppressed the check. */
-public static long intendedOnThread() {
-return INTENDED.get();
-}
+    /** How many writes of this thread were allowed because their method has suppressed the check. */
+    public static long intendedOnThread() {
+        return INTENDED.get();
+    }
 
-/** As {@link #check}, for a write that is certain. */
-public static void checkWrite() {
-if (isIntended()) {
-INTENDED.set(INTENDED.get() + 1);
-return;
-}
-StrayWrite stray = StrayWrite.ofCurrentThread();
+    /** As {@link #check}, for a write that is certain. */
+    public static void checkWrite() {
+        if (isIntended()) {
+            INTENDED.set(INTENDED.get() + 1);
+            return;
+        }
+        StrayWrite stray = StrayWrite.ofCurrentThread();
         if (stray != null) {
             throw stray.refusal("[holdfast " + CODE + "] a statement writes " + stray.explanation());
         }
@@ -49,7 +49,8 @@ StrayWrite stray = StrayWrite.ofCurrentThread();
     /** Whether a method of the body has suppressed the warning. */
     private static boolean isIntended() {
         return HAS_PROCESSOR && WALKER
-                .walk(frames -> frames.anyMatch(frame -> isIntended(ClassUtils.getUserClass(frame.getDeclaringClass()), frame.getMethodName())));
+                .walk(frames -> frames.anyMatch(frame -> isIntended(ClassUtils.getUserClass(frame.getDeclaringClass()),
+                        frame.getMethodName())));
     }
 
     public static boolean areRefused(ListableBeanFactory beans, Class<?> type, Method body) {

@@ -17,13 +17,13 @@ public final class StatementChecks {
     /** @throws IllegalStateException before a statement that is refused */
     public static void run(String sql) {
         run(sql, false);
-}
+    }
 
-/** @param isAtomic whether the statement belongs to the database transaction that decides the global one */
-public static void run(String sql, boolean isAtomic) {
-if (!isAtomic) {
-BodyWrites.check(sql);
-}
+    /** @param isAtomic whether the statement belongs to the database transaction that decides the global one */
+    public static void run(String sql, boolean isAtomic) {
+        if (!isAtomic) {
+            BodyWrites.check(sql);
+        }
         ExpectedTenant.verify();
         UncommittedTables.check(sql);
     }

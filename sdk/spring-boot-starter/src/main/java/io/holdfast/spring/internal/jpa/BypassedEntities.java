@@ -1,24 +1,24 @@
 package io.holdfast.spring.internal.jpa;
 
-import org.hibernate.event.spi.MergeEvent;
-import java.util.Objects;
-import org.hibernate.event.spi.MergeEventListener;
-import org.hibernate.event.spi.MergeContext;
-import java.util.Map;
 import io.holdfast.client.internal.ClientRuntime;
-import org.hibernate.Hibernate;
-import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import java.util.stream.Stream;
 import io.holdfast.client.internal.caller.LocalTransaction;
-import org.hibernate.event.service.spi.EventListenerRegistry;
 import java.util.IdentityHashMap;
-import org.hibernate.engine.spi.EntityEntry;
-import org.springframework.dao.OptimisticLockingFailureException;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import org.hibernate.event.spi.LoadEventListener;
-import org.jspecify.annotations.Nullable;
-import org.hibernate.event.spi.EventType;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.LoadEventListener;
+import org.hibernate.event.spi.MergeContext;
+import org.hibernate.event.spi.MergeEvent;
+import org.hibernate.event.spi.MergeEventListener;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.OptimisticLockingFailureException;
 /**
  * The entities of a caller's transaction whose rows a branch may have updated. Saving a stale one would erase that update.
  * Refreshing it instead would hide concurrent changes from the caller's optimistic locks, so its use is refused. For one thread.
@@ -33,29 +33,32 @@ public final class BypassedEntities {
     public static void watch(EventListenerRegistry events) {
         events.prependListeners(EventType.FLUSH_ENTITY, event -> {
             Map<Object, EntityEntry> suspects = OF_THREAD.get();
-            if (suspects != null && suspects.containsKey(event.getEntity()) && EntityState.isLoaded(event.getEntityEntry())
+            if (suspects != null && suspects.containsKey(event.getEntity())
+                    && EntityState.isLoaded(event.getEntityEntry())
                     && EntityState.isChanged(event.getEntity(), event.getEntityEntry(), event.getSession())) {
                 requireCurrent(suspects, event.getEntity(), event.getSession());
             }
         });
         events.prependListeners(EventType.MERGE, new MergeEventListener() {
-@Override
-public void onMerge(MergeEvent event) {
-Map<Object, EntityEntry> suspects = OF_THREAD.get();
-Object original = event.getOriginal();
-if (suspects != null && Hibernate.isInitialized(original) && event.getSession().getPersistenceContextInternal().getEntry(Hibernate.unproxy(original)) == null) {
-requireCurrent(suspects, Hibernate.unproxy(original), event.getSession());
-}
-}
+            @Override
+            public void onMerge(MergeEvent event) {
+                Map<Object, EntityEntry> suspects = OF_THREAD.get();
+                Object original = event.getOriginal();
+                if (suspects != null && Hibernate.isInitialized(original) && event.getSession()
+                        .getPersistenceContextInternal().getEntry(Hibernate.unproxy(original)) == null) {
+                    requireCurrent(suspects, Hibernate.unproxy(original), event.getSession());
+                }
+            }
 
-@Override
-public void onMerge(MergeEvent event, MergeContext cascading) {
-onMerge(event);
-}
-});
-events.appendListeners(EventType.LOAD, (event, type) -> {
+            @Override
+            public void onMerge(MergeEvent event, MergeContext cascading) {
+                onMerge(event);
+            }
+        });
+        events.appendListeners(EventType.LOAD, (event, type) -> {
             Map<Object, EntityEntry> suspects = OF_THREAD.get();
-            if (suspects != null && LoadEventListener.GET.equals(type) && ClientRuntime.operation() != null && event.getResult() != null) {
+            if (suspects != null && LoadEventListener.GET.equals(type) && ClientRuntime.operation() != null
+                    && event.getResult() != null) {
                 requireCurrent(suspects, Hibernate.unproxy(event.getResult()), event.getSession());
             }
         });
@@ -84,18 +87,22 @@ events.appendListeners(EventType.LOAD, (event, type) -> {
         return suspects;
     }
 
-    private static void requireCurrent(Map<Object, EntityEntry> suspects, Object entity, SharedSessionContractImplementor session) {
+    private static void requireCurrent(Map<Object, EntityEntry> suspects, Object entity,
+            SharedSessionContractImplementor session) {
         EntityEntry noted = suspects.remove(entity);
-if (noted == null) {
-return;
-}
-// A refresh replaces the entry, and a detached entity has none.
-EntityEntry entry = Objects.requireNonNullElse(session.getPersistenceContextInternal().getEntry(entity), noted);
+        if (noted == null) {
+            return;
+        }
+        // A refresh replaces the entry, and a detached entity has none.
+        EntityEntry entry = Objects.requireNonNullElse(session.getPersistenceContextInternal().getEntry(entity), noted);
         try (StoredCopies copies = new StoredCopies(session)) {
-            Optional.ofNullable(copies.latestOf(entry)).flatMap(copy -> EntityState.staleAttribute(entry, copy, session)).ifPresent(attribute -> {
-                throw new OptimisticLockingFailureException(entry.getEntityName() + " " + entry.getId() + " was loaded before a branch updated its table, and " + attribute + " has changed since."
-+ " Refresh the entity first. A Try in the transaction of its caller can also change the entity instead of using an update query");
-            });
+            Optional.ofNullable(copies.latestOf(entry))
+                    .flatMap(copy -> EntityState.staleAttribute(entry, copy, session)).ifPresent(attribute -> {
+                        throw new OptimisticLockingFailureException(entry.getEntityName() + " " + entry.getId()
+                                + " was loaded before a branch updated its table, and " + attribute
+                                + " has changed since."
+                                + " Refresh the entity first. A Try in the transaction of its caller can also change the entity instead of using an update query");
+                    });
         }
     }
 }

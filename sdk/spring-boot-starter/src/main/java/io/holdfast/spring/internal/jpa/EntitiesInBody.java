@@ -61,9 +61,9 @@ public final class EntitiesInBody implements BodyChecks.Check {
     }
 
     private static void add(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
-if (CurrentScope.isDecidedHere() && session.isTransactionInProgress()) {
-return;
-}
+        if (CurrentScope.isDecidedHere() && session.isTransactionInProgress()) {
+            return;
+        }
         EntitiesInBody body = BodyChecks.current(EntitiesInBody.class, EntitiesInBody::new);
         if (body != null) {
             body.watch(entity, () -> new LoadedEntity(entity, persister, session));

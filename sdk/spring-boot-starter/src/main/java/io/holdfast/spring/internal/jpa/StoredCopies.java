@@ -1,10 +1,10 @@
 package io.holdfast.spring.internal.jpa;
 
-import org.hibernate.LockMode;
 import jakarta.persistence.LockModeType;
 import org.hibernate.CacheMode;
 import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -27,12 +27,14 @@ public final class StoredCopies implements AutoCloseable {
     }
 
     /** As {@link #of}, with a lock. Unlike a plain query, it sees what has committed since the snapshot of an InnoDB transaction. */
-public @Nullable Object latestOf(EntityEntry entry) {
-return Hibernate.unproxy(copies.find(entry.getPersister().getMappedClass(), entry.getId(),
-entry.getLockMode() == LockMode.PESSIMISTIC_READ ? LockModeType.PESSIMISTIC_READ : LockModeType.PESSIMISTIC_WRITE));
-}
+    public @Nullable Object latestOf(EntityEntry entry) {
+        return Hibernate.unproxy(copies.find(entry.getPersister().getMappedClass(), entry.getId(),
+                entry.getLockMode() == LockMode.PESSIMISTIC_READ
+                        ? LockModeType.PESSIMISTIC_READ
+                        : LockModeType.PESSIMISTIC_WRITE));
+    }
 
-@Override
+    @Override
     public void close() {
         copies.close();
     }

@@ -58,13 +58,13 @@ public enum TransactionProgress {
     }
 
     /** In a callback after the completion: whether Spring's interceptor has completed the transaction, and returns next. */
-public static boolean isCompletedByInterceptor() {
-return StackWalker.getInstance().walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
-.dropWhile(name -> !name.equals(MANAGER)).dropWhile(MANAGER::equals).findFirst()
-.filter(TransactionAspectSupport.class.getName()::equals).isPresent());
-}
+    public static boolean isCompletedByInterceptor() {
+        return StackWalker.getInstance().walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
+                .dropWhile(name -> !name.equals(MANAGER)).dropWhile(MANAGER::equals).findFirst()
+                .filter(TransactionAspectSupport.class.getName()::equals).isPresent());
+    }
 
-static boolean isRollingBack() {
+    static boolean isRollingBack() {
         return StackWalker.getInstance().walk(frames -> frames
                 .anyMatch(frame -> frame.getClassName().equals(MANAGER) && ROLLBACKS.contains(frame.getMethodName())));
     }

@@ -42,7 +42,8 @@ public final class ClientUsage implements Watcher, SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        if (!isUsed() && (isClientInjected() || Stream.of(beans.getSingletonNames()).anyMatch(this::declaresTransaction))) {
+        if (!isUsed()
+                && (isClientInjected() || Stream.of(beans.getSingletonNames()).anyMatch(this::declaresTransaction))) {
             isUsed = true;
         }
     }

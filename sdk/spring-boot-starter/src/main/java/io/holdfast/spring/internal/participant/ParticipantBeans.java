@@ -4,9 +4,9 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.fence.Fence;
 import io.holdfast.spring.internal.analysis.AdviceChain;
+import io.holdfast.spring.internal.analysis.RemoteClients;
 import io.holdfast.spring.internal.disabled.DisabledClient;
 import io.holdfast.spring.internal.settings.Feature;
-import io.holdfast.spring.internal.analysis.RemoteClients;
 import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
@@ -151,10 +151,12 @@ public final class ParticipantBeans
 
     private <B> Object register(Class<B> contract, Object bean, String name) {
         ConfigurableListableBeanFactory factory = Objects.requireNonNull(beans);
-        if (!Feature.HOLDFAST.isOn(factory.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class))) {
+        if (!Feature.HOLDFAST
+                .isOn(factory.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class))) {
             exposeTargetClass(factory, bean, name);
             Fence none = Fence.none();
-            return ParticipantProxy.of(new ParticipantDefinition(contract, FenceStyle.of(none), none.kind(), true, factory),
+            return ParticipantProxy.of(
+                    new ParticipantDefinition(contract, FenceStyle.of(none), none.kind(), true, factory),
                     bean, DisabledClient.refusing(contract));
         }
         String branch = ClientRuntime.nameOf(contract);

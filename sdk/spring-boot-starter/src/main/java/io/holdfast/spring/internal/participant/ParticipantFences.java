@@ -1,22 +1,17 @@
 package io.holdfast.spring.internal.participant;
 
-import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.context.annotation.Bean;
-import org.apache.ibatis.annotations.Select;
-import org.springframework.context.annotation.Configuration;
-import io.holdfast.fence.internal.DialectDetection;
-import io.holdfast.fence.internal.InDatabase;
-import io.holdfast.client.internal.message.CommitCheck;
-import org.jspecify.annotations.Nullable;
 import io.holdfast.api.internal.Durations;
 import io.holdfast.client.Messages;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.participant.DatabaseCheck;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.FenceSettings;
 import io.holdfast.fence.MissingFenceTableException;
 import io.holdfast.fence.Transactions;
+import io.holdfast.fence.internal.DialectDetection;
+import io.holdfast.fence.internal.InDatabase;
 import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
 import io.holdfast.spring.internal.check.DatabaseChecks;
@@ -38,10 +33,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.apache.ibatis.annotations.Select;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.util.ClassUtils;
 
 /** Finds the fence of each branch: the one that the settings name, or else the one that fits the databases of the application. */
@@ -65,7 +65,7 @@ public final class ParticipantFences {
     private final Map<Fence, Fence> all = new ConcurrentHashMap<>();
     private final Map<String, Fence> ofBranches = new ConcurrentSkipListMap<>();
     private final DatabaseChecks checks;
-private volatile @Nullable CommitCheck commitCheck;
+    private volatile @Nullable CommitCheck commitCheck;
 
     public ParticipantFences(HoldfastSettings settings, ListableBeanFactory beans) {
         this.settings = settings;
@@ -96,34 +96,34 @@ private volatile @Nullable CommitCheck commitCheck;
     }
 
     /** Ties messages and TCC transactions to the transactions of the database that its fence is on. */
-public CommitCheck commitCheck(ClientRuntime client) {
-CommitCheck known = commitCheck;
-return known != null ? known : createCommitCheck(client);
-}
+    public CommitCheck commitCheck(ClientRuntime client) {
+        CommitCheck known = commitCheck;
+        return known != null ? known : createCommitCheck(client);
+    }
 
-/** Whether {@link #commitCheck} has a fence with a table. An application that never needs it may have neither. */
-public boolean canCheckCommits() {
-try {
-Fence fence = chosen(MESSAGES, false);
-if (!(fence instanceof InDatabase<?> table) || fence.kind().equals(XA)) {
-return false;
-}
-if (!all.containsKey(fence)) {
-fence.id();
-checks.add(fence, table.database.source(), false);
-checks.verify(fence, DatabaseCheck.DEFAULT_ROUTE, null);
-}
-return true;
-} catch (Exception e) {
-LOG.debug("No fence is available for the markers of @Transactional callers", e);
-return false;
-}
-}
+    /** Whether {@link #commitCheck} has a fence with a table. An application that never needs it may have neither. */
+    public boolean canCheckCommits() {
+        try {
+            Fence fence = chosen(MESSAGES, false);
+            if (!(fence instanceof InDatabase<?> table) || fence.kind().equals(XA)) {
+                return false;
+            }
+            if (!all.containsKey(fence)) {
+                fence.id();
+                checks.add(fence, table.database.source(), false);
+                checks.verify(fence, DatabaseCheck.DEFAULT_ROUTE, null);
+            }
+            return true;
+        } catch (Exception e) {
+            LOG.debug("No fence is available for the markers of @Transactional callers", e);
+            return false;
+        }
+    }
 
-private synchronized CommitCheck createCommitCheck(ClientRuntime client) {
-if (commitCheck != null) {
-return commitCheck;
-}
+    private synchronized CommitCheck createCommitCheck(ClientRuntime client) {
+        if (commitCheck != null) {
+            return commitCheck;
+        }
         Fence shared = chosen(MESSAGES, false);
         List<DataSource> databases = new ArrayList<>();
         Fence fence = shared.within(database -> {
@@ -131,8 +131,9 @@ return commitCheck;
             return transactionsOn(database, SecondTransaction.ALLOWED);
         });
         if (databases.isEmpty() || fence.kind().equals(XA)) {
-            throw new WrongSetupException("Messages and @Transactional callers require a fence that takes part in the database transaction, and"
-                    + " the " + fence.kind() + " fence does not.",
+            throw new WrongSetupException(
+                    "Messages and @Transactional callers require a fence that takes part in the database transaction, and"
+                            + " the " + fence.kind() + " fence does not.",
                     "Select a fence for messages:\n\n"
                             + HoldfastSettings.fenceKey(MESSAGES) + "=local");
         }
@@ -140,8 +141,8 @@ return commitCheck;
         ofBranches.put(MESSAGES, fence);
         checks.add(fence, databases.get(0), false);
         CommitCheck check = client.messages(fence, new SpringCommits(databases.get(0)));
-commitCheck = check;
-return check;
+        commitCheck = check;
+        return check;
     }
 
     /** Which fence each branch of this application has. */
@@ -177,10 +178,10 @@ return check;
         } catch (MissingFenceTableException e) {
             throw e;
         } catch (DialectDetection.UnsupportedException e) {
-// Tests that call no branch may run on such a database.
-LOG.error("Every transaction that uses the fence of {} fails: {}", branch, e.getMessage());
-return false;
-} catch (Exception e) {
+            // Tests that call no branch may run on such a database.
+            LOG.error("Every transaction that uses the fence of {} fails: {}", branch, e.getMessage());
+            return false;
+        } catch (Exception e) {
             if (e instanceof IllegalStateException && fence.kind().equals(XA)) {
                 throw new WrongSetupException("The database of branch " + branch + " is not ready for XA"
                         + " transactions.",

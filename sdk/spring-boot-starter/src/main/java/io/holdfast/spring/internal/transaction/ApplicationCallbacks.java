@@ -20,7 +20,8 @@ final class ApplicationCallbacks {
             "org.springframework.orm.", "org.springframework.transaction.support.");
     private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class,
             MyBatisBatches.class, MyBatisCaches.class, SpringCaches.class, CalledTransactions.class,
-            FailedCommits.class, DatabaseTransaction.class, JoiningTransactions.class, UncommittedTables.class, ListenerWrites.class,
+            FailedCommits.class, DatabaseTransaction.class, JoiningTransactions.class, UncommittedTables.class,
+            ListenerWrites.class,
             OtherDatabases.class, VerifiedTransactions.class, VersionConflicts.class);
 
     private ApplicationCallbacks() {
@@ -60,7 +61,7 @@ final class ApplicationCallbacks {
         return null;
     }
 
-static boolean isListener(TransactionSynchronization callback) {
-return callback.getClass().getName().startsWith("org.springframework.transaction.event.");
-}
+    static boolean isListener(TransactionSynchronization callback) {
+        return callback.getClass().getName().startsWith("org.springframework.transaction.event.");
+    }
 }

@@ -329,13 +329,13 @@ public final class CalledTransactions implements AutoCloseable {
             return call -> {
                 CalledTransactions calls = CURRENT.get();
                 try {
-return calls == null ? call.proceed() : calls.run(TransactionalCall.of(call, transactions), call);
-} catch (Throwable e) {
-if (Library.JDBC.isPresent()) {
-DatabaseTransaction.rollBackIfCancelled();
-}
-throw e;
-}
+                    return calls == null ? call.proceed() : calls.run(TransactionalCall.of(call, transactions), call);
+                } catch (Throwable e) {
+                    if (Library.JDBC.isPresent()) {
+                        DatabaseTransaction.rollBackIfCancelled();
+                    }
+                    throw e;
+                }
             };
         }
     }

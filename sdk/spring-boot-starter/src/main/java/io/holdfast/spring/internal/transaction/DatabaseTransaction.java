@@ -1,37 +1,37 @@
 package io.holdfast.spring.internal.transaction;
 
-import io.holdfast.fence.internal.GuardedConnection;
-import io.holdfast.spring.internal.jdbc.SqlListener;
-import io.holdfast.spring.internal.jdbc.BoundConnections;
-import org.springframework.transaction.support.AbstractPlatformTransactionManager;
-import java.util.function.Consumer;
 import io.holdfast.api.UnknownOutcomeException;
-import io.holdfast.client.internal.propagation.CurrentScope;
-import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.caller.LocalTransaction;
-import org.springframework.jdbc.datasource.SmartDataSource;
-import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.transaction.support.DefaultTransactionStatus;
-import org.springframework.transaction.support.TransactionTemplate;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.interceptor.TransactionAspectSupport;
-import org.springframework.transaction.NoTransactionException;
-import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.TransactionExecution;
-import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.TransactionManager;
-import org.springframework.transaction.PlatformTransactionManager;
-import java.util.concurrent.Callable;
-import java.util.IdentityHashMap;
-import java.util.Objects;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.List;
-import java.sql.SQLException;
+import io.holdfast.client.internal.message.CommitCheck;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.fence.internal.GuardedConnection;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
+import io.holdfast.spring.internal.jdbc.SqlListener;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.SmartDataSource;
+import org.springframework.transaction.NoTransactionException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 /** Follows a read-write transaction of a JDBC or JPA manager, for the global transactions that depend on it. For its thread. */
 public final class DatabaseTransaction implements LocalTransaction, TransactionSynchronization {
 
@@ -52,8 +52,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     private @Nullable UnknownCommit unknown;
     private @Nullable UncheckedWrites writes;
 
-/** Null until it has a marker. */
-private @Nullable Consumer<String> requireNoCommit;
+    /** Null until it has a marker. */
+    private @Nullable Consumer<String> requireNoCommit;
 
     private enum Phase {
         OPEN, COMMITTING, ENDED
@@ -70,8 +70,9 @@ private @Nullable Consumer<String> requireNoCommit;
     /** Whether the transactions of a manager can be followed. */
     static boolean isPossible(TransactionManager manager) {
         DataSource database = TransactionGuard.databaseOf(manager);
-        return database != null && !(database instanceof SmartDataSource) && manager instanceof AbstractPlatformTransactionManager known
-&& known.getTransactionSynchronization() != AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER;
+        return database != null && !(database instanceof SmartDataSource)
+                && manager instanceof AbstractPlatformTransactionManager known
+                && known.getTransactionSynchronization() != AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER;
     }
 
     static void begun(PlatformTransactionManager manager, TransactionStatus status, boolean checksWrites) {
@@ -106,20 +107,20 @@ private @Nullable Consumer<String> requireNoCommit;
     }
 
     /** For a statement of an ORM, which keeps a connection that nothing observes. */
-public static void beforeStatement(@Nullable DataSource source, String sql) {
-DatabaseTransaction transaction = CurrentScope.isActive() ? current() : null;
-if (transaction != null && source != null && transaction.isOn(source)) {
-transaction.beforeStatement(sql);
-}
-}
+    public static void beforeStatement(@Nullable DataSource source, String sql) {
+        DatabaseTransaction transaction = CurrentScope.isActive() ? current() : null;
+        if (transaction != null && source != null && transaction.isOn(source)) {
+            transaction.beforeStatement(sql);
+        }
+    }
 
-private void beforeStatement(String sql) {
-if (requireNoCommit != null && phase == Phase.OPEN) {
-requireNoCommit.accept(sql);
-}
-}
+    private void beforeStatement(String sql) {
+        if (requireNoCommit != null && phase == Phase.OPEN) {
+            requireNoCommit.accept(sql);
+        }
+    }
 
-boolean isOn(DataSource source) {
+    boolean isOn(DataSource source) {
         return OtherDatabases.sharesTransaction(source, database);
     }
 
@@ -162,7 +163,8 @@ boolean isOn(DataSource source) {
     @Override
     public Connection connectionFor(CommitCheck check) throws SQLException {
         if (!(check.framework() instanceof SpringCommits commits && isOn(commits.database()))) {
-            throw new IllegalStateException("the database transaction " + status.getTransactionName() + " cannot decide a"
+            throw new IllegalStateException("the database transaction " + status.getTransactionName()
+                    + " cannot decide a"
                     + " global transaction, because it is not on the fence's database. Use the transaction manager of that"
                     + " database, or set holdfast.branches.messages.fence to a fence on the same DataSource");
         }
@@ -171,18 +173,19 @@ boolean isOn(DataSource source) {
         MyBatisBatches.register();
         MyBatisCaches.register(false);
         FailedCommits.arm();
-if (requireNoCommit == null && !(database instanceof SmartDataSource)) {
-requireNoCommit = GuardedConnection.commitCheck(connection);
-holder.requested();
-BoundConnections.replace(holder, SqlListener.on(connection, this::beforeStatement));
-}
+        if (requireNoCommit == null && !(database instanceof SmartDataSource)) {
+            requireNoCommit = GuardedConnection.commitCheck(connection);
+            holder.requested();
+            BoundConnections.replace(holder, SqlListener.on(connection, this::beforeStatement));
+        }
         return connection;
     }
 
     /** The caller may already have used other databases, through connections that nothing checks. */
     public void checkOtherConnections() {
         TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
-            if (resource instanceof ConnectionHolder other && !other.equals(holder) && other.getConnectionHandle() != null
+            if (resource instanceof ConnectionHolder other && !other.equals(holder)
+                    && other.getConnectionHandle() != null
                     && !(key instanceof SmartDataSource)) {
                 UncheckedWrites.checkStatements(other);
             }
@@ -236,9 +239,11 @@ BoundConnections.replace(holder, SqlListener.on(connection, this::beforeStatemen
         if (transaction != null && transaction.status.equals(ended)) {
             IN_DOUBT.remove();
             UnknownCommit commit = Objects.requireNonNull(transaction.unknown);
-            UnknownOutcomeException exception = new UnknownOutcomeException(commit.gid(), "the database did not acknowledge the"
-                    + " commit. The branches are confirmed if it took effect: query your data or the status of "
-                    + commit.gid() + " later", failure);
+            UnknownOutcomeException exception = new UnknownOutcomeException(commit.gid(),
+                    "the database did not acknowledge the"
+                            + " commit. The branches are confirmed if it took effect: query your data or the status of "
+                            + commit.gid() + " later",
+                    failure);
             TransactionBoundary.noteUnknown(commit, exception);
             throw exception;
         }
@@ -265,11 +270,11 @@ BoundConnections.replace(holder, SqlListener.on(connection, this::beforeStatemen
     }
 
     @Override
-public void beforeCommit(boolean isReadOnly) {
-members.forEach(Member::committing);
-}
+    public void beforeCommit(boolean isReadOnly) {
+        members.forEach(Member::committing);
+    }
 
-@Override
+    @Override
     public void beforeCompletion() {
         if (!members.isEmpty()) {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {

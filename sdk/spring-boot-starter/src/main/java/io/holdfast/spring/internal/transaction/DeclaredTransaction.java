@@ -1,10 +1,10 @@
 package io.holdfast.spring.internal.transaction;
 
-import io.holdfast.spring.internal.analysis.AdviceKind;
-import io.holdfast.spring.internal.check.NonTransactionalClientCheck;
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.internal.participant.ParticipantAdvice.Gate;
 import io.holdfast.spring.internal.analysis.AdviceChain;
+import io.holdfast.spring.internal.analysis.AdviceKind;
+import io.holdfast.spring.internal.check.NonTransactionalClientCheck;
 import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
@@ -63,9 +63,11 @@ public record DeclaredTransaction(TransactionDefinition attributes, boolean isRe
             }
         }
         CalledIsolation called = CalledIsolation.of(definition, chain.target(), List.of(operation));
-        boolean hasAspects = chain.links(chain.advisedMethod(operation)).stream().anyMatch(link -> link.kind() == AdviceKind.OTHER || link.kind() == AdviceKind.DATA_SOURCE);
-boolean hasExternalCancel = !definition.requiresAtomicity() && !ParticipantDefinition.isPhaseTwo(operation) && NonTransactionalClientCheck.isUsedByCancel(definition, chain.target());
-TransactionAttribute attribute = attribute(chain, operation);
+        boolean hasAspects = chain.links(chain.advisedMethod(operation)).stream()
+                .anyMatch(link -> link.kind() == AdviceKind.OTHER || link.kind() == AdviceKind.DATA_SOURCE);
+        boolean hasExternalCancel = !definition.requiresAtomicity() && !ParticipantDefinition.isPhaseTwo(operation)
+                && NonTransactionalClientCheck.isUsedByCancel(definition, chain.target());
+        TransactionAttribute attribute = attribute(chain, operation);
         if (attribute == null) {
             return new DeclaredTransaction(NONE.attributes, false, null, managers, definition.requiresAtomicity(),
                     called, hasExternalCancel, hasAspects);

@@ -57,14 +57,14 @@ public final class EarlySnapshot implements CallObserver {
     }
 
     /** For a Try in the transaction of its caller, which may have taken the snapshot. The whole Try counts as one call. */
-static EarlySnapshot ofCaller(Supplier<RuntimeException> onFound) {
-EarlySnapshot snapshot = new EarlySnapshot(onFound);
-snapshot.isTaken = true;
-snapshot.beginCall();
-return snapshot;
-}
+    static EarlySnapshot ofCaller(Supplier<RuntimeException> onFound) {
+        EarlySnapshot snapshot = new EarlySnapshot(onFound);
+        snapshot.isTaken = true;
+        snapshot.beginCall();
+        return snapshot;
+    }
 
-@Override
+    @Override
     public void beforeCachedQuery() {
         isNextQueryCached = true;
     }

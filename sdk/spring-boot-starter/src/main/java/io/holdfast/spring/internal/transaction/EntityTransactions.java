@@ -1,11 +1,11 @@
 package io.holdfast.spring.internal.transaction;
 
-import java.lang.reflect.Proxy;
-import java.util.function.Supplier;
-import java.util.HashMap;
-import java.util.Map;
 import jakarta.persistence.EntityManager;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.hibernate.Hibernate;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,9 @@ public final class EntityTransactions {
                 });
         Map<Object, Object> resources = new HashMap<>();
         TransactionSynchronizationManager.getResourceMap().forEach((factory, resource) -> {
-            if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().getDelegate() instanceof EntityManager own && own.isJoinedToTransaction()) {
+            if (resource instanceof EntityManagerHolder holder
+                    && holder.getEntityManager().getDelegate() instanceof EntityManager own
+                    && own.isJoinedToTransaction()) {
                 resources.put(factory, new EntityManagerHolder(closed));
             }
         });

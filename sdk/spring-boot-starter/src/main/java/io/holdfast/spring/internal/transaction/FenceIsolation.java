@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.transaction;
 
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import io.holdfast.fence.internal.ShardedConnections;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,6 +12,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Chooses the isolation level for the transactions of a fence. Thread-safe. */
 final class FenceIsolation {
@@ -52,15 +52,17 @@ final class FenceIsolation {
     }
 
     /** The level of the transaction that Spring has open on this thread. */
-int ofOpenTransaction(Connection connection) throws SQLException {
-Integer declared = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
-if (declared != null) {
-return declared;
-}
-return ofPool == TransactionDefinition.ISOLATION_DEFAULT ? ShardedConnections.isolationOfShard(connection) : ofPool;
-}
+    int ofOpenTransaction(Connection connection) throws SQLException {
+        Integer declared = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
+        if (declared != null) {
+            return declared;
+        }
+        return ofPool == TransactionDefinition.ISOLATION_DEFAULT
+                ? ShardedConnections.isolationOfShard(connection)
+                : ofPool;
+    }
 
-boolean canChangeLevel() {
+    boolean canChangeLevel() {
         return !isResetWrongly;
     }
 

@@ -1,35 +1,35 @@
 package io.holdfast.spring.internal.transaction;
 
-import io.holdfast.client.internal.propagation.OutsideScope;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionStatus;
-import io.holdfast.client.internal.propagation.Scope;
-import org.springframework.transaction.support.SimpleTransactionStatus;
-import io.holdfast.fence.internal.routing.Routes;
-import io.holdfast.fence.internal.routing.RoutingDataSource;
-import javax.sql.DataSource;
-import java.util.ArrayList;
-import io.holdfast.spring.internal.jpa.BypassedEntities;
-import org.springframework.transaction.annotation.Isolation;
+import io.holdfast.api.Operation;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.caller.LocalTransaction.Ending;
-import io.holdfast.spring.internal.jdbc.SqlText;
-import io.holdfast.spring.internal.jdbc.CallObserver;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.OutsideScope;
+import io.holdfast.client.internal.propagation.Scope;
+import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.internal.SqlErrors;
 import io.holdfast.fence.internal.TransactionalFence;
-import io.holdfast.fence.BranchCall;
-import io.holdfast.client.TransactionContext;
-import io.holdfast.api.Operation;
+import io.holdfast.fence.internal.routing.Routes;
+import io.holdfast.fence.internal.routing.RoutingDataSource;
+import io.holdfast.spring.internal.jdbc.CallObserver;
+import io.holdfast.spring.internal.jdbc.SqlText;
+import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.spring.internal.settings.Library;
-import io.holdfast.client.internal.propagation.CurrentScope;
-import io.holdfast.client.internal.caller.LocalTransaction;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.TransactionDefinition;
-import java.util.stream.Stream;
-import java.util.Set;
-import java.util.List;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.support.SimpleTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 /**
  * Runs one Try as a part of its caller's transaction: with the same connection, ORM sessions and application callbacks. Only the checks of the
  * fence end with the Try. Its failure fails the caller. For the thread of the caller.
@@ -46,11 +46,11 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     private List<TransactionSynchronization> ofCaller = List.of();
     private boolean hasStatements;
 
-/** The messages of a Try query it. */
-private final String fenceTable;
+    /** The messages of a Try query it. */
+    private final String fenceTable;
 
     JoiningTransactions(DatabaseTransaction caller, TransactionalFence fence) throws SQLException {
-this.fenceTable = fence.database.rows().table();
+        this.fenceTable = fence.database.rows().table();
         this.caller = caller;
         this.fence = fence;
     }
@@ -62,36 +62,43 @@ this.fenceTable = fence.database.rows().table();
             throw failure instanceof Exception first ? first : new IllegalStateException(failure);
         }
         if (operation.hasExternalCancel()) {
-            throw new IllegalStateException("the Cancel of this branch uses an external system, but would be skipped if the"
-                    + " caller's transaction rolled the Try back. Use the intent fence, or remove @Transactional from the caller");
+            throw new IllegalStateException(
+                    "the Cancel of this branch uses an external system, but would be skipped if the"
+                            + " caller's transaction rolled the Try back. Use the intent fence, or remove @Transactional from the caller");
         }
         DataSource database = fence.database.source();
-if (operation.hasAspects() && !(database instanceof RoutingDataSource) && Routes.mayRoute(database)) {
-throw new IllegalStateException("an aspect of this Try may select another database of " + database.getClass().getName()
-+ " than that of the caller's transaction. Exclude the participant from the aspect, use a pool or a bean of"
-+ " AbstractRoutingDataSource, or remove @Transactional from the caller");
-}
-int level = isolation.ofOpenTransaction(caller.holder().getConnection());
+        if (operation.hasAspects() && !(database instanceof RoutingDataSource) && Routes.mayRoute(database)) {
+            throw new IllegalStateException("an aspect of this Try may select another database of "
+                    + database.getClass().getName()
+                    + " than that of the caller's transaction. Exclude the participant from the aspect, use a pool or a bean of"
+                    + " AbstractRoutingDataSource, or remove @Transactional from the caller");
+        }
+        int level = isolation.ofOpenTransaction(caller.holder().getConnection());
         int declared = operation.attributes().getIsolationLevel();
-        int needed = declared == TransactionDefinition.ISOLATION_DEFAULT ? operation.calledIsolation().levelOn(level) : declared;
+        int needed = declared == TransactionDefinition.ISOLATION_DEFAULT
+                ? operation.calledIsolation().levelOn(level)
+                : declared;
         if (needed != level && level != TransactionDefinition.ISOLATION_SERIALIZABLE) {
-            throw new IllegalStateException("this Try runs in the transaction of its caller, which has another isolation"
-                    + " level. Use @Transactional(isolation = Isolation." + Stream.of(Isolation.values())
-                            .filter(one -> one.value() == needed).findFirst().orElseThrow() + ") on the caller");
+            throw new IllegalStateException(
+                    "this Try runs in the transaction of its caller, which has another isolation"
+                            + " level. Use @Transactional(isolation = Isolation." + Stream.of(Isolation.values())
+                                    .filter(one -> one.value() == needed).findFirst().orElseThrow()
+                            + ") on the caller");
         }
         snapshot = level == TransactionDefinition.ISOLATION_REPEATABLE_READ
                 ? EarlySnapshot.ofCaller(JoiningTransactions::staleSnapshot)
                 : null;
-        
-return level;
+
+        return level;
     }
 
     private static RuntimeException staleSnapshot() {
-return new IllegalStateException("this Try runs a query after a lock or write, and would read the older snapshot of its"
-+ " caller's transaction. Use @Transactional(isolation = Isolation.READ_COMMITTED) on the caller");
-}
+        return new IllegalStateException(
+                "this Try runs a query after a lock or write, and would read the older snapshot of its"
+                        + " caller's transaction. Use @Transactional(isolation = Isolation.READ_COMMITTED) on the caller");
+    }
 
-void failed(Throwable cause) {
+    void failed(Throwable cause) {
         // The fence repeats its own insert after it has met the row of a duplicate.
         if (hasStatements || !(cause instanceof SQLException error && SqlErrors.isDuplicate(error))) {
             failure = cause;
@@ -103,7 +110,8 @@ void failed(Throwable cause) {
 
                 @Override
                 public void verify() {
-                    throw new IllegalStateException("the database transaction is rolled back, because a Try failed in it", cause);
+                    throw new IllegalStateException(
+                            "the database transaction is rolled back, because a Try failed in it", cause);
                 }
 
                 @Override
@@ -118,11 +126,12 @@ void failed(Throwable cause) {
     public void beforeStatement(String sql) {
         hasStatements = true;
         if (Library.HIBERNATE.isPresent() && SqlText.mayChangeExistingRows(sql)) {
-Set<String> words = SqlText.words(sql);
-BypassedEntities.beforeUpdate(table -> words.contains("call") || words.contains(SqlText.tableName(table)), caller);
-}
+            Set<String> words = SqlText.words(sql);
+            BypassedEntities.beforeUpdate(table -> words.contains("call") || words.contains(SqlText.tableName(table)),
+                    caller);
+        }
         if (snapshot != null && !sql.contains(fenceTable) && !sql.contains("information_schema.")) {
-snapshot.beforeStatement(sql);
+            snapshot.beforeStatement(sql);
         }
     }
 
@@ -134,112 +143,116 @@ snapshot.beforeStatement(sql);
     }
 
     @Override
-public TransactionStatus getTransaction(@Nullable TransactionDefinition definition) {
-ofCaller = TransactionSynchronizationManager.getSynchronizations();
-activate(ofCaller.stream().filter(callback -> !isCheck(callback)).toList());
-return new SimpleTransactionStatus(false) {
-@Override
-public boolean isRollbackOnly() {
-return caller.status().isRollbackOnly();
-}
-};
-}
+    public TransactionStatus getTransaction(@Nullable TransactionDefinition definition) {
+        ofCaller = TransactionSynchronizationManager.getSynchronizations();
+        activate(ofCaller.stream().filter(callback -> !isCheck(callback)).toList());
+        return new SimpleTransactionStatus(false) {
+            @Override
+            public boolean isRollbackOnly() {
+                return caller.status().isRollbackOnly();
+            }
+        };
+    }
 
-/** A message is submitted with the real commit. */
-private static boolean isCheck(TransactionSynchronization callback) {
-Class<?> owner = callback.getClass().getNestHost();
-return owner.getName().startsWith("io.holdfast.spring.internal.") && owner != SpringCommits.class;
-}
+    /** A message is submitted with the real commit. */
+    private static boolean isCheck(TransactionSynchronization callback) {
+        Class<?> owner = callback.getClass().getNestHost();
+        return owner.getName().startsWith("io.holdfast.spring.internal.") && owner != SpringCommits.class;
+    }
 
-private static List<TransactionSynchronization> checks() {
-return TransactionSynchronizationManager.getSynchronizations().stream().filter(JoiningTransactions::isCheck).toList();
-}
+    private static List<TransactionSynchronization> checks() {
+        return TransactionSynchronizationManager.getSynchronizations().stream().filter(JoiningTransactions::isCheck)
+                .toList();
+    }
 
-private static void activate(List<TransactionSynchronization> callbacks) {
-TransactionSynchronizationManager.clearSynchronization();
-TransactionSynchronizationManager.initSynchronization();
-callbacks.forEach(TransactionSynchronizationManager::registerSynchronization);
-}
+    private static void activate(List<TransactionSynchronization> callbacks) {
+        TransactionSynchronizationManager.clearSynchronization();
+        TransactionSynchronizationManager.initSynchronization();
+        callbacks.forEach(TransactionSynchronizationManager::registerSynchronization);
+    }
 
-@Override
-public void commit(TransactionStatus status) {
-caller.runQueued();
-checks().forEach(check -> check.beforeCommit(false));
-TransactionContext branch = TransactionContext.current();
-caller.enlist(new FenceRow(new BranchCall(branch.gid(), branch.branch(), Operation.TRY)));
-handOver(status);
-}
+    @Override
+    public void commit(TransactionStatus status) {
+        caller.runQueued();
+        checks().forEach(check -> check.beforeCommit(false));
+        TransactionContext branch = TransactionContext.current();
+        caller.enlist(new FenceRow(new BranchCall(branch.gid(), branch.branch(), Operation.TRY)));
+        handOver(status);
+    }
 
-@Override
-public void rollback(TransactionStatus status) {
-handOver(status);
-}
+    @Override
+    public void rollback(TransactionStatus status) {
+        handOver(status);
+    }
 
-private void handOver(TransactionStatus status) {
-((SimpleTransactionStatus) status).setCompleted();
-List<TransactionSynchronization> all = new ArrayList<>(ofCaller);
-try {
-checks().forEach(TransactionSynchronization::beforeCompletion);
-} finally {
-TransactionSynchronizationManager.getSynchronizations().stream().filter(callback -> !ofCaller.contains(callback))
-.map(callback -> isCheck(callback) || !isDeciding && ApplicationCallbacks.isListener(callback) ? new Deferred(callback) : callback)
-.forEach(all::add);
-activate(all);
-}
-}
+    private void handOver(TransactionStatus status) {
+        ((SimpleTransactionStatus) status).setCompleted();
+        List<TransactionSynchronization> all = new ArrayList<>(ofCaller);
+        try {
+            checks().forEach(TransactionSynchronization::beforeCompletion);
+        } finally {
+            TransactionSynchronizationManager.getSynchronizations().stream()
+                    .filter(callback -> !ofCaller.contains(callback))
+                    .map(callback -> isCheck(callback) || !isDeciding && ApplicationCallbacks.isListener(callback)
+                            ? new Deferred(callback)
+                            : callback)
+                    .forEach(all::add);
+            activate(all);
+        }
+    }
 
-/** Verifies that the Try survives the rest of the transaction. */
-private final class FenceRow implements LocalTransaction.Member {
+    /** Verifies that the Try survives the rest of the transaction. */
+    private final class FenceRow implements LocalTransaction.Member {
 
-private final BranchCall call;
+        private final BranchCall call;
 
-FenceRow(BranchCall call) {
-this.call = call;
-}
+        FenceRow(BranchCall call) {
+            this.call = call;
+        }
 
-@Override
-public void verify() {
-SQLException cause = null;
-try {
-if (fence.hasRow(call, caller.holder().getConnection())) {
-return;
-}
-} catch (SQLException e) {
-cause = e;
-}
-throw new IllegalStateException("the database has rolled back " + call
-+ ". Do not continue a transaction after an SQL error, and set savepoints through Spring", cause);
-}
+        @Override
+        public void verify() {
+            SQLException cause = null;
+            try {
+                if (fence.hasRow(call, caller.holder().getConnection())) {
+                    return;
+                }
+            } catch (SQLException e) {
+                cause = e;
+            }
+            throw new IllegalStateException("the database has rolled back " + call
+                    + ". Do not continue a transaction after an SQL error, and set savepoints through Spring", cause);
+        }
 
-@Override
-public void ended(Ending ending) {
-// The global transaction is a member of its own.
-}
-}
+        @Override
+        public void ended(Ending ending) {
+            // The global transaction is a member of its own.
+        }
+    }
 
-/** A callback of the Try. After the commit, it is no part of a body that may still be running. */
-private record Deferred(TransactionSynchronization callback) implements TransactionSynchronization {
+    /** A callback of the Try. After the commit, it is no part of a body that may still be running. */
+    private record Deferred(TransactionSynchronization callback) implements TransactionSynchronization {
 
-@Override
-public int getOrder() {
-return callback.getOrder();
-}
+        @Override
+        public int getOrder() {
+            return callback.getOrder();
+        }
 
-@Override
-public void beforeCommit(boolean isReadOnly) {
-if (!isCheck(callback)) {
-callback.beforeCommit(isReadOnly);
-}
-}
+        @Override
+        public void beforeCommit(boolean isReadOnly) {
+            if (!isCheck(callback)) {
+                callback.beforeCommit(isReadOnly);
+            }
+        }
 
-@Override
-public void afterCommit() {
-Scope.runIn(OutsideScope.INSTANCE, callback::afterCommit);
-}
+        @Override
+        public void afterCommit() {
+            Scope.runIn(OutsideScope.INSTANCE, callback::afterCommit);
+        }
 
-@Override
-public void afterCompletion(int status) {
-Scope.runIn(OutsideScope.INSTANCE, () -> callback.afterCompletion(status));
-}
-}
+        @Override
+        public void afterCompletion(int status) {
+            Scope.runIn(OutsideScope.INSTANCE, () -> callback.afterCompletion(status));
+        }
+    }
 }

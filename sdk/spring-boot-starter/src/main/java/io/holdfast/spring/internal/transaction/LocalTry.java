@@ -1,22 +1,22 @@
 package io.holdfast.spring.internal.transaction;
 
-import java.util.Set;
-import io.holdfast.spring.internal.jpa.OpenSessions;
-import io.holdfast.spring.internal.jdbc.ReadingConnection;
-import io.holdfast.fence.internal.routing.RoutingDataSource;
+import io.holdfast.fence.Fence;
+import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.fence.internal.IntentFence;
 import io.holdfast.fence.internal.TransactionalFence;
-import io.holdfast.fence.internal.CallerConnection;
-import io.holdfast.fence.Fence;
+import io.holdfast.fence.internal.routing.RoutingDataSource;
+import io.holdfast.spring.internal.jdbc.ReadingConnection;
+import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.settings.Library;
-import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import java.util.concurrent.Callable;
+import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.sql.SQLException;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 /**
  * A Try in this application whose caller has a database transaction open. It either runs in that transaction, or takes no connection from
  * its pool: callers that each wait for a second connection would deadlock. For the thread of the caller.
@@ -29,7 +29,7 @@ public final class LocalTry {
     private final Map<DataSource, ConnectionHolder> held = new LinkedHashMap<>();
     private @Nullable JoiningTransactions joining;
     private boolean isOnOtherTarget;
-private Set<Object> lockedByCaller = Set.of();
+    private Set<Object> lockedByCaller = Set.of();
 
     private LocalTry(Fence fence) {
         this.fence = fence;
@@ -54,7 +54,8 @@ private Set<Object> lockedByCaller = Set.of();
 
     private <T extends @Nullable Object> T run(Callable<T> work) throws Exception {
         DataSource database = CallerConnection.databaseOf(fence);
-        if (database == null || !isHeld(database) || fence instanceof IntentFence && CallerConnection.canBypass(database)) {
+        if (database == null || !isHeld(database)
+                || fence instanceof IntentFence && CallerConnection.canBypass(database)) {
             return beside(work);
         }
         DatabaseTransaction caller = DatabaseTransaction.current();
@@ -66,12 +67,12 @@ private Set<Object> lockedByCaller = Set.of();
             throw secondConnection("it has a separate transaction under the " + fence.kind() + " fence",
                     "Use the local fence, or a Fence bean with its own pool");
         }
-        
+
         joining = new JoiningTransactions(caller, local);
-return caller.runBranch(() -> {
-lockedByCaller = Library.HIBERNATE.isPresent() ? OpenSessions.lockedEntities() : Set.of();
-return work.call();
-});
+        return caller.runBranch(() -> {
+            lockedByCaller = Library.HIBERNATE.isPresent() ? OpenSessions.lockedEntities() : Set.of();
+            return work.call();
+        });
     }
 
     private boolean isHeld(DataSource database) {
@@ -82,7 +83,8 @@ return work.call();
     private <T extends @Nullable Object> T beside(Callable<T> work) throws Exception {
         Map<Object, Object> substitutes = new LinkedHashMap<>();
         held.forEach((database, holder) -> {
-            ConnectionHolder reading = new ConnectionHolder(new ReadingConnection(holder::getConnection, LocalTry::separateAccess).handle());
+            ConnectionHolder reading = new ConnectionHolder(
+                    new ReadingConnection(holder::getConnection, LocalTry::separateAccess).handle());
             reading.setSynchronizedWithTransaction(true);
             substitutes.put(database, reading);
         });
@@ -119,20 +121,20 @@ return work.call();
     }
 
     /** Whether the Try of this thread shares the transaction and the sessions of its caller. */
-public static boolean isJoining() {
-LocalTry call = CURRENT.get();
-return call != null && call.joining != null && !call.isOnOtherTarget;
-}
+    public static boolean isJoining() {
+        LocalTry call = CURRENT.get();
+        return call != null && call.joining != null && !call.isOnOtherTarget;
+    }
 
-public static boolean isLockedByCaller(Object entity) {
-LocalTry call = CURRENT.get();
-return call != null && call.lockedByCaller.contains(entity);
-}
+    public static boolean isLockedByCaller(Object entity) {
+        LocalTry call = CURRENT.get();
+        return call != null && call.lockedByCaller.contains(entity);
+    }
 
-/** Called before a manager takes a connection. */
+    /** Called before a manager takes a connection. */
     static void requireOtherPool(@Nullable DataSource database) {
         LocalTry call = CURRENT.get();
-        
+
         if (call != null && !call.isOnOtherTarget && database != null && call.isHeld(database)) {
             throw separateAccess();
         }
@@ -144,7 +146,9 @@ return call != null && call.lockedByCaller.contains(entity);
     }
 
     private static IllegalStateException secondConnection(String reason, String advice) {
-        return new IllegalStateException("this Try needs a second connection while its caller holds one, because " + reason
-                + ". Concurrent callers would exhaust the pool. " + advice + ", or remove @Transactional from the caller");
+        return new IllegalStateException(
+                "this Try needs a second connection while its caller holds one, because " + reason
+                        + ". Concurrent callers would exhaust the pool. " + advice
+                        + ", or remove @Transactional from the caller");
     }
 }

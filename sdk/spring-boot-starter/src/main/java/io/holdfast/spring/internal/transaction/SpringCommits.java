@@ -42,10 +42,10 @@ public final class SpringCommits implements Commits {
     }
 
     DataSource database() {
-return database;
-}
+        return database;
+    }
 
-@Override
+    @Override
     public String send(Sender sender) {
         TransactionProgress progress = TransactionProgress.ofCurrentThread();
         if (!TransactionSynchronizationManager.isActualTransactionActive() && RunningListeners.isAfterOutcome()) {

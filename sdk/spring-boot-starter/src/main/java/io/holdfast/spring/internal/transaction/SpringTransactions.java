@@ -120,35 +120,41 @@ public final class SpringTransactions implements Transactions {
     }
 
     @Override
-    
+
     public <T> T run(Duration timeout, Body<T> body) throws Exception {
         DeclaredTransaction declared = DeclaredTransaction.opening();
         declared.requireManagersOn(database);
         DefaultTransactionDefinition definition = definition(declared.attributes(), timeout);
-JoiningTransactions joining = LocalTry.joining();
-if (joining != null) {
-return inCaller(joining, declared, definition, body);
-}
-LocalTry.requireOtherPool(database);
-PlatformTransactionManager chosen = isPrepared
+        JoiningTransactions joining = LocalTry.joining();
+        if (joining != null) {
+            return inCaller(joining, declared, definition, body);
+        }
+        LocalTry.requireOtherPool(database);
+        PlatformTransactionManager chosen = isPrepared
                 ? manager
                 : Objects.requireNonNullElse(declared.manager(), manager);
         definition.setIsolationLevel(isolation.levelFor(declared, chosen, definition));
-        return run(chosen, declared, definition, isolation.isRepeatableRead(definition) ? declared.calledIsolation().watchSnapshot(isolation.canChangeLevel()) : null, body);
-}
+        return run(chosen, declared, definition,
+                isolation.isRepeatableRead(definition)
+                        ? declared.calledIsolation().watchSnapshot(isolation.canChangeLevel())
+                        : null,
+                body);
+    }
 
-private <T> T inCaller(JoiningTransactions joining, DeclaredTransaction declared, DefaultTransactionDefinition definition, Body<T> body) throws Exception {
-definition.setIsolationLevel(joining.admit(declared, isolation));
-try {
-return run(joining, declared, definition, joining, body);
-} catch (Throwable e) {
-joining.failed(e);
-throw e;
-} 
-}
+    private <T> T inCaller(JoiningTransactions joining, DeclaredTransaction declared,
+            DefaultTransactionDefinition definition, Body<T> body) throws Exception {
+        definition.setIsolationLevel(joining.admit(declared, isolation));
+        try {
+            return run(joining, declared, definition, joining, body);
+        } catch (Throwable e) {
+            joining.failed(e);
+            throw e;
+        }
+    }
 
-@SuppressWarnings("try") // the other databases stay closed while the body runs
-private <T> T run(PlatformTransactionManager chosen, DeclaredTransaction declared, TransactionDefinition definition, @Nullable CallObserver ofIsolation, Body<T> body) throws Exception {
+    @SuppressWarnings("try") // the other databases stay closed while the body runs
+    private <T> T run(PlatformTransactionManager chosen, DeclaredTransaction declared, TransactionDefinition definition,
+            @Nullable CallObserver ofIsolation, Body<T> body) throws Exception {
         TransactionStatus transaction = chosen.getTransaction(definition);
         try (OtherDatabases closed = OtherDatabases.closed(database, others(),
                 declared.requiresAtomicity() ? SecondTransaction.REFUSED_IN_OPERATION : second);
@@ -184,10 +190,10 @@ private <T> T run(PlatformTransactionManager chosen, DeclaredTransaction declare
     }
 
     private List<CallObserver> observers(DeclaredTransaction declared, @Nullable CallObserver ofIsolation) {
-return Stream.<@Nullable CallObserver>of(ofIsolation,
-                        declared.isTransactional() ? null : UncommittedTables.register(),
-                        checksLocks ? new ReleasedSessionLocks() : null,
-                        partitions == null ? null : partitions.observer())
+        return Stream.<@Nullable CallObserver>of(ofIsolation,
+                declared.isTransactional() ? null : UncommittedTables.register(),
+                checksLocks ? new ReleasedSessionLocks() : null,
+                partitions == null ? null : partitions.observer())
                 .<CallObserver>flatMap(Stream::ofNullable).toList();
     }
 

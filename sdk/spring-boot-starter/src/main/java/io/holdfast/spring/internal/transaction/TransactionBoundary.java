@@ -1,23 +1,23 @@
 package io.holdfast.spring.internal.transaction;
 
-import org.springframework.util.ReflectionUtils;
-import org.springframework.core.PriorityOrdered;
-import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.aop.ProxyMethodInvocation;
-import org.aopalliance.intercept.MethodInvocation;
-import io.holdfast.spring.internal.listener.TransactionProgress;
-import io.holdfast.client.internal.caller.LocalTransaction.UnknownCommit;
-import io.holdfast.client.internal.caller.LocalTransaction.FollowUp;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.caller.LocalTransaction;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.interceptor.TransactionInterceptor;
-import java.util.concurrent.Semaphore;
+import io.holdfast.client.internal.caller.LocalTransaction.FollowUp;
+import io.holdfast.client.internal.caller.LocalTransaction.UnknownCommit;
+import io.holdfast.spring.internal.listener.TransactionProgress;
 import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
+import java.util.concurrent.Semaphore;
+import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ReflectionUtils;
 /**
  * Spring's interceptor, with a step after the release of the connection, for which Spring has no callback. Callers wait for their Confirms
  * there, because those need connections of the same pool.

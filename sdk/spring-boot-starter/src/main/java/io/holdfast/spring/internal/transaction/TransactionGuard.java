@@ -1,18 +1,17 @@
 package io.holdfast.spring.internal.transaction;
 
-import org.springframework.util.ReflectionUtils;
-import java.lang.reflect.Method;
-import java.util.Optional;
-import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.check.SilentRollbacks;
+import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jpa.HiddenEntities;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
 import io.holdfast.spring.internal.routing.ShardingHints;
 import io.holdfast.spring.internal.settings.Library;
+import java.lang.reflect.Method;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -24,6 +23,7 @@ import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Refuses database transactions whose writes would stay when a global transaction is cancelled, or be repeated by a workflow. It looks at every manager: Spring Boot gives
@@ -35,20 +35,21 @@ public final class TransactionGuard implements BeanPostProcessor {
             && ClassUtils.isPresent(ShardingHints.MANAGER, TransactionGuard.class.getClassLoader());
 
     private static final ClassValue<Optional<Method>> DATA_SOURCE = new ClassValue<>() {
-@Override
-protected Optional<Method> computeValue(Class<?> type) {
-return Optional.ofNullable(ClassUtils.getMethodIfAvailable(type, "getDataSource")).filter(Method::trySetAccessible);
-}
-};
+        @Override
+        protected Optional<Method> computeValue(Class<?> type) {
+            return Optional.ofNullable(ClassUtils.getMethodIfAvailable(type, "getDataSource"))
+                    .filter(Method::trySetAccessible);
+        }
+    };
 
-private final boolean checksWrites;
+    private final boolean checksWrites;
 
-/** @param checksWrites whether {@link BodyWrites} is switched on */
-public TransactionGuard(boolean checksWrites) {
-this.checksWrites = checksWrites;
-}
+    /** @param checksWrites whether {@link BodyWrites} is switched on */
+    public TransactionGuard(boolean checksWrites) {
+        this.checksWrites = checksWrites;
+    }
 
-@Override
+    @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof ConfigurableTransactionManager manager) {
             manager.addListener(new Listener(manager, checksWrites));
@@ -61,13 +62,14 @@ this.checksWrites = checksWrites;
         @Override
         public void beforeBegin(TransactionExecution transaction) {
             if (Library.JDBC.isPresent() && transaction.isNewTransaction()) {
-LocalTry.requireOtherPool(databaseOf(manager));
-}
-if (transaction.isReadOnly()) {
+                LocalTry.requireOtherPool(databaseOf(manager));
+            }
+            if (transaction.isReadOnly()) {
                 return;
             }
             // In a body, the statements of a JDBC or JPA transaction are checked instead.
-StrayWrite stray = CurrentScope.isInBody() && Library.JDBC.isPresent() && DatabaseTransaction.isPossible(manager) ? null : StrayWrite.ofCurrentThread();
+            StrayWrite stray = CurrentScope.isInBody() && Library.JDBC.isPresent()
+                    && DatabaseTransaction.isPossible(manager) ? null : StrayWrite.ofCurrentThread();
             if (stray != null) {
                 throw stray.refusal(nameOf(transaction) + " writes " + stray.explanation()
                         + ". If it only reads, use @Transactional(readOnly = true)");
@@ -94,9 +96,10 @@ StrayWrite stray = CurrentScope.isInBody() && Library.JDBC.isPresent() && Databa
             if (Library.JDBC.isPresent() && failure == null && transaction.isNewTransaction()
                     && !transaction.isReadOnly()) {
                 SeparateTransactions.observe(manager);
-if (transaction instanceof TransactionStatus status && manager instanceof PlatformTransactionManager platform) {
-DatabaseTransaction.begun(platform, status, checksWrites);
-}
+                if (transaction instanceof TransactionStatus status
+                        && manager instanceof PlatformTransactionManager platform) {
+                    DatabaseTransaction.begun(platform, status, checksWrites);
+                }
             } else if (Library.JDBC.isPresent() && failure == null && transaction.isNewTransaction()) {
                 SeparateTransactions.observeReads(manager);
             }
@@ -122,28 +125,28 @@ DatabaseTransaction.begun(platform, status, checksWrites);
             if (!transaction.getTransactionName().isEmpty()) {
                 SilentRollbacks.committed(transaction.getTransactionName());
             }
-if (Library.JDBC.isPresent()) {
-DatabaseTransaction.prepare(transaction);
-}
+            if (Library.JDBC.isPresent()) {
+                DatabaseTransaction.prepare(transaction);
+            }
         }
 
         @Override
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-ended(transaction, failure);
+            ended(transaction, failure);
         }
 
         @Override
         public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-ended(transaction, failure);
+            ended(transaction, failure);
         }
 
         private static void ended(TransactionExecution transaction, @Nullable Throwable failure) {
             if (Library.JPA.isPresent()) {
                 SuspendedSessions.ended(transaction);
             }
-if (Library.JDBC.isPresent()) {
-DatabaseTransaction.requireKnownOutcome(transaction, failure);
-}
+            if (Library.JDBC.isPresent()) {
+                DatabaseTransaction.requireKnownOutcome(transaction, failure);
+            }
         }
 
         @Override
@@ -167,6 +170,6 @@ DatabaseTransaction.requireKnownOutcome(transaction, failure);
     /** The database that a manager opens transactions on; null if it has none. */
     static @Nullable DataSource databaseOf(TransactionManager manager) {
         Method getter = DATA_SOURCE.get(manager.getClass()).orElse(null);
-return getter == null ? null : (DataSource) ReflectionUtils.invokeMethod(getter, manager);
+        return getter == null ? null : (DataSource) ReflectionUtils.invokeMethod(getter, manager);
     }
 }

@@ -1,21 +1,21 @@
 package io.holdfast.spring.internal.transaction;
 
-import io.holdfast.spring.internal.jdbc.BodyWrites;
-import io.holdfast.spring.internal.jdbc.SqlListener;
-import io.holdfast.spring.internal.jdbc.BoundConnections;
-import io.holdfast.fence.internal.workflow.StepProgress;
+import io.holdfast.api.Operation;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.caller.LocalTransaction;
+import io.holdfast.fence.BranchCall;
+import io.holdfast.fence.Dialect;
 import io.holdfast.fence.internal.DialectDetection;
 import io.holdfast.fence.internal.WriteCounter;
-import io.holdfast.fence.Dialect;
-import io.holdfast.fence.BranchCall;
-import io.holdfast.client.TransactionContext;
-import io.holdfast.api.Operation;
-import io.holdfast.client.internal.caller.LocalTransaction;
-import org.springframework.jdbc.datasource.ConnectionHolder;
-import java.util.concurrent.Callable;
-import java.sql.SQLException;
+import io.holdfast.fence.internal.workflow.StepProgress;
+import io.holdfast.spring.internal.jdbc.BodyWrites;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
+import io.holdfast.spring.internal.jdbc.SqlListener;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 /**
  * Applies {@link BodyWrites} to a database transaction that a body or a joined request has begun. The database also counts its writes, which
  * reveals those that the text of the statements does not show. For its thread.
@@ -43,7 +43,8 @@ final class UncheckedWrites implements LocalTransaction.Member {
             // H2 cannot tell a lock from a write.
             return dialect == Dialect.H2
                     ? null
-                    : new WriteCounter(connection, dialect, new BranchCall(TransactionContext.current().gid(), "body", Operation.TRY));
+                    : new WriteCounter(connection, dialect,
+                            new BranchCall(TransactionContext.current().gid(), "body", Operation.TRY));
         } catch (SQLException | RuntimeException unsupported) {
             return null;
         }
@@ -60,7 +61,8 @@ final class UncheckedWrites implements LocalTransaction.Member {
 
     @Override
     public void verify() {
-        if (counter != null && BodyWrites.intendedOnThread() == intendedBefore && counter.progress() == StepProgress.WRITTEN) {
+        if (counter != null && BodyWrites.intendedOnThread() == intendedBefore
+                && counter.progress() == StepProgress.WRITTEN) {
             BodyWrites.checkWrite();
         }
     }

@@ -86,7 +86,8 @@ public final class OutgoingExchanges implements ExchangeFilterFunction {
         }
         AtomicBoolean isAnswered = new AtomicBoolean();
         return next.exchange(ClientRequest.from(request)
-                .headers(headers -> headers.setAll(outgoing.tracedHeaders(name -> headers.getFirst(name) != null))).build())
+                .headers(headers -> headers.setAll(outgoing.tracedHeaders(name -> headers.getFirst(name) != null)))
+                .build())
                 .doOnNext(response -> {
                     isAnswered.set(true);
                     outgoing.answered(response.statusCode().value());

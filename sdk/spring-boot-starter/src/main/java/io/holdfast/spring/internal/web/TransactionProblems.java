@@ -96,7 +96,9 @@ public final class TransactionProblems {
             return (unavailable.rule() == null ? Kind.UNAVAILABLE : Kind.THROTTLED).problem();
         }
         // Without a gid, it reports a programming error: a branch was called outside a transaction.
-        return failure instanceof NoTransactionException missing && !missing.gid().isEmpty() ? Kind.NOT_FOUND.problem() : null;
+        return failure instanceof NoTransactionException missing && !missing.gid().isEmpty()
+                ? Kind.NOT_FOUND.problem()
+                : null;
     }
 
     private static ProblemDetail with(Kind kind, String member, String value) {
