@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.payload;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -125,7 +126,22 @@ final class FieldConstructors extends NopAnnotationIntrospector {
                 : Optional.of(new Match(constructor, fields));
     }
 
-    private static Optional<Match> matchFor(MapperConfig<?> config, AnnotatedMember creator) {
+    /** A constructor with all fields of a JavaBean would replace the initial value of one that the payload lacks. */
+@Override
+public JsonCreator.@Nullable Mode findCreatorAnnotation(MapperConfig<?> config, Annotated member) {
+return config instanceof DeserializationConfig && member.getAnnotated() instanceof Constructor<?> constructor
+&& constructor.getParameterCount() > 0 && !hasAnnotatedNames(constructor) && hasNames(constructor) && match(constructor).isPresent()
+&& isMutableBean(constructor.getDeclaringClass()) ? JsonCreator.Mode.DISABLED : null;
+}
+
+private static boolean isMutableBean(Class<?> type) {
+return MATCHES.get(type).isEmpty() && !declaresItsFormat(type)
+&& Stream.of(type.getDeclaredConstructors()).anyMatch(one -> one.getParameterCount() == 0)
+&& Stream.of(type.getAnnotations()).noneMatch(one -> one.annotationType().getName().equals("kotlin.Metadata"))
+&& PayloadComparison.fields(type).stream().noneMatch(field -> Modifier.isFinal(field.getModifiers()));
+}
+
+private static Optional<Match> matchFor(MapperConfig<?> config, AnnotatedMember creator) {
         return config instanceof DeserializationConfig
                 ? MATCHES.get(creator.getDeclaringClass()).filter(one -> one.constructor().equals(creator.getMember()))
                 : Optional.empty();
@@ -135,7 +151,8 @@ final class FieldConstructors extends NopAnnotationIntrospector {
     public @Nullable PotentialCreator findPreferredCreator(MapperConfig<?> config, AnnotatedClass type,
             List<PotentialCreator> constructors, List<PotentialCreator> factories,
             Optional<PotentialCreator> withoutParameters) {
-        return constructors.stream().filter(one -> matchFor(config, one.creator()).isPresent()).findFirst()
+        
+return constructors.stream().filter(one -> matchFor(config, one.creator()).isPresent()).findFirst()
                 .map(one -> one.overrideMode(JsonCreator.Mode.PROPERTIES)).orElse(null);
     }
 
@@ -152,9 +169,15 @@ final class FieldConstructors extends NopAnnotationIntrospector {
         if (!(member instanceof AnnotatedParameter parameter)) {
             return null;
         }
-        return Optional.ofNullable(findImplicitPropertyName(config, parameter)).map(FieldConstructors::nameOfGetter)
-                .filter(name -> !PayloadComparison.fieldNames(parameter.getDeclaringClass()).contains(name))
-                .map(name -> List.of(PropertyName.construct(name))).orElse(null);
+        return matchFor(config, parameter).map(match -> aliasesOf(match.fields().get(parameter.getIndex())))
+.filter(aliases -> !aliases.isEmpty()).orElse(null);
+}
+
+/** Jackson ignores the annotations of a final field. */
+private static List<PropertyName> aliasesOf(Field field) {
+return Stream.concat(Stream.ofNullable(field.getAnnotation(JsonAlias.class)).flatMap(alias -> Stream.of(alias.value())),
+Stream.of(nameOfGetter(field.getName())).filter(name -> !PayloadComparison.fieldNames(field.getDeclaringClass()).contains(name)))
+.map(PropertyName::construct).toList();
     }
 
     private static String nameOfGetter(String field) {

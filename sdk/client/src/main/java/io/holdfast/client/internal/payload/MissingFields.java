@@ -64,7 +64,7 @@ final class MissingFields {
         List<String> known = PROPERTIES.get(type.getRawClass());
         for (String name : sent.propertyNames()) {
             if (sent.size() > 1 && !known.contains(name)
-                    && known.stream().filter(sent.path(name)::has).count() > known.stream().filter(sent::has).count()
+                    && known.stream().anyMatch(field -> !sent.has(field) && sent.path(name).has(field))
                     && Payloads.ignores(sent, name, type)) {
                 throw new IllegalArgumentException("a payload has the arguments " + sent.propertyNames() + ", but the"
                         + " method takes only a " + type.toCanonical() + ". It was written for a different signature");

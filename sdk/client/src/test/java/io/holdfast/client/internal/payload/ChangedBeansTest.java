@@ -1,0 +1,58 @@
+package io.holdfast.client.internal.payload;
+
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.nio.charset.StandardCharsets;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonAlias;
+/** Classes as Lombok generates them read the payloads of an earlier release. */
+class ChangedBeansTest {
+
+    public static class Line {
+        public int price;
+        public int quantity = 1;
+
+        public Line() {
+        }
+
+        public Line(int price, int quantity) {
+            this.price = price;
+            this.quantity = quantity;
+        }
+    }
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public static final class Fee {
+        @JsonAlias("price")
+        private final int cost;
+
+        public Fee(int cost) {
+            this.cost = cost;
+        }
+
+        public int getCost() {
+            return cost;
+        }
+    }
+
+    private static byte[] json(String text) {
+        return text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void aNewFieldKeepsItsInitialValue() {
+        assertThat(Payloads.read(json("{'price':30}"), Payloads.type(Line.class))).usingRecursiveComparison().isEqualTo(new Line(30, 1));
+    }
+
+    @Test
+    void aFinalFieldIsReadByItsAlias() {
+        assertThat(Payloads.read(json("{'price':30}"), Payloads.type(Fee.class))).usingRecursiveComparison().isEqualTo(new Fee(30));
+    }
+
+    @Test
+    void aParameterThatMovedIntoTheBeanIsRefused() {
+        assertThatThrownBy(() -> MissingFields.requireNotNested(json("{'quantity':2,'line':{'price':30}}"), Payloads.type(Line.class)))
+                .hasMessageContaining("different signature");
+    }
+}
