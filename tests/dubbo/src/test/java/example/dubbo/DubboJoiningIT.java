@@ -1,5 +1,6 @@
 package example.dubbo;
 
+import java.util.concurrent.TimeUnit;
 import static example.dubbo.ScriptedBank.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -397,4 +398,16 @@ class DubboJoiningIT {
             assertThat(paid.join()).isEqualTo("ok");
         });
     }
+
+@Test
+void stageAfterATimeoutJoins() {
+Bank bank = application.bank("dubbo");
+assertJoins(() -> {
+CompletableFuture<String> price = bank.onExecutor(script(released::join));
+CompletableFuture<String> paid = price.thenCompose(any -> bank.onExecutor(pay));
+var unused = price.completeOnTimeout("default", 1, TimeUnit.MILLISECONDS);
+await().atMost(TIMEOUT).until(paid::isDone);
+assertThat(paid.join()).isEqualTo("ok");
+});
+}
 }

@@ -1,6 +1,8 @@
 package io.holdfast.spring.internal.dubbo;
 
-import io.holdfast.client.TransactionContext;
+import org.apache.dubbo.rpc.InvokeMode;
+import org.apache.dubbo.rpc.RpcInvocation;
+import org.apache.dubbo.rpc.FutureContext;
 import io.holdfast.client.internal.caller.Attempt;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.GuardedCall;
@@ -10,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.dubbo.common.URL;
-import org.apache.dubbo.rpc.AppResponse;
 import org.apache.dubbo.rpc.AsyncRpcResult;
 import org.apache.dubbo.rpc.Invocation;
 import org.apache.dubbo.rpc.Invoker;
@@ -54,7 +55,12 @@ final class ConsumerCall {
         if (unsupported != null) {
             throw unsupported.refusal(cluster.getUrl(), invocation);
         }
-        return new ConsumerCall(attempts).guard(invocation, cluster::invoke);
+        Result result = new ConsumerCall(attempts).guard(invocation, cluster::invoke);
+CompletableFuture<Object> returned = FutureContext.getContext().getCompletableFuture();
+if (returned != null) {
+FutureContext.getContext().setFuture(invocation instanceof RpcInvocation call && call.getInvokeMode() == InvokeMode.FUTURE ? JoinedFuture.of(returned) : returned);
+}
+return result;
     }
 
     /** Sends one request to one provider. */
@@ -81,7 +87,7 @@ final class ConsumerCall {
         try {
             Result result = call.apply(invocation);
             rethrowRefusal();
-            completeInTransaction(result);
+            
             result.whenCompleteWithContext((response, error) -> {
                 if (error == null && !response.hasException()) {
                     attempts.end();
@@ -95,21 +101,6 @@ final class ConsumerCall {
             attempts.abandon();
             rethrowRefusal();
             throw e;
-        }
-    }
-
-    /** A stage such as {@code thenCompose} runs on the thread that completes the future, and its calls have to join too. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the caller gets the future that is completed
-    private static void completeInTransaction(Result result) {
-        if (result instanceof AsyncRpcResult async && !async.getResponseFuture().isDone()) {
-            CompletableFuture<AppResponse> received = async.getResponseFuture();
-            CompletableFuture<AppResponse> joined = new CompletableFuture<>();
-            Runnable complete = TransactionContext.propagating(() -> {
-                received.handle((response,
-                        error) -> error == null ? joined.complete(response) : joined.completeExceptionally(error));
-            });
-            received.whenComplete((response, error) -> complete.run());
-            async.setResponseFuture(joined);
         }
     }
 
