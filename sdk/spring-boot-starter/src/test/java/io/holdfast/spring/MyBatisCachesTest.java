@@ -1,5 +1,9 @@
 package io.holdfast.spring;
 
+import java.util.List;
+import org.apache.ibatis.session.ExecutorType;
+import java.util.ArrayList;
+import com.zaxxer.hikari.HikariDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,6 +68,33 @@ class MyBatisCachesTest {
     }
 
     @ParameterizedTest
+@ValueSource(strings = {"local", "intent"})
+void aTrySeesTheQueuedWritesOfItsTransactionalCaller(String fence) throws Exception {
+HikariDataSource database = new HikariDataSource();
+database.setDataSource(Databases.fresh());
+SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+factory.setDataSource(database);
+SqlSessionFactory sessions = Objects.requireNonNull(factory.getObject());
+sessions.getConfiguration().addMapper(StockMapper.class);
+StockMapper mapper = new SqlSessionTemplate(sessions, ExecutorType.BATCH).getMapper(StockMapper.class);
+List<Integer> seen = new ArrayList<>();
+Banks.on(database, TransactionalCallerTest.Shop.class).withPropertyValues("holdfast.branches.stock.fence=" + fence)
+.withBean(SqlSessionFactory.class, () -> sessions).withBean(Warehouse.class, () -> new Warehouse(database) {
+@Override
+public void reserve(String item) {
+seen.add(mapper.free());
+}
+}).run(context -> {
+seen.add(mapper.free());
+context.getBean(TransactionalCallerTest.Shop.class).order(() -> {
+mapper.take();
+context.getBean(Stock.class).reserve("tea");
+});
+assertThat(seen).containsExactly(5, 4);
+});
+}
+
+@ParameterizedTest
     @ValueSource(strings = {"local", "intent"})
     void aCommitThatFailsLeavesNothingInTheCache(String fence) throws Exception {
         DataSource database = Databases.fresh();

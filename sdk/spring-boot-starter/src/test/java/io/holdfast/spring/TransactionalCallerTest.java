@@ -1,5 +1,8 @@
 package io.holdfast.spring;
 
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,7 +67,12 @@ class TransactionalCallerTest {
             code.run();
         }
 
-        @GlobalTransaction
+        @Retryable(maxAttempts = 1)
+public void attempt(Code code) throws Exception {
+code.run();
+}
+
+@GlobalTransaction
         public void global(Code code) throws Exception {
             code.run();
         }
@@ -302,7 +310,32 @@ class TransactionalCallerTest {
         });
     }
 
-    @Test
+    /** Spring Framework 7 puts its retry advice in that position. */
+@Test
+void theOutermostRetryAdviceDoesNotRepeatALostCommit() {
+run(() -> {
+((Advised) shop).addAdvice(0, (MethodInterceptor) call -> {
+try {
+return ((ProxyMethodInvocation) call).invocableClone().proceed();
+} catch (UnknownOutcomeException e) {
+if (!call.getMethod().getName().equals("attempt")) {
+throw e;
+}
+return call.proceed();
+}
+});
+assertThatThrownBy(() -> shop.attempt(() -> shop.order(() -> {
+buy();
+nextCommit.set(connection -> {
+connection.commit();
+throw new SQLException("response lost");
+});
+}))).isInstanceOf(UnknownOutcomeException.class);
+assertThat(state()).startsWith("1 70/");
+});
+}
+
+@Test
     void aHeldTransactionCommitsWithOneCheckoutOnly() {
         run(() -> {
             Holdfast holdfast = context.getBean(Holdfast.class);

@@ -2,7 +2,6 @@ package io.holdfast.spring.internal.instrumentation;
 
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.internal.jdbc.StatementChecks;
-import io.holdfast.spring.internal.transaction.CalledTransactions;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.spring.internal.transaction.LocalTry;
 import java.sql.Statement;
@@ -35,15 +34,14 @@ public final class BodyWritesOfMyBatis implements BeanPostProcessor {
 
         @Override
         public Object plugin(Object target) {
-            return StatementChecks.areNeeded() || LocalTry.isJoining() ? Interceptor.super.plugin(target) : target;
+            return StatementChecks.areNeeded() || LocalTry.isRunning() ? Interceptor.super.plugin(target) : target;
         }
 
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
             String sql = ((StatementHandler) invocation.getTarget()).getBoundSql().getSql();
-            if (LocalTry.isJoining()) {
-                // The session of the caller keeps a connection that the fence does not observe.
-                CalledTransactions.beforeStatement(sql);
+            if (LocalTry.isRunning()) {
+                LocalTry.beforeMapperStatement(configuration.getEnvironment().getDataSource(), sql);
             }
             DataSource database = CurrentScope.isDecidedHere() ? configuration.getEnvironment().getDataSource() : null;
             if (database != null) {

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.fence.internal.IntentFence;
@@ -81,7 +82,11 @@ public final class LocalTry {
 
     /** JDBC queries share the connection of the caller. Any other use of its database is refused. */
     private <T extends @Nullable Object> T beside(Callable<T> work) throws Exception {
-        Map<Object, Object> substitutes = new LinkedHashMap<>();
+        DatabaseTransaction caller = DatabaseTransaction.current();
+if (caller != null) {
+caller.runQueued();
+}
+Map<Object, Object> substitutes = new LinkedHashMap<>(Library.MYBATIS_SPRING.isPresent() ? MyBatisCaches.sessionsOn(this::isHeld) : Map.of());
         held.forEach((database, holder) -> {
             ConnectionHolder reading = new ConnectionHolder(
                     new ReadingConnection(holder::getConnection, LocalTry::separateAccess).handle());
@@ -126,7 +131,20 @@ public final class LocalTry {
         return call != null && call.joining != null && !call.isOnOtherTarget;
     }
 
-    public static boolean isLockedByCaller(Object entity) {
+    public static boolean isRunning() {
+return CURRENT.get() != null;
+}
+
+/** The MyBatis session of the caller keeps a connection that nothing else observes. */
+public static void beforeMapperStatement(DataSource database, String sql) {
+if (isJoining()) {
+CalledTransactions.beforeStatement(sql);
+} else if (SqlText.mayChangeData(sql)) {
+requireOtherPool(database);
+}
+}
+
+public static boolean isLockedByCaller(Object entity) {
         LocalTry call = CURRENT.get();
         return call != null && call.lockedByCaller.contains(entity);
     }
@@ -142,7 +160,7 @@ public final class LocalTry {
 
     private static IllegalStateException separateAccess() {
         return secondConnection("it uses the database of its caller outside the caller's transaction",
-                "Move that work into the caller, or into a branch with the local fence and without REQUIRES_NEW");
+                "Move that work into the caller, or into a branch with the local fence and the caller's transaction manager, without REQUIRES_NEW");
     }
 
     private static IllegalStateException secondConnection(String reason, String advice) {

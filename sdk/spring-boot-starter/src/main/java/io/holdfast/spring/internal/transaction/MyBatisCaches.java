@@ -1,5 +1,9 @@
 package io.holdfast.spring.internal.transaction;
 
+import java.util.function.Predicate;
+import java.util.Map;
+import javax.sql.DataSource;
+import java.util.HashMap;
 import io.holdfast.spring.internal.settings.Library;
 import java.util.HashSet;
 import java.util.Set;
@@ -48,7 +52,14 @@ public final class MyBatisCaches implements TransactionSynchronization {
         }
     }
 
-    private void beforeWrite(MappedStatement statement) {
+    /** The resources with the sessions of this thread on some databases. Only they know which cached results their transaction has outdated. */
+static Map<Object, Object> sessionsOn(Predicate<DataSource> isIncluded) {
+Map<Object, Object> sessions = new HashMap<>(TransactionSynchronizationManager.getResourceMap());
+sessions.keySet().removeIf(key -> !(key instanceof SqlSessionFactory factory && isIncluded.test(factory.getConfiguration().getEnvironment().getDataSource())));
+return sessions;
+}
+
+private void beforeWrite(MappedStatement statement) {
         if (isXa) {
             throw new IllegalStateException(statement.getId()
                     + " has a second-level cache, which MyBatis would update when"
