@@ -1,5 +1,7 @@
 package io.holdfast.spring;
 
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
 import java.util.List;
 import org.apache.ibatis.session.ExecutorType;
 import java.util.ArrayList;
@@ -81,6 +83,7 @@ List<Integer> seen = new ArrayList<>();
 Banks.on(database, TransactionalCallerTest.Shop.class).withPropertyValues("holdfast.branches.stock.fence=" + fence)
 .withBean(SqlSessionFactory.class, () -> sessions).withBean(Warehouse.class, () -> new Warehouse(database) {
 @Override
+@Transactional(propagation = Propagation.SUPPORTS)
 public void reserve(String item) {
 seen.add(mapper.free());
 }

@@ -1,5 +1,9 @@
 package io.holdfast.spring;
 
+import java.util.Map;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
@@ -166,7 +170,7 @@ code.run();
     }
 
     void run(Code test) {
-        Banks.on(pool, Banks.Bank.class, Banks.Till.class, Shop.class, Retries.class)
+        Banks.on(pool, Banks.Bank.class, Banks.Till.class, Shop.class, Retries.class).withConfiguration(AutoConfigurations.of(JoiningAutoConfiguration.class))
                 .withBean(Provider.class, Provider::new)
                 .withBean("jdbc", JdbcTemplate.class, () -> new JdbcTemplate(pool))
                 .withBean("other", JdbcTemplate.class, () -> new JdbcTemplate(database))
@@ -443,7 +447,33 @@ assertThat(state()).startsWith("1 70/");
         });
     }
 
-    static class Announcing extends Banks.Bank {
+    @Test
+void aLazyRouterKeepsTheDatabaseThatTheBodySelects() {
+ThreadLocal<String> key = new ThreadLocal<>();
+DataSource usual = Banks.database();
+AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
+@Override
+protected Object determineCurrentLookupKey() {
+return key.get();
+}
+};
+router.setTargetDataSources(Map.of("a", usual, "b", database));
+router.setDefaultTargetDataSource(usual);
+router.afterPropertiesSet();
+Banks.on(new LazyConnectionDataSourceProxy(router), Shop.class, Banks.Bank.class)
+.withConfiguration(AutoConfigurations.of(RoutingAutoConfiguration.class)).run(started -> {
+started.getBean(Shop.class).order(() -> {
+key.set("b");
+new JdbcTemplate(started.getBean(DataSource.class)).update("insert into orders values (1)");
+key.remove();
+started.getBean(Banks.Money.class).hold(30);
+});
+assertThat(state()).isEqualTo("1 70/0/30 []");
+assertThat(Banks.account(usual)).isEqualTo(Banks.UNTOUCHED);
+});
+}
+
+static class Announcing extends Banks.Bank {
         private final List<String> calls;
 
         Announcing(DataSource db, List<String> calls) {

@@ -140,11 +140,13 @@ public final class GuardedConnection implements InvocationHandler {
         }
     }
 
-    /** Returns a check that throws for a statement that would commit the transaction of this connection. */
-    public static Consumer<String> commitCheck(Connection connection) throws SQLException {
-        Pattern commits = DialectDetection.of(connection) == Dialect.POSTGRESQL ? COMMITS : COMMITS_IMPLICITLY;
-        return sql -> requireNoCommit(commits, sql);
-    }
+    /** @throws IllegalStateException for a statement that would commit the transaction. Only such a statement makes it use the connection */
+public static void requireNoCommit(Connection transaction, String sql) throws SQLException {
+requireNoCommit(COMMITS, sql);
+if (COMMITS_IMPLICITLY.matcher(sql).lookingAt() && DialectDetection.of(transaction) != Dialect.POSTGRESQL) {
+requireNoCommit(COMMITS_IMPLICITLY, sql);
+}
+}
 
     private static void requireNoCommit(Pattern commits, String sql) {
         Matcher keyword = commits.matcher(sql);

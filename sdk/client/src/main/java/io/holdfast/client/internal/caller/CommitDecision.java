@@ -44,12 +44,15 @@ public final class CommitDecision implements LocalTransaction.Member {
     private final Duration wait;
     private final String gid;
 
-    private @Nullable Marked marked;
+    private @Nullable Begun begun;
+private @Nullable Marked marked;
     private @Nullable CommitDecision outer;
     private @Nullable RuntimeException veto;
     private Progress progress = Progress.NOT_OWNED;
 
-    private record Marked(CommitCheck check, DecisionMarker marker, String address, Watchers.Run run) {}
+    private record Begun(CommitCheck check, Watchers.Run run) {}
+
+private record Marked(DecisionMarker marker, String address) {}
 
     private enum Progress {
         /** Another request may own the transaction, so this one must not decide it. */
@@ -77,8 +80,13 @@ public final class CommitDecision implements LocalTransaction.Member {
         veto = new IllegalStateException("the database transaction is rolled back, because transaction " + gid
                 + " could not begin or has not ended");
         transaction.decideBy(local);
-        mark();
-        progress = Progress.IN_BODY;
+        CommitCheck check = usingDatabase(() -> client.surroundings().commitCheck(client));
+local.expectMarker(check);
+begun = new Begun(check, client.watchers().begin(gid, Mode.TCC));
+if (!local.connectsLazily()) {
+marked = usingDatabase(() -> writeMarker(check));
+}
+progress = Progress.IN_BODY;
         try (TraceScope trace = client.tracing().transaction(Tracing.Type.TCC, gid)) {
             transaction.traceFrom(trace.location());
             Throwable failure;
@@ -87,6 +95,9 @@ public final class CommitDecision implements LocalTransaction.Member {
                     throw decidedElsewhere();
                 }
                 T value = body.call();
+if (marked == null) {
+marked = usingDatabase(() -> writeMarker(check));
+}
                 failure = transaction.finish();
                 if (failure == null) {
                     veto = null;
@@ -101,9 +112,9 @@ public final class CommitDecision implements LocalTransaction.Member {
         }
     }
 
-    private void mark() {
-        try {
-            marked = CallerConnection.whileHeld(this::writeMarker);
+    private <T> T usingDatabase(Callable<T> work) {
+try {
+return CallerConnection.whileHeld(work);
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
@@ -111,15 +122,14 @@ public final class CommitDecision implements LocalTransaction.Member {
         }
     }
 
-    private Marked writeMarker() throws SQLException {
-        CommitCheck check = client.surroundings().commitCheck(client);
-        Connection connection = local.connectionFor(check);
+    private Marked writeMarker(CommitCheck check) throws SQLException {
+Connection connection = local.connection();
         String address = check.addressWithin(connection);
         DecisionMarker marker = check.decisionMarker(gid, connection);
         if (!marker.write()) {
             throw decidedElsewhere();
         }
-        return new Marked(check, marker, address, client.watchers().begin(gid, Mode.TCC));
+        return new Marked(marker, address);
     }
 
     private RuntimeException decidedElsewhere() {
@@ -192,7 +202,7 @@ public final class CommitDecision implements LocalTransaction.Member {
             return;
         }
         Marked known = Objects.requireNonNull(marked);
-        known.check().open(gid);
+        Objects.requireNonNull(begun).check().open(gid);
         try {
             transaction.prepare(known.address(), CHECK_AFTER);
             progress = Progress.PREPARED;
@@ -212,14 +222,14 @@ public final class CommitDecision implements LocalTransaction.Member {
         if (equals(COMMITTING.get())) {
             COMMITTING.set(outer);
         }
-        Marked known = marked;
+        Begun known = begun;
         if (known == null) {
             return;
         }
         Outcome<Void> outcome;
         if (ending == Ending.COMMITTED) {
             outcome = new Outcomes.Confirmed<>(gid, Outcomes.nothing(), false);
-        } else if (ending == Ending.ROLLED_BACK || known.marker().exclude()) {
+        } else if (ending == Ending.ROLLED_BACK || Objects.requireNonNull(marked).marker().exclude()) {
             outcome = new Outcomes.Cancelled<>(gid, "its database transaction was rolled back", null);
             transaction.abort(new CancelledException(gid, "its database transaction was rolled back", null));
             transaction.discard();

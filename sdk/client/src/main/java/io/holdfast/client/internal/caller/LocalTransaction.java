@@ -55,12 +55,18 @@ public interface LocalTransaction {
 
     void enlist(Member member);
 
-    /**
-     * Readies the transaction for a marker, and returns its connection.
+    /** Whether its first statement selects the database, so that a marker must not precede the body. */
+boolean connectsLazily();
+
+/** Returns the connection, unless the database is known to have rolled back earlier writes. */
+Connection connection() throws SQLException;
+
+/**
+     * Readies the transaction for a marker, without using its connection.
      *
      * @throws IllegalStateException if it is not on the database of the check
      */
-    Connection connectionFor(CommitCheck check) throws SQLException;
+    void expectMarker(CommitCheck check);
 
     /** Runs after the listeners of the transaction and, if possible, after the release of its connection. */
     void afterwards(FollowUp work);

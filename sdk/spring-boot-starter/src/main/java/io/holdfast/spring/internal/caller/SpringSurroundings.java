@@ -1,7 +1,6 @@
 package io.holdfast.spring.internal.caller;
 
 import io.holdfast.client.TenantSource;
-import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;

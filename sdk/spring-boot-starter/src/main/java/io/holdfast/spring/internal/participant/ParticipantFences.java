@@ -1,7 +1,6 @@
 package io.holdfast.spring.internal.participant;
 
 import io.holdfast.api.internal.Durations;
-import io.holdfast.client.Messages;
 import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.message.CommitCheck;
@@ -33,15 +32,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.apache.ibatis.annotations.Select;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.util.ClassUtils;
 
 /** Finds the fence of each branch: the one that the settings name, or else the one that fits the databases of the application. */

@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.transaction;
 
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;
@@ -52,8 +54,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     private @Nullable UnknownCommit unknown;
     private @Nullable UncheckedWrites writes;
 
-    /** Null until it has a marker. */
-    private @Nullable Consumer<String> requireNoCommit;
+    /** The connection for markers; null until one is expected. */
+private @Nullable Connection deciding;
 
     private enum Phase {
         OPEN, COMMITTING, ENDED
@@ -82,7 +84,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
             DatabaseTransaction transaction = new DatabaseTransaction(manager, status, database, holder);
             TransactionSynchronizationManager.registerSynchronization(transaction);
             if (checksWrites && CurrentScope.isInBody() && isPossible(manager)) {
-                transaction.writes = new UncheckedWrites(holder);
+                transaction.writes = new UncheckedWrites(holder, transaction.connectsLazily());
                 transaction.enlist(transaction.writes);
             }
         }
@@ -115,9 +117,13 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     }
 
     private void beforeStatement(String sql) {
-        if (requireNoCommit != null && phase == Phase.OPEN) {
-            requireNoCommit.accept(sql);
-        }
+        try {
+if (deciding != null && phase == Phase.OPEN) {
+GuardedConnection.requireNoCommit(deciding, sql);
+}
+} catch (SQLException e) {
+throw new UncategorizedSQLException("Cannot determine whether the statement commits", sql, e);
+}
     }
 
     boolean isOn(DataSource source) {
@@ -161,24 +167,39 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     }
 
     @Override
-    public Connection connectionFor(CommitCheck check) throws SQLException {
+    public boolean connectsLazily() {
+try {
+return database.isWrapperFor(LazyConnectionDataSourceProxy.class);
+} catch (SQLException | RuntimeException unsupported) {
+return false;
+}
+}
+
+@Override
+public Connection connection() throws SQLException {
+Connection connection = Objects.requireNonNull(deciding);
+SpringCommits.requireNoLostWrite(connection);
+return connection;
+}
+
+@Override
+public void expectMarker(CommitCheck check) {
         if (!(check.framework() instanceof SpringCommits commits && isOn(commits.database()))) {
             throw new IllegalStateException("the database transaction " + status.getTransactionName()
                     + " cannot decide a"
                     + " global transaction, because it is not on the fence's database. Use the transaction manager of that"
                     + " database, or set holdfast.branches.messages.fence to a fence on the same DataSource");
         }
-        Connection connection = holder.getConnection();
-        SpringCommits.requireNoLostWrite(connection);
-        MyBatisBatches.register();
-        MyBatisCaches.register(false);
-        FailedCommits.arm();
-        if (requireNoCommit == null && !(database instanceof SmartDataSource)) {
-            requireNoCommit = GuardedConnection.commitCheck(connection);
-            holder.requested();
-            BoundConnections.replace(holder, SqlListener.on(connection, this::beforeStatement));
-        }
-        return connection;
+        if (deciding == null) {
+deciding = holder.getConnection();
+MyBatisBatches.register();
+MyBatisCaches.register(false);
+FailedCommits.arm();
+if (!(database instanceof SmartDataSource)) {
+holder.requested();
+BoundConnections.replace(holder, SqlListener.on(deciding, this::beforeStatement));
+}
+}
     }
 
     /** The caller may already have used other databases, through connections that nothing checks. */

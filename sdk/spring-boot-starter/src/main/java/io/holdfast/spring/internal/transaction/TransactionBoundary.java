@@ -1,7 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.api.UnknownOutcomeException;
-import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.caller.LocalTransaction.FollowUp;
 import io.holdfast.client.internal.caller.LocalTransaction.UnknownCommit;
 import io.holdfast.spring.internal.listener.TransactionProgress;

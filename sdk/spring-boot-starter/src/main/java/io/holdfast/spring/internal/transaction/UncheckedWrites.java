@@ -26,10 +26,11 @@ final class UncheckedWrites implements LocalTransaction.Member {
     private final long intendedBefore = BodyWrites.intendedOnThread();
     private @Nullable WriteCounter counter;
 
-    UncheckedWrites(ConnectionHolder holder) {
-        connection = holder.getConnection();
-        checkStatements(holder);
-        counter = count();
+    /** @param connectsLazily whether a query would select the database too early */
+UncheckedWrites(ConnectionHolder holder, boolean connectsLazily) {
+connection = holder.getConnection();
+checkStatements(holder);
+counter = connectsLazily ? null : count();
     }
 
     static void checkStatements(ConnectionHolder holder) {
