@@ -1,6 +1,5 @@
 package example.dubbo;
 
-import java.util.concurrent.TimeUnit;
 import static example.dubbo.ScriptedBank.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -259,13 +258,14 @@ class DubboJoiningIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri", "registry", "injvm"})
-    void cancelledFutureCancelsItsReservation(String protocol) {
-        Bank bank = application.bank(protocol);
-        assertCancelled(() -> {
-            CompletableFuture<String> response = bank.onExecutor(payAndHang);
-            await().atMost(TIMEOUT).until(reserved::isDone);
-            response.cancel(true);
-            released.complete(true);
+    void interruptedWaitForAFutureCancelsItsReservation(String protocol) {
+Bank bank = application.bank(protocol);
+assertCancelled(() -> {
+var unused = reserved.thenRun(Thread.currentThread()::interrupt);
+CompletableFuture<String> response = bank.onExecutor(payAndHang);
+assertThat(Thread.interrupted()).isTrue();
+assertThat(response).isCompletedExceptionally();
+released.complete(true);
         });
     }
 
@@ -390,24 +390,12 @@ class DubboJoiningIT {
     void stageOfAFutureJoins(String protocol) {
         Bank bank = application.bank(protocol);
         assertJoins(() -> {
-            CompletableFuture<Boolean> isChained = new CompletableFuture<>();
-            CompletableFuture<String> paid = bank.onExecutor(script(isChained::join))
-                    .thenCompose(price -> bank.onExecutor(pay));
-            isChained.complete(true);
-            await().atMost(TIMEOUT).until(paid::isDone);
+            CompletableFuture<String> paid = bank.onExecutor(script(() -> {
+})).thenCompose(price -> bank.onExecutor(pay));
+assertThat(paid).isDone();
             assertThat(paid.join()).isEqualTo("ok");
         });
     }
 
-@Test
-void stageAfterATimeoutJoins() {
-Bank bank = application.bank("dubbo");
-assertJoins(() -> {
-CompletableFuture<String> price = bank.onExecutor(script(released::join));
-CompletableFuture<String> paid = price.thenCompose(any -> bank.onExecutor(pay));
-var unused = price.completeOnTimeout("default", 1, TimeUnit.MILLISECONDS);
-await().atMost(TIMEOUT).until(paid::isDone);
-assertThat(paid.join()).isEqualTo("ok");
-});
-}
+
 }

@@ -1,5 +1,10 @@
 package io.holdfast.spring.internal.dubbo;
 
+import io.holdfast.client.TransactionContext;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import org.apache.dubbo.rpc.InvokeMode;
 import org.apache.dubbo.rpc.RpcInvocation;
 import org.apache.dubbo.rpc.FutureContext;
@@ -56,12 +61,33 @@ final class ConsumerCall {
             throw unsupported.refusal(cluster.getUrl(), invocation);
         }
         Result result = new ConsumerCall(attempts).guard(invocation, cluster::invoke);
-CompletableFuture<Object> returned = FutureContext.getContext().getCompletableFuture();
-if (returned != null) {
-FutureContext.getContext().setFuture(invocation instanceof RpcInvocation call && call.getInvokeMode() == InvokeMode.FUTURE ? JoinedFuture.of(returned) : returned);
+if (invocation instanceof RpcInvocation call && call.getInvokeMode() == InvokeMode.FUTURE) {
+awaitResponse(result);
 }
 return result;
-    }
+}
+
+/**
+ * The body gets a completed future. The stages of a pending one would run on a thread without the transaction, and could time out and fall
+ * back while its reservation still counts.
+ */
+private static void awaitResponse(Result result) {
+if (!(result instanceof AsyncRpcResult async) || !CurrentScope.isInBody()) {
+return;
+}
+CompletableFuture<?> response = async.getResponseFuture();
+try {
+Future<?> returned = FutureContext.getContext().getCompletableFuture();
+(returned == null ? response : returned).get(TransactionContext.current().remaining().toNanos(), TimeUnit.NANOSECONDS);
+} catch (ExecutionException reportedByFuture) {
+// The body receives it.
+} catch (InterruptedException | TimeoutException e) {
+response.cancel(false);
+if (e instanceof InterruptedException) {
+Thread.currentThread().interrupt();
+}
+}
+}
 
     /** Sends one request to one provider. */
     static Result send(Invoker<?> provider, Invocation invocation) {
