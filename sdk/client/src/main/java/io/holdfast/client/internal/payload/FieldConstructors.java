@@ -138,7 +138,7 @@ private static boolean isMutableBean(Class<?> type) {
 return MATCHES.get(type).isEmpty() && !declaresItsFormat(type)
 && Stream.of(type.getDeclaredConstructors()).anyMatch(one -> one.getParameterCount() == 0)
 && Stream.of(type.getAnnotations()).noneMatch(one -> one.annotationType().getName().equals("kotlin.Metadata"))
-&& PayloadComparison.fields(type).stream().noneMatch(field -> Modifier.isFinal(field.getModifiers()));
+&& Stream.of(type.getMethods()).anyMatch(method -> method.getName().startsWith("set"));
 }
 
 private static Optional<Match> matchFor(MapperConfig<?> config, AnnotatedMember creator) {

@@ -1,5 +1,7 @@
 package io.holdfast.client.internal.payload;
 
+import java.util.List;
+import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,13 +15,19 @@ class ChangedBeansTest {
         public int price;
         public int quantity = 1;
 
-        public Line() {
+        public final List<String> tags = new ArrayList<>();
+
+public Line() {
         }
 
         public Line(int price, int quantity) {
             this.price = price;
             this.quantity = quantity;
         }
+
+public void setQuantity(int quantity) {
+this.quantity = quantity;
+}
     }
 
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -51,6 +59,11 @@ class ChangedBeansTest {
     }
 
     @Test
+void anAliasThatDoesNotMatchIsRefused() {
+assertThatThrownBy(() -> Payloads.read(json("{'amount':30}"), Payloads.type(Fee.class))).hasMessageContaining("[amount]");
+}
+
+@Test
     void aParameterThatMovedIntoTheBeanIsRefused() {
         assertThatThrownBy(() -> MissingFields.requireNotNested(json("{'quantity':2,'line':{'price':30}}"), Payloads.type(Line.class)))
                 .hasMessageContaining("different signature");
