@@ -386,8 +386,8 @@ released.complete(true);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"dubbo", "tri", "injvm"})
-    void stageOfAFutureJoins(String protocol) {
+    @ValueSource(strings = {"dubbo", "tri", "registry", "injvm"})
+void stageOfAFutureJoins(String protocol) {
         Bank bank = application.bank(protocol);
         assertJoins(() -> {
             CompletableFuture<String> paid = bank.onExecutor(script(() -> {

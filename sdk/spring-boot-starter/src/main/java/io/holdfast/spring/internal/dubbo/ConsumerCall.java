@@ -1,12 +1,11 @@
 package io.holdfast.spring.internal.dubbo;
 
+import org.apache.dubbo.rpc.support.RpcUtils;
 import io.holdfast.client.TransactionContext;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import org.apache.dubbo.rpc.InvokeMode;
-import org.apache.dubbo.rpc.RpcInvocation;
 import org.apache.dubbo.rpc.FutureContext;
 import io.holdfast.client.internal.caller.Attempt;
 import io.holdfast.client.internal.caller.Capture;
@@ -61,7 +60,7 @@ final class ConsumerCall {
             throw unsupported.refusal(cluster.getUrl(), invocation);
         }
         Result result = new ConsumerCall(attempts).guard(invocation, cluster::invoke);
-if (invocation instanceof RpcInvocation call && call.getInvokeMode() == InvokeMode.FUTURE) {
+if (RpcUtils.isReturnTypeFuture(invocation)) {
 awaitResponse(result);
 }
 return result;
