@@ -393,6 +393,8 @@ void stageOfAFutureJoins(String protocol) {
             CompletableFuture<String> paid = bank.onExecutor(script(() -> {
 })).thenCompose(price -> bank.onExecutor(pay));
 assertThat(paid).isDone();
+TransactionContext.independently(() -> assertThat(bank.onExecutor(script(() -> {
+}))).isDone());
             assertThat(paid.join()).isEqualTo("ok");
         });
     }

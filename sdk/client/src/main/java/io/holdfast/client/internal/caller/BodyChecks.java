@@ -43,7 +43,11 @@ public final class BodyChecks {
         return body == null ? null : body.get(type, create);
     }
 
-    private <T extends Check> T get(Class<T> type, Supplier<T> create) {
+    public static boolean isInIndependentBlock() {
+return AROUND_BLOCK.get() != null;
+}
+
+private <T extends Check> T get(Class<T> type, Supplier<T> create) {
         return type.cast(checks.computeIfAbsent(type, missing -> create.get()));
     }
 

@@ -74,10 +74,10 @@ final class FieldConstructors extends NopAnnotationIntrospector {
                     @Override
                     public ValueInstantiator modifyValueInstantiator(DeserializationConfig config,
                             BeanDescription.Supplier type, ValueInstantiator usual) {
-                        return MATCHES.get(type.getBeanClass())
+                        return InitialValues.around(MATCHES.get(type.getBeanClass())
                                 .filter(match -> !hasNames(match.constructor()) && usual.getWithArgsCreator() != null
                                         && match.constructor().equals(usual.getWithArgsCreator().getMember()))
-                                .<ValueInstantiator>map(match -> new OrderCheck(usual, match.fields())).orElse(usual);
+                                .<ValueInstantiator>map(match -> new OrderCheck(usual, match.fields())).orElse(usual), type.getBeanClass());
                     }
                 });
             }
@@ -126,22 +126,7 @@ final class FieldConstructors extends NopAnnotationIntrospector {
                 : Optional.of(new Match(constructor, fields));
     }
 
-    /** A constructor with all fields of a JavaBean would replace the initial value of one that the payload lacks. */
-@Override
-public JsonCreator.@Nullable Mode findCreatorAnnotation(MapperConfig<?> config, Annotated member) {
-return config instanceof DeserializationConfig && member.getAnnotated() instanceof Constructor<?> constructor
-&& constructor.getParameterCount() > 0 && !hasAnnotatedNames(constructor) && hasNames(constructor) && match(constructor).isPresent()
-&& isMutableBean(constructor.getDeclaringClass()) ? JsonCreator.Mode.DISABLED : null;
-}
-
-private static boolean isMutableBean(Class<?> type) {
-return MATCHES.get(type).isEmpty() && !declaresItsFormat(type)
-&& Stream.of(type.getDeclaredConstructors()).anyMatch(one -> one.getParameterCount() == 0)
-&& Stream.of(type.getAnnotations()).noneMatch(one -> one.annotationType().getName().equals("kotlin.Metadata"))
-&& Stream.of(type.getMethods()).anyMatch(method -> method.getName().startsWith("set"));
-}
-
-private static Optional<Match> matchFor(MapperConfig<?> config, AnnotatedMember creator) {
+    private static Optional<Match> matchFor(MapperConfig<?> config, AnnotatedMember creator) {
         return config instanceof DeserializationConfig
                 ? MATCHES.get(creator.getDeclaringClass()).filter(one -> one.constructor().equals(creator.getMember()))
                 : Optional.empty();
@@ -169,7 +154,8 @@ return constructors.stream().filter(one -> matchFor(config, one.creator()).isPre
         if (!(member instanceof AnnotatedParameter parameter)) {
             return null;
         }
-        return matchFor(config, parameter).map(match -> aliasesOf(match.fields().get(parameter.getIndex())))
+        return matchFor(config, parameter).or(() -> parameter.getMember() instanceof Constructor<?> named && hasNames(named) && !named.getDeclaringClass().isRecord() ? match(named) : Optional.empty())
+.map(match -> aliasesOf(match.fields().get(parameter.getIndex())))
 .filter(aliases -> !aliases.isEmpty()).orElse(null);
 }
 

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.payload;
 
+import java.beans.ConstructorProperties;
 import java.util.List;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,8 @@ class ChangedBeansTest {
 public Line() {
         }
 
-        public Line(int price, int quantity) {
+        @ConstructorProperties({"price", "quantity"})
+public Line(int price, int quantity) {
             this.price = price;
             this.quantity = quantity;
         }

@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.dubbo;
 
+import io.holdfast.client.internal.caller.BodyChecks;
+import java.time.Duration;
 import org.apache.dubbo.rpc.support.RpcUtils;
 import io.holdfast.client.TransactionContext;
 import java.util.concurrent.Future;
@@ -31,7 +33,10 @@ final class ConsumerCall {
     /** Holds the call, or the expired request of a thread that has lost its transaction. Attributes are not transmitted. */
     private static final String ATTRIBUTE = ConsumerCall.class.getName();
 
-    private final GuardedCall attempts;
+    /** Dubbo's own timeout usually ends the wait long before. */
+private static final Duration INDEPENDENT_WAIT = Duration.ofMinutes(10);
+
+private final GuardedCall attempts;
     /** Whether a request is in flight or has succeeded. This detects custom clusters that call several providers. */
     private final AtomicBoolean hasLiveRequest = new AtomicBoolean();
     private volatile @Nullable RuntimeException refusal;
@@ -53,15 +58,19 @@ final class ConsumerCall {
             if (expired != null) {
                 invocation.put(ATTRIBUTE, expired);
             }
-            return cluster.invoke(invocation);
+            Result result = cluster.invoke(invocation);
+if (BodyChecks.isInIndependentBlock()) {
+awaitResponse(invocation, result, INDEPENDENT_WAIT);
+}
+return result;
         }
         UnsupportedCall unsupported = UnsupportedCall.ofCluster(cluster.getUrl(), invocation);
         if (unsupported != null) {
             throw unsupported.refusal(cluster.getUrl(), invocation);
         }
         Result result = new ConsumerCall(attempts).guard(invocation, cluster::invoke);
-if (RpcUtils.isReturnTypeFuture(invocation)) {
-awaitResponse(result);
+if (CurrentScope.isInBody()) {
+awaitResponse(invocation, result, TransactionContext.current().remaining());
 }
 return result;
 }
@@ -70,14 +79,14 @@ return result;
  * The body gets a completed future. The stages of a pending one would run on a thread without the transaction, and could time out and fall
  * back while its reservation still counts.
  */
-private static void awaitResponse(Result result) {
-if (!(result instanceof AsyncRpcResult async) || !CurrentScope.isInBody()) {
+private static void awaitResponse(Invocation invocation, Result result, Duration limit) {
+if (!(result instanceof AsyncRpcResult async) || !RpcUtils.isReturnTypeFuture(invocation)) {
 return;
 }
 CompletableFuture<?> response = async.getResponseFuture();
 try {
 Future<?> returned = FutureContext.getContext().getCompletableFuture();
-(returned == null ? response : returned).get(TransactionContext.current().remaining().toNanos(), TimeUnit.NANOSECONDS);
+(returned == null ? response : returned).get(limit.toNanos(), TimeUnit.NANOSECONDS);
 } catch (ExecutionException reportedByFuture) {
 // The body receives it.
 } catch (InterruptedException | TimeoutException e) {
