@@ -259,13 +259,13 @@ class DubboJoiningIT {
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri", "registry", "injvm"})
     void interruptedWaitForAFutureCancelsItsReservation(String protocol) {
-Bank bank = application.bank(protocol);
-assertCancelled(() -> {
-var unused = reserved.thenRun(Thread.currentThread()::interrupt);
-CompletableFuture<String> response = bank.onExecutor(payAndHang);
-assertThat(Thread.interrupted()).isTrue();
-assertThat(response).isCompletedExceptionally();
-released.complete(true);
+        Bank bank = application.bank(protocol);
+        assertCancelled(() -> {
+            var unused = reserved.thenRun(Thread.currentThread()::interrupt);
+            CompletableFuture<String> response = bank.onExecutor(payAndHang);
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(response).isCompletedExceptionally();
+            released.complete(true);
         });
     }
 
@@ -387,17 +387,16 @@ released.complete(true);
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri", "registry", "injvm"})
-void stageOfAFutureJoins(String protocol) {
+    void stageOfAFutureJoins(String protocol) {
         Bank bank = application.bank(protocol);
         assertJoins(() -> {
             CompletableFuture<String> paid = bank.onExecutor(script(() -> {
-})).thenCompose(price -> bank.onExecutor(pay));
-assertThat(paid).isDone();
-TransactionContext.independently(() -> assertThat(bank.onExecutor(script(() -> {
-}))).isDone());
+            })).thenCompose(price -> bank.onExecutor(pay));
+            assertThat(paid).isDone();
+            TransactionContext.independently(() -> assertThat(bank.onExecutor(script(() -> {
+            }))).isDone());
             assertThat(paid.join()).isEqualTo("ok");
         });
     }
-
 
 }

@@ -1,24 +1,22 @@
 package io.holdfast.spring;
 
-import org.springframework.transaction.annotation.Propagation;
-import org.springframework.transaction.annotation.Transactional;
-import java.util.List;
-import org.apache.ibatis.session.ExecutorType;
-import java.util.ArrayList;
-import com.zaxxer.hikari.HikariDataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.client.Holdfast;
 import io.holdfast.spring.internal.instrumentation.MyBatisPlugins;
 import io.holdfast.spring.internal.routing.MappedTables;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.CacheNamespace;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
+import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +26,8 @@ import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.SqlSessionUtils;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -70,34 +70,36 @@ class MyBatisCachesTest {
     }
 
     @ParameterizedTest
-@ValueSource(strings = {"local", "intent"})
-void aTrySeesTheQueuedWritesOfItsTransactionalCaller(String fence) throws Exception {
-HikariDataSource database = new HikariDataSource();
-database.setDataSource(Databases.fresh());
-SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
-factory.setDataSource(database);
-SqlSessionFactory sessions = Objects.requireNonNull(factory.getObject());
-sessions.getConfiguration().addMapper(StockMapper.class);
-StockMapper mapper = new SqlSessionTemplate(sessions, ExecutorType.BATCH).getMapper(StockMapper.class);
-List<Integer> seen = new ArrayList<>();
-Banks.on(database, TransactionalCallerTest.Shop.class).withPropertyValues("holdfast.branches.stock.fence=" + fence)
-.withBean(SqlSessionFactory.class, () -> sessions).withBean(Warehouse.class, () -> new Warehouse(database) {
-@Override
-@Transactional(propagation = Propagation.SUPPORTS)
-public void reserve(String item) {
-seen.add(mapper.free());
-}
-}).run(context -> {
-seen.add(mapper.free());
-context.getBean(TransactionalCallerTest.Shop.class).order(() -> {
-mapper.take();
-context.getBean(Stock.class).reserve("tea");
-});
-assertThat(seen).containsExactly(5, 4);
-});
-}
+    @ValueSource(strings = {"local", "intent"})
+    void aTrySeesTheQueuedWritesOfItsTransactionalCaller(String fence) throws Exception {
+        HikariDataSource database = new HikariDataSource();
+        database.setDataSource(Databases.fresh());
+        SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+        factory.setDataSource(database);
+        SqlSessionFactory sessions = Objects.requireNonNull(factory.getObject());
+        sessions.getConfiguration().addMapper(StockMapper.class);
+        StockMapper mapper = new SqlSessionTemplate(sessions, ExecutorType.BATCH).getMapper(StockMapper.class);
+        List<Integer> seen = new ArrayList<>();
+        Banks.on(database, TransactionalCallerTest.Shop.class)
+                .withPropertyValues("holdfast.branches.stock.fence=" + fence)
+                .withBean(SqlSessionFactory.class, () -> sessions)
+                .withBean(Warehouse.class, () -> new Warehouse(database) {
+                    @Override
+                    @Transactional(propagation = Propagation.SUPPORTS)
+                    public void reserve(String item) {
+                        seen.add(mapper.free());
+                    }
+                }).run(context -> {
+                    seen.add(mapper.free());
+                    context.getBean(TransactionalCallerTest.Shop.class).order(() -> {
+                        mapper.take();
+                        context.getBean(Stock.class).reserve("tea");
+                    });
+                    assertThat(seen).containsExactly(5, 4);
+                });
+    }
 
-@ParameterizedTest
+    @ParameterizedTest
     @ValueSource(strings = {"local", "intent"})
     void aCommitThatFailsLeavesNothingInTheCache(String fence) throws Exception {
         DataSource database = Databases.fresh();

@@ -1,12 +1,5 @@
 package io.holdfast.spring;
 
-import java.util.Map;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
-import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.springframework.aop.ProxyMethodInvocation;
-import org.springframework.aop.framework.Advised;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,18 +22,25 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.Advised;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.retry.annotation.Backoff;
 import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.retry.annotation.Retryable;
@@ -72,11 +72,11 @@ class TransactionalCallerTest {
         }
 
         @Retryable(maxAttempts = 1)
-public void attempt(Code code) throws Exception {
-code.run();
-}
+        public void attempt(Code code) throws Exception {
+            code.run();
+        }
 
-@GlobalTransaction
+        @GlobalTransaction
         public void global(Code code) throws Exception {
             code.run();
         }
@@ -170,7 +170,8 @@ code.run();
     }
 
     void run(Code test) {
-        Banks.on(pool, Banks.Bank.class, Banks.Till.class, Shop.class, Retries.class).withConfiguration(AutoConfigurations.of(JoiningAutoConfiguration.class))
+        Banks.on(pool, Banks.Bank.class, Banks.Till.class, Shop.class, Retries.class)
+                .withConfiguration(AutoConfigurations.of(JoiningAutoConfiguration.class))
                 .withBean(Provider.class, Provider::new)
                 .withBean("jdbc", JdbcTemplate.class, () -> new JdbcTemplate(pool))
                 .withBean("other", JdbcTemplate.class, () -> new JdbcTemplate(database))
@@ -315,31 +316,31 @@ code.run();
     }
 
     /** Spring Framework 7 puts its retry advice in that position. */
-@Test
-void theOutermostRetryAdviceDoesNotRepeatALostCommit() {
-run(() -> {
-((Advised) shop).addAdvice(0, (MethodInterceptor) call -> {
-try {
-return ((ProxyMethodInvocation) call).invocableClone().proceed();
-} catch (UnknownOutcomeException e) {
-if (!call.getMethod().getName().equals("attempt")) {
-throw e;
-}
-return call.proceed();
-}
-});
-assertThatThrownBy(() -> shop.attempt(() -> shop.order(() -> {
-buy();
-nextCommit.set(connection -> {
-connection.commit();
-throw new SQLException("response lost");
-});
-}))).isInstanceOf(UnknownOutcomeException.class);
-assertThat(state()).startsWith("1 70/");
-});
-}
+    @Test
+    void theOutermostRetryAdviceDoesNotRepeatALostCommit() {
+        run(() -> {
+            ((Advised) shop).addAdvice(0, (MethodInterceptor) call -> {
+                try {
+                    return ((ProxyMethodInvocation) call).invocableClone().proceed();
+                } catch (UnknownOutcomeException e) {
+                    if (!call.getMethod().getName().equals("attempt")) {
+                        throw e;
+                    }
+                    return call.proceed();
+                }
+            });
+            assertThatThrownBy(() -> shop.attempt(() -> shop.order(() -> {
+                buy();
+                nextCommit.set(connection -> {
+                    connection.commit();
+                    throw new SQLException("response lost");
+                });
+            }))).isInstanceOf(UnknownOutcomeException.class);
+            assertThat(state()).startsWith("1 70/");
+        });
+    }
 
-@Test
+    @Test
     void aHeldTransactionCommitsWithOneCheckoutOnly() {
         run(() -> {
             Holdfast holdfast = context.getBean(Holdfast.class);
@@ -448,32 +449,39 @@ assertThat(state()).startsWith("1 70/");
     }
 
     @Test
-void aLazyRouterKeepsTheDatabaseThatTheBodySelects() {
-ThreadLocal<String> key = new ThreadLocal<>();
-DataSource usual = Banks.database();
-AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
-@Override
-protected Object determineCurrentLookupKey() {
-return key.get();
-}
-};
-router.setTargetDataSources(Map.of("a", usual, "b", database));
-router.setDefaultTargetDataSource(usual);
-router.afterPropertiesSet();
-Banks.on(new LazyConnectionDataSourceProxy(router), Shop.class, Banks.Bank.class)
-.withConfiguration(AutoConfigurations.of(RoutingAutoConfiguration.class)).run(started -> {
-started.getBean(Shop.class).order(() -> {
-key.set("b");
-new JdbcTemplate(started.getBean(DataSource.class)).update("insert into orders values (1)");
-key.remove();
-started.getBean(Banks.Money.class).hold(30);
-});
-assertThat(state()).isEqualTo("1 70/0/30 []");
-assertThat(Banks.account(usual)).isEqualTo(Banks.UNTOUCHED);
-});
-}
+    void aLazyRouterKeepsTheDatabaseThatTheBodySelects() {
+        ThreadLocal<String> key = new ThreadLocal<>();
+        DataSource usual = Banks.database();
+        AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
+            @Override
+            protected Object determineCurrentLookupKey() {
+                return key.get();
+            }
+        };
+        router.setTargetDataSources(Map.of("a", usual, "b", database));
+        router.setDefaultTargetDataSource(usual);
+        router.afterPropertiesSet();
+        Banks.on(new LazyConnectionDataSourceProxy(router), Shop.class, Banks.Bank.class)
+                .withConfiguration(AutoConfigurations.of(RoutingAutoConfiguration.class)).run(started -> {
+                    started.getBean(Shop.class).order(() -> {
+                        key.set("b");
+                        new JdbcTemplate(started.getBean(DataSource.class)).update("insert into orders values (1)");
+                        key.remove();
+                        started.getBean(Banks.Money.class).hold(30);
+                    });
+                    assertThat(state()).isEqualTo("1 70/0/30 []");
+                    started.getBean(Shop.class).local(() -> {
+                        started.getBean(Shop.class).global(() -> {
+                        });
+                        key.set("b");
+                        new JdbcTemplate(started.getBean(DataSource.class)).update("insert into orders values (2)");
+                    });
+                    assertThat(state()).startsWith("2 ");
+                    assertThat(Banks.account(usual)).isEqualTo(Banks.UNTOUCHED);
+                });
+    }
 
-static class Announcing extends Banks.Bank {
+    static class Announcing extends Banks.Bank {
         private final List<String> calls;
 
         Announcing(DataSource db, List<String> calls) {

@@ -141,12 +141,12 @@ public final class GuardedConnection implements InvocationHandler {
     }
 
     /** @throws IllegalStateException for a statement that would commit the transaction. Only such a statement makes it use the connection */
-public static void requireNoCommit(Connection transaction, String sql) throws SQLException {
-requireNoCommit(COMMITS, sql);
-if (COMMITS_IMPLICITLY.matcher(sql).lookingAt() && DialectDetection.of(transaction) != Dialect.POSTGRESQL) {
-requireNoCommit(COMMITS_IMPLICITLY, sql);
-}
-}
+    public static void requireNoCommit(Connection transaction, String sql) throws SQLException {
+        requireNoCommit(COMMITS, sql);
+        if (COMMITS_IMPLICITLY.matcher(sql).lookingAt() && DialectDetection.of(transaction) != Dialect.POSTGRESQL) {
+            requireNoCommit(COMMITS_IMPLICITLY, sql);
+        }
+    }
 
     private static void requireNoCommit(Pattern commits, String sql) {
         Matcher keyword = commits.matcher(sql);

@@ -44,10 +44,10 @@ public final class BodyChecks {
     }
 
     public static boolean isInIndependentBlock() {
-return AROUND_BLOCK.get() != null;
-}
+        return AROUND_BLOCK.get() != null;
+    }
 
-private <T extends Check> T get(Class<T> type, Supplier<T> create) {
+    private <T extends Check> T get(Class<T> type, Supplier<T> create) {
         return type.cast(checks.computeIfAbsent(type, missing -> create.get()));
     }
 

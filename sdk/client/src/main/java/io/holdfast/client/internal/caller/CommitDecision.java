@@ -45,14 +45,14 @@ public final class CommitDecision implements LocalTransaction.Member {
     private final String gid;
 
     private @Nullable Begun begun;
-private @Nullable Marked marked;
+    private @Nullable Marked marked;
     private @Nullable CommitDecision outer;
     private @Nullable RuntimeException veto;
     private Progress progress = Progress.NOT_OWNED;
 
     private record Begun(CommitCheck check, Watchers.Run run) {}
 
-private record Marked(DecisionMarker marker, String address) {}
+    private record Marked(DecisionMarker marker, String address) {}
 
     private enum Progress {
         /** Another request may own the transaction, so this one must not decide it. */
@@ -81,12 +81,12 @@ private record Marked(DecisionMarker marker, String address) {}
                 + " could not begin or has not ended");
         transaction.decideBy(local);
         CommitCheck check = usingDatabase(() -> client.surroundings().commitCheck(client));
-local.expectMarker(check);
-begun = new Begun(check, client.watchers().begin(gid, Mode.TCC));
-if (!local.connectsLazily()) {
-marked = usingDatabase(() -> writeMarker(check));
-}
-progress = Progress.IN_BODY;
+        local.expectMarker(check);
+        begun = new Begun(check, client.watchers().begin(gid, Mode.TCC));
+        if (!local.connectsLazily()) {
+            marked = usingDatabase(() -> writeMarker(check));
+        }
+        progress = Progress.IN_BODY;
         try (TraceScope trace = client.tracing().transaction(Tracing.Type.TCC, gid)) {
             transaction.traceFrom(trace.location());
             Throwable failure;
@@ -95,9 +95,7 @@ progress = Progress.IN_BODY;
                     throw decidedElsewhere();
                 }
                 T value = body.call();
-if (marked == null) {
-marked = usingDatabase(() -> writeMarker(check));
-}
+
                 failure = transaction.finish();
                 if (failure == null) {
                     veto = null;
@@ -113,8 +111,8 @@ marked = usingDatabase(() -> writeMarker(check));
     }
 
     private <T> T usingDatabase(Callable<T> work) {
-try {
-return CallerConnection.whileHeld(work);
+        try {
+            return CallerConnection.whileHeld(work);
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
@@ -123,7 +121,7 @@ return CallerConnection.whileHeld(work);
     }
 
     private Marked writeMarker(CommitCheck check) throws SQLException {
-Connection connection = local.connection();
+        Connection connection = local.connection();
         String address = check.addressWithin(connection);
         DecisionMarker marker = check.decisionMarker(gid, connection);
         if (!marker.write()) {
@@ -182,6 +180,9 @@ Connection connection = local.connection();
     public void verify() {
         if (veto != null) {
             throw veto;
+        }
+        if (marked == null) {
+            marked = usingDatabase(() -> writeMarker(Objects.requireNonNull(begun).check()));
         }
         SQLException failure = null;
         try {

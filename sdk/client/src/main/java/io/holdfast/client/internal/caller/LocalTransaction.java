@@ -56,12 +56,12 @@ public interface LocalTransaction {
     void enlist(Member member);
 
     /** Whether its first statement selects the database, so that a marker must not precede the body. */
-boolean connectsLazily();
+    boolean connectsLazily();
 
-/** Returns the connection, unless the database is known to have rolled back earlier writes. */
-Connection connection() throws SQLException;
+    /** Returns the connection, unless the database is known to have rolled back earlier writes. */
+    Connection connection() throws SQLException;
 
-/**
+    /**
      * Readies the transaction for a marker, without using its connection.
      *
      * @throws IllegalStateException if it is not on the database of the check

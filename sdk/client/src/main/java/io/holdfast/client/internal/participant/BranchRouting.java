@@ -226,10 +226,10 @@ public final class BranchRouting {
                             + ", so this call would reach the default one. Implement TenantSource.callAs");
                 }
             }
-String ofCaller = routes.ofCaller();
-if (ofCaller != null) {
-return ofCaller;
-}
+            String ofCaller = routes.ofCaller();
+            if (ofCaller != null) {
+                return ofCaller;
+            }
         }
         return routes.required();
     }

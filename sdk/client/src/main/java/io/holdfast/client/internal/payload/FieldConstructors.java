@@ -77,7 +77,8 @@ final class FieldConstructors extends NopAnnotationIntrospector {
                         return InitialValues.around(MATCHES.get(type.getBeanClass())
                                 .filter(match -> !hasNames(match.constructor()) && usual.getWithArgsCreator() != null
                                         && match.constructor().equals(usual.getWithArgsCreator().getMember()))
-                                .<ValueInstantiator>map(match -> new OrderCheck(usual, match.fields())).orElse(usual), type.getBeanClass());
+                                .<ValueInstantiator>map(match -> new OrderCheck(usual, match.fields())).orElse(usual),
+                                type.getBeanClass());
                     }
                 });
             }
@@ -136,8 +137,8 @@ final class FieldConstructors extends NopAnnotationIntrospector {
     public @Nullable PotentialCreator findPreferredCreator(MapperConfig<?> config, AnnotatedClass type,
             List<PotentialCreator> constructors, List<PotentialCreator> factories,
             Optional<PotentialCreator> withoutParameters) {
-        
-return constructors.stream().filter(one -> matchFor(config, one.creator()).isPresent()).findFirst()
+
+        return constructors.stream().filter(one -> matchFor(config, one.creator()).isPresent()).findFirst()
                 .map(one -> one.overrideMode(JsonCreator.Mode.PROPERTIES)).orElse(null);
     }
 
@@ -154,16 +155,20 @@ return constructors.stream().filter(one -> matchFor(config, one.creator()).isPre
         if (!(member instanceof AnnotatedParameter parameter)) {
             return null;
         }
-        return matchFor(config, parameter).or(() -> parameter.getMember() instanceof Constructor<?> named && hasNames(named) && !named.getDeclaringClass().isRecord() ? match(named) : Optional.empty())
-.map(match -> aliasesOf(match.fields().get(parameter.getIndex())))
-.filter(aliases -> !aliases.isEmpty()).orElse(null);
-}
+        return matchFor(config, parameter)
+                .or(() -> parameter.getMember() instanceof Constructor<?> named && hasNames(named)
+                        && !named.getDeclaringClass().isRecord() ? match(named) : Optional.empty())
+                .map(match -> aliasesOf(match.fields().get(parameter.getIndex())))
+                .filter(aliases -> !aliases.isEmpty()).orElse(null);
+    }
 
-/** Jackson ignores the annotations of a final field. */
-private static List<PropertyName> aliasesOf(Field field) {
-return Stream.concat(Stream.ofNullable(field.getAnnotation(JsonAlias.class)).flatMap(alias -> Stream.of(alias.value())),
-Stream.of(nameOfGetter(field.getName())).filter(name -> !PayloadComparison.fieldNames(field.getDeclaringClass()).contains(name)))
-.map(PropertyName::construct).toList();
+    /** Jackson ignores the annotations of a final field. */
+    private static List<PropertyName> aliasesOf(Field field) {
+        return Stream.concat(
+                Stream.ofNullable(field.getAnnotation(JsonAlias.class)).flatMap(alias -> Stream.of(alias.value())),
+                Stream.of(nameOfGetter(field.getName()))
+                        .filter(name -> !PayloadComparison.fieldNames(field.getDeclaringClass()).contains(name)))
+                .map(PropertyName::construct).toList();
     }
 
     private static String nameOfGetter(String field) {

@@ -1,16 +1,16 @@
 package io.holdfast.client.internal.payload;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.Constructor;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.deser.SettableBeanProperty;
-import tools.jackson.databind.BeanDescription;
-import tools.jackson.databind.deser.bean.PropertyValueBuffer;
-import tools.jackson.databind.DeserializationContext;
-import tools.jackson.databind.deser.ValueInstantiator;
-import java.util.stream.Stream;
-import java.util.Optional;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.PropertyValueBuffer;
 /** Gives a field that a payload lacks the value that the no-argument constructor gives it, if Jackson uses another constructor. */
 final class InitialValues extends ValueInstantiator.Delegating {
 
@@ -24,10 +24,12 @@ final class InitialValues extends ValueInstantiator.Delegating {
     /** Kotlin has defaults of its own. */
     static ValueInstantiator around(ValueInstantiator usual, Class<?> type) {
         if (!usual.canCreateFromObjectWith() || type.isRecord()
-                || Stream.of(type.getAnnotations()).anyMatch(one -> one.annotationType().getName().equals("kotlin.Metadata"))) {
+                || Stream.of(type.getAnnotations())
+                        .anyMatch(one -> one.annotationType().getName().equals("kotlin.Metadata"))) {
             return usual;
         }
-        return Stream.of(type.getDeclaredConstructors()).filter(one -> one.getParameterCount() == 0 && one.trySetAccessible())
+        return Stream.of(type.getDeclaredConstructors())
+                .filter(one -> one.getParameterCount() == 0 && one.trySetAccessible())
                 .findFirst().<ValueInstantiator>map(one -> new InitialValues(usual, one)).orElse(usual);
     }
 
@@ -37,7 +39,8 @@ final class InitialValues extends ValueInstantiator.Delegating {
     }
 
     @Override
-    public Object createFromObjectWith(DeserializationContext context, SettableBeanProperty[] properties, PropertyValueBuffer buffer) {
+    public Object createFromObjectWith(DeserializationContext context, SettableBeanProperty[] properties,
+            PropertyValueBuffer buffer) {
         for (SettableBeanProperty property : properties) {
             if (!buffer.hasParameter(property) && !property.isRequired()) {
                 fieldOf(property).map(this::initialValue).ifPresent(value -> buffer.assignParameter(property, value));
@@ -52,7 +55,8 @@ final class InitialValues extends ValueInstantiator.Delegating {
                 : property.getName();
         return PayloadComparison.fields(withoutArguments.getDeclaringClass()).stream()
                 .filter(field -> field.getName().equals(parameter) || field.getName().equals(property.getName()))
-                .filter(field -> field.getType() == property.getType().getRawClass() && field.trySetAccessible()).findFirst();
+                .filter(field -> field.getType() == property.getType().getRawClass() && field.trySetAccessible())
+                .findFirst();
     }
 
     private @Nullable Object initialValue(Field field) {

@@ -1,11 +1,5 @@
 package io.holdfast.client.internal.payload;
 
-import tools.jackson.databind.BeanDescription;
-import tools.jackson.databind.module.SimpleModule;
-import tools.jackson.databind.DeserializationConfig;
-import tools.jackson.databind.JacksonModule;
-import tools.jackson.databind.deser.BeanDeserializerBuilder;
-import tools.jackson.databind.deser.ValueDeserializerModifier;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import java.time.Duration;
 import java.util.List;
@@ -17,13 +11,19 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JacksonModule;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -63,21 +63,23 @@ final class MissingFields {
     }
 
     /** Overrides {@code ignoreUnknown} in a class with a renamed field, where it would hide an alias that does not match. */
-static JacksonModule verifyingAliases() {
-return new SimpleModule(MissingFields.class.getName()).setDeserializerModifier(new ValueDeserializerModifier() {
-private static final long serialVersionUID = 1L;
+    static JacksonModule verifyingAliases() {
+        return new SimpleModule(MissingFields.class.getName()).setDeserializerModifier(new ValueDeserializerModifier() {
+            private static final long serialVersionUID = 1L;
 
-@Override
-public BeanDeserializerBuilder updateBuilder(DeserializationConfig config, BeanDescription.Supplier type, BeanDeserializerBuilder builder) {
-if (PayloadComparison.fields(type.getBeanClass()).stream().anyMatch(field -> field.isAnnotationPresent(JsonAlias.class))) {
-builder.setIgnoreUnknownProperties(false);
-}
-return builder;
-}
-});
-}
+            @Override
+            public BeanDeserializerBuilder updateBuilder(DeserializationConfig config, BeanDescription.Supplier type,
+                    BeanDeserializerBuilder builder) {
+                if (PayloadComparison.fields(type.getBeanClass()).stream()
+                        .anyMatch(field -> field.isAnnotationPresent(JsonAlias.class))) {
+                    builder.setIgnoreUnknownProperties(false);
+                }
+                return builder;
+            }
+        });
+    }
 
-/** A release whose method has further parameters sends the value inside an object, which would be read as an almost empty value. */
+    /** A release whose method has further parameters sends the value inside an object, which would be read as an almost empty value. */
     static void requireNotNested(byte[] payload, JavaType type) {
         if (type.isContainerType() || IntStream.range(0, payload.length).filter(i -> payload[i] == '{').count() < 2) {
             return;
@@ -173,7 +175,8 @@ return builder;
     private static IllegalArgumentException renamed(String unknown, String missing, JavaType type) {
         return new IllegalArgumentException("a payload has the unknown field " + unknown + " and lacks the"
                 + " field " + missing + " of " + type.toCanonical() + ". If the field was renamed in"
-                + " another release, add @JsonAlias(\"" + unknown + "\") to it, or to its constructor parameter. Otherwise declare @JsonIgnoreProperties(\"" + unknown
+                + " another release, add @JsonAlias(\"" + unknown
+                + "\") to it, or to its constructor parameter. Otherwise declare @JsonIgnoreProperties(\"" + unknown
                 + "\")");
     }
 

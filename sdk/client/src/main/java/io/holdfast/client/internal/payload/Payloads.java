@@ -65,7 +65,8 @@ public final class Payloads {
             .build();
 
     private static final JsonMapper STRICT_JSON = EXACT_JSON.rebuild()
-            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).addModule(MissingFields.verifyingAliases()).build();
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).addModule(MissingFields.verifyingAliases())
+            .build();
 
     /** Ignores {@code @JsonInclude}, which can turn an empty value into null or a default. */
     private static final JsonMapper COMPLETE_JSON = JSON.rebuild()

@@ -1,14 +1,15 @@
 package io.holdfast.client.internal.payload;
 
-import java.beans.ConstructorProperties;
-import java.util.List;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.nio.charset.StandardCharsets;
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import java.beans.ConstructorProperties;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 /** Classes as Lombok generates them read the payloads of an earlier release. */
 class ChangedBeansTest {
 
@@ -18,18 +19,18 @@ class ChangedBeansTest {
 
         public final List<String> tags = new ArrayList<>();
 
-public Line() {
+        public Line() {
         }
 
         @ConstructorProperties({"price", "quantity"})
-public Line(int price, int quantity) {
+        public Line(int price, int quantity) {
             this.price = price;
             this.quantity = quantity;
         }
 
-public void setQuantity(int quantity) {
-this.quantity = quantity;
-}
+        public void setQuantity(int quantity) {
+            this.quantity = quantity;
+        }
     }
 
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -52,22 +53,26 @@ this.quantity = quantity;
 
     @Test
     void aNewFieldKeepsItsInitialValue() {
-        assertThat(Payloads.read(json("{'price':30}"), Payloads.type(Line.class))).usingRecursiveComparison().isEqualTo(new Line(30, 1));
+        assertThat(Payloads.read(json("{'price':30}"), Payloads.type(Line.class))).usingRecursiveComparison()
+                .isEqualTo(new Line(30, 1));
     }
 
     @Test
     void aFinalFieldIsReadByItsAlias() {
-        assertThat(Payloads.read(json("{'price':30}"), Payloads.type(Fee.class))).usingRecursiveComparison().isEqualTo(new Fee(30));
+        assertThat(Payloads.read(json("{'price':30}"), Payloads.type(Fee.class))).usingRecursiveComparison()
+                .isEqualTo(new Fee(30));
     }
 
     @Test
-void anAliasThatDoesNotMatchIsRefused() {
-assertThatThrownBy(() -> Payloads.read(json("{'amount':30}"), Payloads.type(Fee.class))).hasMessageContaining("[amount]");
-}
+    void anAliasThatDoesNotMatchIsRefused() {
+        assertThatThrownBy(() -> Payloads.read(json("{'amount':30}"), Payloads.type(Fee.class)))
+                .hasMessageContaining("[amount]");
+    }
 
-@Test
+    @Test
     void aParameterThatMovedIntoTheBeanIsRefused() {
-        assertThatThrownBy(() -> MissingFields.requireNotNested(json("{'quantity':2,'line':{'price':30}}"), Payloads.type(Line.class)))
+        assertThatThrownBy(() -> MissingFields.requireNotNested(json("{'quantity':2,'line':{'price':30}}"),
+                Payloads.type(Line.class)))
                 .hasMessageContaining("different signature");
     }
 }

@@ -1,10 +1,10 @@
 package io.holdfast.fence.internal.routing;
 
-import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Dialect;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.Transactions;
+import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.fence.internal.CleanThread;
 import io.holdfast.fence.internal.DialectDetection;
 import io.holdfast.fence.internal.FenceDatabase;
@@ -150,12 +150,12 @@ public final class Routes {
     }
 
     /** The route of the transaction in which a caller runs the Try of this thread; null if there is none. */
-public @Nullable String ofCaller() throws SQLException {
-Connection open = CallerConnection.isHeld() ? transactions.currentConnection() : null;
-return open == null ? null : routeOf(open);
-}
+    public @Nullable String ofCaller() throws SQLException {
+        Connection open = CallerConnection.isHeld() ? transactions.currentConnection() : null;
+        return open == null ? null : routeOf(open);
+    }
 
-/** The route of the database on which a transaction is open. It may differ from {@link #current}. */
+    /** The route of the database on which a transaction is open. It may differ from {@link #current}. */
     public String routeOf(Connection transaction) throws SQLException {
         Location location = Location.of(transaction);
         String route = router == null ? routeAt(location, transaction) : routeOfTargetAt(location, router);

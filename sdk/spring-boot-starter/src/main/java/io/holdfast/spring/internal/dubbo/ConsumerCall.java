@@ -1,28 +1,28 @@
 package io.holdfast.spring.internal.dubbo;
 
-import io.holdfast.client.internal.caller.BodyChecks;
-import java.time.Duration;
-import org.apache.dubbo.rpc.support.RpcUtils;
 import io.holdfast.client.TransactionContext;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import org.apache.dubbo.rpc.FutureContext;
 import io.holdfast.client.internal.caller.Attempt;
+import io.holdfast.client.internal.caller.BodyChecks;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.GuardedCall;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.dubbo.common.URL;
 import org.apache.dubbo.rpc.AsyncRpcResult;
+import org.apache.dubbo.rpc.FutureContext;
 import org.apache.dubbo.rpc.Invocation;
 import org.apache.dubbo.rpc.Invoker;
 import org.apache.dubbo.rpc.Result;
 import org.apache.dubbo.rpc.RpcException;
+import org.apache.dubbo.rpc.support.RpcUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +34,9 @@ final class ConsumerCall {
     private static final String ATTRIBUTE = ConsumerCall.class.getName();
 
     /** Dubbo's own timeout usually ends the wait long before. */
-private static final Duration INDEPENDENT_WAIT = Duration.ofMinutes(10);
+    private static final Duration INDEPENDENT_WAIT = Duration.ofMinutes(10);
 
-private final GuardedCall attempts;
+    private final GuardedCall attempts;
     /** Whether a request is in flight or has succeeded. This detects custom clusters that call several providers. */
     private final AtomicBoolean hasLiveRequest = new AtomicBoolean();
     private volatile @Nullable RuntimeException refusal;
@@ -59,43 +59,43 @@ private final GuardedCall attempts;
                 invocation.put(ATTRIBUTE, expired);
             }
             Result result = cluster.invoke(invocation);
-if (BodyChecks.isInIndependentBlock()) {
-awaitResponse(invocation, result, INDEPENDENT_WAIT);
-}
-return result;
+            if (BodyChecks.isInIndependentBlock()) {
+                awaitResponse(invocation, result, INDEPENDENT_WAIT);
+            }
+            return result;
         }
         UnsupportedCall unsupported = UnsupportedCall.ofCluster(cluster.getUrl(), invocation);
         if (unsupported != null) {
             throw unsupported.refusal(cluster.getUrl(), invocation);
         }
         Result result = new ConsumerCall(attempts).guard(invocation, cluster::invoke);
-if (CurrentScope.isInBody()) {
-awaitResponse(invocation, result, TransactionContext.current().remaining());
-}
-return result;
-}
+        if (CurrentScope.isInBody()) {
+            awaitResponse(invocation, result, TransactionContext.current().remaining());
+        }
+        return result;
+    }
 
-/**
- * The body gets a completed future. The stages of a pending one would run on a thread without the transaction, and could time out and fall
- * back while its reservation still counts.
- */
-private static void awaitResponse(Invocation invocation, Result result, Duration limit) {
-if (!(result instanceof AsyncRpcResult async) || !RpcUtils.isReturnTypeFuture(invocation)) {
-return;
-}
-CompletableFuture<?> response = async.getResponseFuture();
-try {
-Future<?> returned = FutureContext.getContext().getCompletableFuture();
-(returned == null ? response : returned).get(limit.toNanos(), TimeUnit.NANOSECONDS);
-} catch (ExecutionException reportedByFuture) {
-// The body receives it.
-} catch (InterruptedException | TimeoutException e) {
-response.cancel(false);
-if (e instanceof InterruptedException) {
-Thread.currentThread().interrupt();
-}
-}
-}
+    /**
+     * The body gets a completed future. The stages of a pending one would run on a thread without the transaction, and could time out and fall
+     * back while its reservation still counts.
+     */
+    private static void awaitResponse(Invocation invocation, Result result, Duration limit) {
+        if (!(result instanceof AsyncRpcResult async) || !RpcUtils.isReturnTypeFuture(invocation)) {
+            return;
+        }
+        CompletableFuture<?> response = async.getResponseFuture();
+        try {
+            Future<?> returned = FutureContext.getContext().getCompletableFuture();
+            (returned == null ? response : returned).get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException reportedByFuture) {
+            // The body receives it.
+        } catch (InterruptedException | TimeoutException e) {
+            response.cancel(false);
+            if (e instanceof InterruptedException) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
 
     /** Sends one request to one provider. */
     static Result send(Invoker<?> provider, Invocation invocation) {
@@ -121,7 +121,7 @@ Thread.currentThread().interrupt();
         try {
             Result result = call.apply(invocation);
             rethrowRefusal();
-            
+
             result.whenCompleteWithContext((response, error) -> {
                 if (error == null && !response.hasException()) {
                     attempts.end();

@@ -92,8 +92,9 @@ public final class JoinedRetries extends AbstractBeanFactoryAwareAdvisingPostPro
         }
         if (guarded == null) {
             // GlobalTransactions resolves the previous attempt of its own method, and has its value.
-// The advice of Spring Framework runs outside this one, so an earlier attempt may have left its state.
-if (!(shared.getUserAttribute(ATTRIBUTE) instanceof RetriedCall) && !AnnotatedElementUtils.hasAnnotation(implementation(invocation), GlobalTransaction.class)) {
+            // The advice of Spring Framework runs outside this one, so an earlier attempt may have left its state.
+            if (!(shared.getUserAttribute(ATTRIBUTE) instanceof RetriedCall)
+                    && !AnnotatedElementUtils.hasAnnotation(implementation(invocation), GlobalTransaction.class)) {
                 shared.setUserAttribute(ATTRIBUTE, new RetriedCall());
             }
             return invocation.proceed();

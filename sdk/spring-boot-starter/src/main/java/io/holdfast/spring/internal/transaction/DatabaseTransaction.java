@@ -1,7 +1,5 @@
 package io.holdfast.spring.internal.transaction;
 
-import org.springframework.jdbc.UncategorizedSQLException;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;
@@ -20,7 +18,9 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SmartDataSource;
 import org.springframework.transaction.NoTransactionException;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -55,7 +55,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     private @Nullable UncheckedWrites writes;
 
     /** The connection for markers; null until one is expected. */
-private @Nullable Connection deciding;
+    private @Nullable Connection deciding;
 
     private enum Phase {
         OPEN, COMMITTING, ENDED
@@ -118,12 +118,12 @@ private @Nullable Connection deciding;
 
     private void beforeStatement(String sql) {
         try {
-if (deciding != null && phase == Phase.OPEN) {
-GuardedConnection.requireNoCommit(deciding, sql);
-}
-} catch (SQLException e) {
-throw new UncategorizedSQLException("Cannot determine whether the statement commits", sql, e);
-}
+            if (deciding != null && phase == Phase.OPEN) {
+                GuardedConnection.requireNoCommit(deciding, sql);
+            }
+        } catch (SQLException e) {
+            throw new UncategorizedSQLException("Cannot determine whether the statement commits", sql, e);
+        }
     }
 
     boolean isOn(DataSource source) {
@@ -168,22 +168,22 @@ throw new UncategorizedSQLException("Cannot determine whether the statement comm
 
     @Override
     public boolean connectsLazily() {
-try {
-return database.isWrapperFor(LazyConnectionDataSourceProxy.class);
-} catch (SQLException | RuntimeException unsupported) {
-return false;
-}
-}
+        try {
+            return database.isWrapperFor(LazyConnectionDataSourceProxy.class);
+        } catch (SQLException | RuntimeException unsupported) {
+            return false;
+        }
+    }
 
-@Override
-public Connection connection() throws SQLException {
-Connection connection = Objects.requireNonNull(deciding);
-SpringCommits.requireNoLostWrite(connection);
-return connection;
-}
+    @Override
+    public Connection connection() throws SQLException {
+        Connection connection = Objects.requireNonNull(deciding);
+        SpringCommits.requireNoLostWrite(connection);
+        return connection;
+    }
 
-@Override
-public void expectMarker(CommitCheck check) {
+    @Override
+    public void expectMarker(CommitCheck check) {
         if (!(check.framework() instanceof SpringCommits commits && isOn(commits.database()))) {
             throw new IllegalStateException("the database transaction " + status.getTransactionName()
                     + " cannot decide a"
@@ -191,15 +191,15 @@ public void expectMarker(CommitCheck check) {
                     + " database, or set holdfast.branches.messages.fence to a fence on the same DataSource");
         }
         if (deciding == null) {
-deciding = holder.getConnection();
-MyBatisBatches.register();
-MyBatisCaches.register(false);
-FailedCommits.arm();
-if (!(database instanceof SmartDataSource)) {
-holder.requested();
-BoundConnections.replace(holder, SqlListener.on(deciding, this::beforeStatement));
-}
-}
+            deciding = holder.getConnection();
+            MyBatisBatches.register();
+            MyBatisCaches.register(false);
+            FailedCommits.arm();
+            if (!(database instanceof SmartDataSource)) {
+                holder.requested();
+                BoundConnections.replace(holder, SqlListener.on(deciding, this::beforeStatement));
+            }
+        }
     }
 
     /** The caller may already have used other databases, through connections that nothing checks. */

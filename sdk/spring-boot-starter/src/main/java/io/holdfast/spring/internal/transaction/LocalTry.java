@@ -1,14 +1,16 @@
 package io.holdfast.spring.internal.transaction;
 
-import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.fence.internal.IntentFence;
 import io.holdfast.fence.internal.TransactionalFence;
+import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
 import io.holdfast.spring.internal.jdbc.ReadingConnection;
+import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.settings.Library;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -16,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 /**
@@ -83,13 +86,14 @@ public final class LocalTry {
     /** JDBC queries share the connection of the caller. Any other use of its database is refused. */
     private <T extends @Nullable Object> T beside(Callable<T> work) throws Exception {
         DatabaseTransaction caller = DatabaseTransaction.current();
-if (caller != null) {
-caller.runQueued();
-}
-Map<Object, Object> substitutes = new LinkedHashMap<>(Library.MYBATIS_SPRING.isPresent() ? MyBatisCaches.sessionsOn(this::isHeld) : Map.of());
+        if (caller != null) {
+            caller.runQueued();
+        }
+        Map<Object, Object> substitutes = new LinkedHashMap<>(
+                Library.MYBATIS_SPRING.isPresent() ? MyBatisCaches.sessionsOn(this::isHeld) : Map.of());
         held.forEach((database, holder) -> {
             ConnectionHolder reading = new ConnectionHolder(
-                    new ReadingConnection(holder::getConnection, LocalTry::separateAccess).handle());
+                    new ReadingConnection(() -> lend(database, holder), LocalTry::separateAccess).handle());
             reading.setSynchronizedWithTransaction(true);
             substitutes.put(database, reading);
         });
@@ -114,6 +118,23 @@ Map<Object, Object> substitutes = new LinkedHashMap<>(Library.MYBATIS_SPRING.isP
         });
     }
 
+    /** The coordinator has recorded the selected target for Confirm and Cancel, so the Try must not read another one. */
+    private Connection lend(DataSource database, ConnectionHolder holder) {
+        DataSource ofFence = CallerConnection.databaseOf(fence);
+        Routes routes = ofFence != null && OtherDatabases.isSame(database, ofFence) ? Routes.of(fence) : null;
+        try {
+            if (routes != null && routes.isSelectable()
+                    && !routes.routeOf(holder.getConnection()).equals(routes.current())) {
+                throw secondConnection(
+                        "it queries another target of the routing data source than that of the caller's transaction",
+                        "Keep the caller's target selected");
+            }
+        } catch (SQLException e) {
+            throw new UncategorizedSQLException("Cannot determine the database of the caller", null, e);
+        }
+        return holder.getConnection();
+    }
+
     /** The manager for the fence that is about to begin its transaction on this thread; null if it needs one of its own. */
     static @Nullable JoiningTransactions joining() throws SQLException {
         LocalTry call = CURRENT.get();
@@ -132,19 +153,25 @@ Map<Object, Object> substitutes = new LinkedHashMap<>(Library.MYBATIS_SPRING.isP
     }
 
     public static boolean isRunning() {
-return CURRENT.get() != null;
-}
+        return CURRENT.get() != null;
+    }
 
-/** The MyBatis session of the caller keeps a connection that nothing else observes. */
-public static void beforeMapperStatement(DataSource database, String sql) {
-if (isJoining()) {
-CalledTransactions.beforeStatement(sql);
-} else if (SqlText.mayChangeData(sql)) {
-requireOtherPool(database);
-}
-}
+    /** The MyBatis session of the caller keeps a connection that nothing else observes. */
+    public static void beforeMapperStatement(DataSource database, String sql) {
+        if (isJoining()) {
+            CalledTransactions.beforeStatement(sql);
+        } else if (SqlText.mayChangeData(sql)) {
+            requireOtherPool(database);
+        } else {
+            LocalTry call = CURRENT.get();
+            ConnectionHolder holder = call == null || call.isOnOtherTarget ? null : call.held.get(database);
+            if (call != null && holder != null) {
+                call.lend(database, holder);
+            }
+        }
+    }
 
-public static boolean isLockedByCaller(Object entity) {
+    public static boolean isLockedByCaller(Object entity) {
         LocalTry call = CURRENT.get();
         return call != null && call.lockedByCaller.contains(entity);
     }

@@ -1,13 +1,13 @@
 package io.holdfast.spring.internal.transaction;
 
-import java.util.function.Predicate;
-import java.util.Map;
-import javax.sql.DataSource;
-import java.util.HashMap;
 import io.holdfast.spring.internal.settings.Library;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.apache.ibatis.cache.Cache;
 import org.apache.ibatis.executor.Executor;
 import org.apache.ibatis.mapping.MappedStatement;
@@ -53,13 +53,14 @@ public final class MyBatisCaches implements TransactionSynchronization {
     }
 
     /** The resources with the sessions of this thread on some databases. Only they know which cached results their transaction has outdated. */
-static Map<Object, Object> sessionsOn(Predicate<DataSource> isIncluded) {
-Map<Object, Object> sessions = new HashMap<>(TransactionSynchronizationManager.getResourceMap());
-sessions.keySet().removeIf(key -> !(key instanceof SqlSessionFactory factory && isIncluded.test(factory.getConfiguration().getEnvironment().getDataSource())));
-return sessions;
-}
+    static Map<Object, Object> sessionsOn(Predicate<DataSource> isIncluded) {
+        Map<Object, Object> sessions = new HashMap<>(TransactionSynchronizationManager.getResourceMap());
+        sessions.keySet().removeIf(key -> !(key instanceof SqlSessionFactory factory
+                && isIncluded.test(factory.getConfiguration().getEnvironment().getDataSource())));
+        return sessions;
+    }
 
-private void beforeWrite(MappedStatement statement) {
+    private void beforeWrite(MappedStatement statement) {
         if (isXa) {
             throw new IllegalStateException(statement.getId()
                     + " has a second-level cache, which MyBatis would update when"

@@ -27,10 +27,10 @@ final class UncheckedWrites implements LocalTransaction.Member {
     private @Nullable WriteCounter counter;
 
     /** @param connectsLazily whether a query would select the database too early */
-UncheckedWrites(ConnectionHolder holder, boolean connectsLazily) {
-connection = holder.getConnection();
-checkStatements(holder);
-counter = connectsLazily ? null : count();
+    UncheckedWrites(ConnectionHolder holder, boolean connectsLazily) {
+        connection = holder.getConnection();
+        checkStatements(holder);
+        counter = connectsLazily ? null : count();
     }
 
     static void checkStatements(ConnectionHolder holder) {
