@@ -376,6 +376,7 @@ class TransactionalCallerTest {
         run(() -> {
             assertThatThrownBy(() -> shop.order(() -> jdbc().execute("truncate table orders")))
                     .hasMessageContaining("would commit");
+assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).commit())).hasMessageContaining("would commit");
             assertThatThrownBy(() -> shop.order(() -> shop.separate(this::save))).hasMessageContaining("T13");
             assertThatThrownBy(() -> shop.order(() -> context.getBean("other", JdbcTemplate.class)
                     .update("insert into orders values (1)"))).hasMessageContaining("T13");
@@ -476,7 +477,11 @@ class TransactionalCallerTest {
                         key.set("b");
                         new JdbcTemplate(started.getBean(DataSource.class)).update("insert into orders values (2)");
                     });
-                    assertThat(state()).startsWith("2 ");
+                    assertThatThrownBy(() -> started.getBean(Shop.class).order(() -> {
+new JdbcTemplate(started.getBean(DataSource.class)).update("insert into orders values (3)");
+DataSourceUtils.getConnection(started.getBean(DataSource.class)).rollback();
+})).hasMessageContaining("aborted");
+assertThat(state()).startsWith("2 ");
                     assertThat(Banks.account(usual)).isEqualTo(Banks.UNTOUCHED);
                 });
     }

@@ -62,7 +62,7 @@ public final class AbortedTransactions {
     public static void refuseMessage(Connection transaction) throws SQLException {
         if (RollbackObserver.rollbackOf(transaction) != null
                 && DialectDetection.of(transaction) != Dialect.POSTGRESQL) {
-            requireNoRollback(transaction, "this transaction cannot send a message");
+            requireNoRollback(transaction, "this transaction cannot send a message or decide a TCC");
         }
     }
 

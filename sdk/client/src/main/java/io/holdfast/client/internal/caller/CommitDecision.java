@@ -45,6 +45,7 @@ public final class CommitDecision implements LocalTransaction.Member {
     private final String gid;
 
     private @Nullable Begun begun;
+private boolean isEnded;
     private @Nullable Marked marked;
     private @Nullable CommitDecision outer;
     private @Nullable RuntimeException veto;
@@ -83,9 +84,11 @@ public final class CommitDecision implements LocalTransaction.Member {
         CommitCheck check = usingDatabase(() -> client.surroundings().commitCheck(client));
         local.expectMarker(check);
         begun = new Begun(check, client.watchers().begin(gid, Mode.TCC));
-        if (!local.connectsLazily()) {
-            marked = usingDatabase(() -> writeMarker(check));
-        }
+        local.whenConnected(() -> {
+if (!isEnded) {
+marked = usingDatabase(() -> writeMarker(check));
+}
+});
         progress = Progress.IN_BODY;
         try (TraceScope trace = client.tracing().transaction(Tracing.Type.TCC, gid)) {
             transaction.traceFrom(trace.location());
@@ -181,12 +184,10 @@ public final class CommitDecision implements LocalTransaction.Member {
         if (veto != null) {
             throw veto;
         }
-        if (marked == null) {
-            marked = usingDatabase(() -> writeMarker(Objects.requireNonNull(begun).check()));
-        }
+        
         SQLException failure = null;
         try {
-            if (Objects.requireNonNull(marked).marker().complete()) {
+            if (marked != null && marked.marker().complete()) {
                 return;
             }
         } catch (SQLException e) {
@@ -223,7 +224,8 @@ public final class CommitDecision implements LocalTransaction.Member {
         if (equals(COMMITTING.get())) {
             COMMITTING.set(outer);
         }
-        Begun known = begun;
+        isEnded = true;
+Begun known = begun;
         if (known == null) {
             return;
         }

@@ -55,8 +55,8 @@ public interface LocalTransaction {
 
     void enlist(Member member);
 
-    /** Whether its first statement selects the database, so that a marker must not precede the body. */
-    boolean connectsLazily();
+    /** Runs at once or, if the next statement selects the database, before that statement. At the latest, it runs before the commit. */
+void whenConnected(Runnable work);
 
     /** Returns the connection, unless the database is known to have rolled back earlier writes. */
     Connection connection() throws SQLException;

@@ -13,20 +13,27 @@ public final class SqlListener {
     }
 
     public static Connection on(Connection connection, Consumer<String> listener) {
-        return on(Connection.class, connection, listener);
+        return on(Connection.class, connection, listener, false);
     }
 
-    /** Every method of a connection or statement that takes SQL takes it first. */
-    private static <T> T on(Class<T> type, T target, Consumer<String> listener) {
+    /** Also reports a call of {@code commit()}, as the statement of that name. */
+public static Connection includingCommits(Connection connection, Consumer<String> listener) {
+return on(Connection.class, connection, listener, true);
+}
+
+/** Every method of a connection or statement that takes SQL takes it first. */
+    private static <T> T on(Class<T> type, T target, Consumer<String> listener, boolean reportsCommits) {
         ProxyFactory proxy = new ProxyFactory(type, (MethodInterceptor) call -> {
             String method = call.getMethod().getName();
             if ((method.startsWith("prepare") || method.startsWith("execute") || method.equals("addBatch"))
                     && call.getArguments().length > 0 && call.getArguments()[0] instanceof String sql) {
                 listener.accept(sql);
-            }
+            } else if (reportsCommits && method.equals("commit")) {
+listener.accept(method);
+}
             Object result = call.proceed();
             return method.equals("createStatement") && result instanceof Statement statement
-                    ? on(Statement.class, statement, listener)
+                    ? on(Statement.class, statement, listener, false)
                     : result;
         });
         proxy.setTarget(target);

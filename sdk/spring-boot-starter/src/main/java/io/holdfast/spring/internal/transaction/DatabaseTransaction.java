@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.fence.internal.routing.FixedDataSources;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;
@@ -45,7 +46,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     private final DataSource database;
     private final ConnectionHolder holder;
     private final List<Member> members = new ArrayList<>(0);
-    private final List<FollowUp> followUps = new ArrayList<>(0);
+    private final List<Runnable> awaitingConnection = new ArrayList<>(0);
+private final List<FollowUp> followUps = new ArrayList<>(0);
 
     /** The number of members when each savepoint was set. */
     private final Map<Object, Integer> savepoints = new IdentityHashMap<>(0);
@@ -84,7 +86,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
             DatabaseTransaction transaction = new DatabaseTransaction(manager, status, database, holder);
             TransactionSynchronizationManager.registerSynchronization(transaction);
             if (checksWrites && CurrentScope.isInBody() && isPossible(manager)) {
-                transaction.writes = new UncheckedWrites(holder, transaction.connectsLazily());
+                transaction.writes = new UncheckedWrites(holder, transaction.selectsDatabaseLater());
                 transaction.enlist(transaction.writes);
             }
         }
@@ -110,7 +112,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     /** For a statement of an ORM, which keeps a connection that nothing observes. */
     public static void beforeStatement(@Nullable DataSource source, String sql) {
-        DatabaseTransaction transaction = CurrentScope.isActive() ? current() : null;
+        DatabaseTransaction transaction = current();
         if (transaction != null && source != null && transaction.isOn(source)) {
             transaction.beforeStatement(sql);
         }
@@ -120,6 +122,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         try {
             if (deciding != null && phase == Phase.OPEN) {
                 GuardedConnection.requireNoCommit(deciding, sql);
+connected();
             }
         } catch (SQLException e) {
             throw new UncategorizedSQLException("Cannot determine whether the statement commits", sql, e);
@@ -167,9 +170,24 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     }
 
     @Override
-    public boolean connectsLazily() {
+    public void whenConnected(Runnable work) {
+awaitingConnection.add(work);
+if (!selectsDatabaseLater()) {
+connected();
+}
+}
+
+private void connected() {
+while (!awaitingConnection.isEmpty()) {
+awaitingConnection.remove(0).run();
+}
+}
+
+/** Only its text tells whether a lazy connection has a target, without making it choose one. */
+private boolean selectsDatabaseLater() {
         try {
-            return database.isWrapperFor(LazyConnectionDataSourceProxy.class);
+            return database.isWrapperFor(LazyConnectionDataSourceProxy.class) && !FixedDataSources.isFixed(database)
+&& holder.getConnection().toString().contains("Lazy Connection proxy");
         } catch (SQLException | RuntimeException unsupported) {
             return false;
         }
@@ -197,7 +215,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
             FailedCommits.arm();
             if (!(database instanceof SmartDataSource)) {
                 holder.requested();
-                BoundConnections.replace(holder, SqlListener.on(deciding, this::beforeStatement));
+                BoundConnections.replace(holder, SqlListener.includingCommits(deciding, this::beforeStatement));
             }
         }
     }
@@ -248,6 +266,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
             members.stream().filter(Member::preventsCommit).forEach(Member::verify);
             runQueued();
             SpringTransactions.refuseRollbackOnly(status.isRollbackOnly(), "a caller");
+connected();
             members.forEach(Member::verify);
             members.forEach(Member::prepare);
         }
