@@ -106,7 +106,13 @@ final class MissingFields {
         new Renaming(sent, reader.apply(sent), written, reader, type).refuseIn(JsonPointer.empty());
     }
 
-    private record Renaming(JsonNode sent, JsonNode known, JsonNode written, UnaryOperator<JsonNode> reader,
+    /** Jackson skips a member that has only a getter, such as the deprecated getter of a renamed field. */
+static void requireNoneBehindGetter(JsonNode sent, UnaryOperator<JsonNode> reader, JavaType type) {
+JsonNode known = reader.apply(sent);
+new Renaming(sent, known, known, reader, type).refuseGettersIn(JsonPointer.empty());
+}
+
+private record Renaming(JsonNode sent, JsonNode known, JsonNode written, UnaryOperator<JsonNode> reader,
             JavaType type) {
 
         void refuseIn(JsonPointer part) {
@@ -127,7 +133,25 @@ final class MissingFields {
             }
         }
 
-        /** Whether a field that was not sent has its value from this one. */
+        void refuseGettersIn(JsonPointer part) {
+JsonNode object = sent.at(part);
+for (String name : object.propertyNames()) {
+JsonNode value = object.path(name);
+if (known.at(part).has(name) && !value.equals(known.at(part).path(name))) {
+for (String missing : known.at(part).propertyNames()) {
+if (!object.has(missing) && value.equals(readWith(part, copy -> copy.set(missing, value)).path(name))) {
+throw renamed(name, missing, type);
+}
+}
+refuseGettersIn(part.appendProperty(name));
+}
+}
+for (int i = 0; object.isArray() && i < Math.min(MAX_ELEMENTS, object.size()); i++) {
+refuseGettersIn(part.appendIndex(i));
+}
+}
+
+/** Whether a field that was not sent has its value from this one. */
         private boolean isAlias(JsonPointer part, String unknown) {
             JsonNode without = readWith(part, object -> object.remove(unknown));
             return known.at(part).properties().stream().anyMatch(field -> !sent.at(part).has(field.getKey())

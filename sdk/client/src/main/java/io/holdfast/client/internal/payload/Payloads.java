@@ -201,10 +201,23 @@ public final class Payloads {
     public static @Nullable Object read(byte[] payload, JavaType type) {
         if (payload.length == 0) {
             return null;
-        }
-        try {
-            try {
-                return STRICT_JSON.readValue(payload, type);
+}
+Object value = readFields(payload, type);
+try {
+// A copy, because a getter may fill a cache.
+if (value != null && (payload[0] == '{' || payload[0] == '[') && !Arrays.equals(payload, JSON.writeValueAsBytes(JSON.readValue(payload, type)))) {
+MissingFields.requireNoneBehindGetter(JSON.readTree(payload), tree -> tree(COMPLETE_JSON.writeValueAsBytes(JSON.treeToValue(tree, type))), type);
+}
+} catch (JacksonException cannotBeWritten) {
+// A participant only has to read its payloads.
+}
+return value;
+}
+
+private static @Nullable Object readFields(byte[] payload, JavaType type) {
+try {
+try {
+return STRICT_JSON.readValue(payload, type);
             } catch (MismatchedInputException ofAnotherRelease) {
                 requireNoFractionLost(payload, type);
                 return readKnownFields(payload, type);

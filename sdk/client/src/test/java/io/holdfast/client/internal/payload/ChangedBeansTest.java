@@ -47,7 +47,20 @@ class ChangedBeansTest {
         }
     }
 
-    private static byte[] json(String text) {
+    public static class Charge {
+public int cost;
+
+public int getPrice() {
+return cost;
+}
+}
+
+@Test
+void aRenamedFieldWhoseGetterRemainsIsRefused() {
+assertThatThrownBy(() -> Payloads.read(json("{'price':30}"), Payloads.type(Charge.class))).hasMessageContaining("lacks the field cost");
+}
+
+private static byte[] json(String text) {
         return text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
     }
 
