@@ -1,5 +1,7 @@
 package io.holdfast.client.internal.payload;
 
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Type;
@@ -70,16 +72,29 @@ public final class Payloads {
 
     /** Ignores {@code @JsonInclude}, which can turn an empty value into null or a default. */
     private static final JsonMapper COMPLETE_JSON = JSON.rebuild()
-            .annotationIntrospector(new JacksonAnnotationIntrospector() {
-                private static final long serialVersionUID = 1L;
+            .annotationIntrospector(new IncludingAll()).build();
 
-                @Override
-                public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated member) {
-                    return JsonInclude.Value.empty();
-                }
-            }).build();
+    /** Also writes the simple values of ignored getters. */
+private static final JsonMapper ALL_GETTERS_JSON = JSON.rebuild().annotationIntrospector(new IncludingAll() {
+private static final long serialVersionUID = 1L;
 
-    private Payloads() {
+@Override
+public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
+Class<?> type = member.getRawType();
+return super.hasIgnoreMarker(config, member) && !(member instanceof AnnotatedMethod && (type.isPrimitive() || Comparable.class.isAssignableFrom(type)));
+}
+}).build();
+
+private static class IncludingAll extends JacksonAnnotationIntrospector {
+private static final long serialVersionUID = 1L;
+
+@Override
+public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated member) {
+return JsonInclude.Value.empty();
+}
+}
+
+private Payloads() {
     }
 
     public static JavaType type(Type type) {
@@ -206,7 +221,7 @@ Object value = readFields(payload, type);
 try {
 // A copy, because a getter may fill a cache.
 if (value != null && (payload[0] == '{' || payload[0] == '[') && !Arrays.equals(payload, JSON.writeValueAsBytes(JSON.readValue(payload, type)))) {
-MissingFields.requireNoneBehindGetter(JSON.readTree(payload), tree -> tree(COMPLETE_JSON.writeValueAsBytes(JSON.treeToValue(tree, type))), type);
+MissingFields.requireNoneBehindGetter(JSON.readTree(payload), tree -> tree(ALL_GETTERS_JSON.writeValueAsBytes(JSON.treeToValue(tree, type))), type);
 }
 } catch (JacksonException cannotBeWritten) {
 // A participant only has to read its payloads.

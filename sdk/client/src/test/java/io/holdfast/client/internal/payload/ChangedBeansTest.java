@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.payload;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,6 +51,11 @@ class ChangedBeansTest {
     public static class Charge {
 public int cost;
 
+@JsonIgnore
+public int getAmount() {
+return cost;
+}
+
 public int getPrice() {
 return cost;
 }
@@ -58,6 +64,7 @@ return cost;
 @Test
 void aRenamedFieldWhoseGetterRemainsIsRefused() {
 assertThatThrownBy(() -> Payloads.read(json("{'price':30}"), Payloads.type(Charge.class))).hasMessageContaining("lacks the field cost");
+assertThatThrownBy(() -> Payloads.read(json("{'amount':30}"), Payloads.type(Charge.class))).hasMessageContaining("lacks the field cost");
 }
 
 private static byte[] json(String text) {
