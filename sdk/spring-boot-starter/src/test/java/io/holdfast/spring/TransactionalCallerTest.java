@@ -376,6 +376,7 @@ class TransactionalCallerTest {
         run(() -> {
             assertThatThrownBy(() -> shop.order(() -> jdbc().execute("truncate table orders")))
                     .hasMessageContaining("would commit");
+assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).setAutoCommit(true))).hasMessageContaining("would commit");
 assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).commit())).hasMessageContaining("would commit");
             assertThatThrownBy(() -> shop.order(() -> shop.separate(this::save))).hasMessageContaining("T13");
             assertThatThrownBy(() -> shop.order(() -> context.getBean("other", JdbcTemplate.class)

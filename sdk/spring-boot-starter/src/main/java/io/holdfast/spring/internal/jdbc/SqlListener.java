@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.jdbc;
 
+import java.util.Objects;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.function.Consumer;
@@ -16,7 +17,7 @@ public final class SqlListener {
         return on(Connection.class, connection, listener, false);
     }
 
-    /** Also reports a call of {@code commit()}, as the statement of that name. */
+    /** Also reports calls that commit or set a savepoint, as the statements of those names. */
 public static Connection includingCommits(Connection connection, Consumer<String> listener) {
 return on(Connection.class, connection, listener, true);
 }
@@ -28,8 +29,10 @@ return on(Connection.class, connection, listener, true);
             if ((method.startsWith("prepare") || method.startsWith("execute") || method.equals("addBatch"))
                     && call.getArguments().length > 0 && call.getArguments()[0] instanceof String sql) {
                 listener.accept(sql);
-            } else if (reportsCommits && method.equals("commit")) {
-listener.accept(method);
+            } else if (reportsCommits && (method.equals("commit") || method.equals("setAutoCommit") && Objects.equals(call.getArguments()[0], true))) {
+listener.accept("commit");
+} else if (reportsCommits && method.equals("setSavepoint")) {
+listener.accept("savepoint");
 }
             Object result = call.proceed();
             return method.equals("createStatement") && result instanceof Statement statement

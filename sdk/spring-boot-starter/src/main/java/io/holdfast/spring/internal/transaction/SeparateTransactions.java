@@ -44,10 +44,9 @@ final class SeparateTransactions {
             MyBatisBatches.register();
             MyBatisCaches.register(false);
             VersionConflicts.register();
-        } else if (!VerifiedTransactions.isRunning() && manager instanceof DataSourceTransactionManager jdbc
-                && WITH_MESSAGES.contains(jdbc.getDataSource())) {
-            // JPA marks its transaction as rollback-only itself.
-            holder = holderOn(jdbc.getDataSource());
+        } else if (!VerifiedTransactions.isRunning() && WITH_MESSAGES.contains(TransactionGuard.databaseOf(manager))) {
+// JPA marks its transaction as rollback-only itself, but not for the statements of other libraries.
+holder = holderOn(TransactionGuard.databaseOf(manager));
         }
         if (holder != null) {
             if (manager instanceof DataSourceTransactionManager) {
