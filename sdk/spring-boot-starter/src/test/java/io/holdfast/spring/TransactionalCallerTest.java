@@ -19,6 +19,7 @@ import io.holdfast.fence.internal.TimedConnection;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -274,6 +275,19 @@ class TransactionalCallerTest {
     }
 
     @Test
+    void aJdbcSavepointRollbackAfterAReservationCancels() {
+        run(() -> {
+            assertThatThrownBy(() -> shop.order(() -> {
+                Connection connection = DataSourceUtils.getConnection(pool);
+                Savepoint before = connection.setSavepoint();
+                context.getBean(Gateway.class).authorize(30);
+                connection.rollback(before);
+            })).isInstanceOf(CancelledException.class);
+            expect(CANCELLED);
+        });
+    }
+
+    @Test
     void aSavepointRollbackCancelsOnlyTheTransactionAfterIt() {
         run(() -> {
             shop.local(() -> {
@@ -376,8 +390,10 @@ class TransactionalCallerTest {
         run(() -> {
             assertThatThrownBy(() -> shop.order(() -> jdbc().execute("truncate table orders")))
                     .hasMessageContaining("would commit");
-assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).setAutoCommit(true))).hasMessageContaining("would commit");
-assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).commit())).hasMessageContaining("would commit");
+            assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).setAutoCommit(true)))
+                    .hasMessageContaining("would commit");
+            assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).commit()))
+                    .hasMessageContaining("would commit");
             assertThatThrownBy(() -> shop.order(() -> shop.separate(this::save))).hasMessageContaining("T13");
             assertThatThrownBy(() -> shop.order(() -> context.getBean("other", JdbcTemplate.class)
                     .update("insert into orders values (1)"))).hasMessageContaining("T13");
@@ -479,10 +495,10 @@ assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).co
                         new JdbcTemplate(started.getBean(DataSource.class)).update("insert into orders values (2)");
                     });
                     assertThatThrownBy(() -> started.getBean(Shop.class).order(() -> {
-new JdbcTemplate(started.getBean(DataSource.class)).update("insert into orders values (3)");
-DataSourceUtils.getConnection(started.getBean(DataSource.class)).rollback();
-})).hasMessageContaining("aborted");
-assertThat(state()).startsWith("2 ");
+                        new JdbcTemplate(started.getBean(DataSource.class)).update("insert into orders values (3)");
+                        DataSourceUtils.getConnection(started.getBean(DataSource.class)).rollback();
+                    })).hasMessageContaining("aborted");
+                    assertThat(state()).startsWith("2 ");
                     assertThat(Banks.account(usual)).isEqualTo(Banks.UNTOUCHED);
                 });
     }

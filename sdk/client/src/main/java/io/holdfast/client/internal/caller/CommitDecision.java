@@ -45,7 +45,7 @@ public final class CommitDecision implements LocalTransaction.Member {
     private final String gid;
 
     private @Nullable Begun begun;
-private boolean isEnded;
+    private boolean isEnded;
     private @Nullable Marked marked;
     private @Nullable CommitDecision outer;
     private @Nullable RuntimeException veto;
@@ -85,10 +85,10 @@ private boolean isEnded;
         local.expectMarker(check);
         begun = new Begun(check, client.watchers().begin(gid, Mode.TCC));
         local.whenConnected(() -> {
-if (!isEnded) {
-marked = usingDatabase(() -> writeMarker(check));
-}
-});
+            if (!isEnded) {
+                marked = usingDatabase(() -> writeMarker(check));
+            }
+        });
         progress = Progress.IN_BODY;
         try (TraceScope trace = client.tracing().transaction(Tracing.Type.TCC, gid)) {
             transaction.traceFrom(trace.location());
@@ -184,7 +184,7 @@ marked = usingDatabase(() -> writeMarker(check));
         if (veto != null) {
             throw veto;
         }
-        
+
         SQLException failure = null;
         try {
             if (marked != null && marked.marker().complete()) {
@@ -225,7 +225,7 @@ marked = usingDatabase(() -> writeMarker(check));
             COMMITTING.set(outer);
         }
         isEnded = true;
-Begun known = begun;
+        Begun known = begun;
         if (known == null) {
             return;
         }

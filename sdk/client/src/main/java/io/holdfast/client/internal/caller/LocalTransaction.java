@@ -56,7 +56,7 @@ public interface LocalTransaction {
     void enlist(Member member);
 
     /** Runs at once or, if the next statement selects the database, before that statement. At the latest, it runs before the commit. */
-void whenConnected(Runnable work);
+    void whenConnected(Runnable work);
 
     /** Returns the connection, unless the database is known to have rolled back earlier writes. */
     Connection connection() throws SQLException;

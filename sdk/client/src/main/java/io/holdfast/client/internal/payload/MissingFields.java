@@ -107,12 +107,29 @@ final class MissingFields {
     }
 
     /** Jackson skips a member that has only a getter, such as the deprecated getter of a renamed field. */
-static void requireNoneBehindGetter(JsonNode sent, UnaryOperator<JsonNode> reader, JavaType type) {
-JsonNode known = reader.apply(sent);
-new Renaming(sent, known, known, reader, type).refuseGettersIn(JsonPointer.empty());
-}
+    static void requireNoneBehindGetter(JsonNode sent, UnaryOperator<JsonNode> reader, JavaType type) {
+        JsonNode known = reader.apply(sent);
+        new Renaming(sent, known, known, reader, type).refuseGettersIn(JsonPointer.empty());
+    }
 
-private record Renaming(JsonNode sent, JsonNode known, JsonNode written, UnaryOperator<JsonNode> reader,
+    /** A participant only has to read its payloads, but the getter of a value that was sent must not find it missing. */
+    static void requireNoFailedGetter(JacksonException failure, JsonNode sent, JavaType type) {
+        JsonPointer member = JsonPointer.empty();
+        for (JacksonException.Reference step : failure.getPath()) {
+            member = step.getPropertyName() == null
+                    ? member.appendIndex(Math.max(0, step.getIndex()))
+                    : member.appendProperty(step.getPropertyName());
+        }
+        if (failure.getCause() instanceof NullPointerException && sent.at(member).isValueNode()
+                && !isEmpty(sent.at(member))) {
+            throw new IllegalArgumentException(
+                    "the value of " + member + " in a payload is lost in " + type.toCanonical()
+                            + ", whose getter fails. If the field was renamed in another release, add @JsonAlias",
+                    failure);
+        }
+    }
+
+    private record Renaming(JsonNode sent, JsonNode known, JsonNode written, UnaryOperator<JsonNode> reader,
             JavaType type) {
 
         void refuseIn(JsonPointer part) {
@@ -134,24 +151,25 @@ private record Renaming(JsonNode sent, JsonNode known, JsonNode written, UnaryOp
         }
 
         void refuseGettersIn(JsonPointer part) {
-JsonNode object = sent.at(part);
-for (String name : object.propertyNames()) {
-JsonNode value = object.path(name);
-if (known.at(part).has(name) && !value.equals(known.at(part).path(name))) {
-for (String missing : known.at(part).propertyNames()) {
-if (!object.has(missing) && value.equals(readWith(part, copy -> copy.set(missing, value)).path(name))) {
-throw renamed(name, missing, type);
-}
-}
-refuseGettersIn(part.appendProperty(name));
-}
-}
-for (int i = 0; object.isArray() && i < Math.min(MAX_ELEMENTS, object.size()); i++) {
-refuseGettersIn(part.appendIndex(i));
-}
-}
+            JsonNode object = sent.at(part);
+            for (String name : object.propertyNames()) {
+                JsonNode value = object.path(name);
+                if (known.at(part).has(name) && !value.equals(known.at(part).path(name))) {
+                    for (String missing : known.at(part).propertyNames()) {
+                        if (!object.has(missing)
+                                && value.equals(readWith(part, copy -> copy.set(missing, value)).path(name))) {
+                            throw renamed(name, missing, type);
+                        }
+                    }
+                    refuseGettersIn(part.appendProperty(name));
+                }
+            }
+            for (int i = 0; object.isArray() && i < Math.min(MAX_ELEMENTS, object.size()); i++) {
+                refuseGettersIn(part.appendIndex(i));
+            }
+        }
 
-/** Whether a field that was not sent has its value from this one. */
+        /** Whether a field that was not sent has its value from this one. */
         private boolean isAlias(JsonPointer part, String unknown) {
             JsonNode without = readWith(part, object -> object.remove(unknown));
             return known.at(part).properties().stream().anyMatch(field -> !sent.at(part).has(field.getKey())

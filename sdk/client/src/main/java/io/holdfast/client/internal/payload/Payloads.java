@@ -1,7 +1,5 @@
 package io.holdfast.client.internal.payload;
 
-import tools.jackson.databind.introspect.AnnotatedMember;
-import tools.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Type;
@@ -28,6 +26,8 @@ import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
@@ -75,26 +75,27 @@ public final class Payloads {
             .annotationIntrospector(new IncludingAll()).build();
 
     /** Also writes the simple values of ignored getters. */
-private static final JsonMapper ALL_GETTERS_JSON = JSON.rebuild().annotationIntrospector(new IncludingAll() {
-private static final long serialVersionUID = 1L;
+    private static final JsonMapper ALL_GETTERS_JSON = JSON.rebuild().annotationIntrospector(new IncludingAll() {
+        private static final long serialVersionUID = 1L;
 
-@Override
-public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
-Class<?> type = member.getRawType();
-return super.hasIgnoreMarker(config, member) && !(member instanceof AnnotatedMethod && (type.isPrimitive() || Comparable.class.isAssignableFrom(type)));
-}
-}).build();
+        @Override
+        public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
+            Class<?> type = member.getRawType();
+            return super.hasIgnoreMarker(config, member) && !(member instanceof AnnotatedMethod
+                    && (type.isPrimitive() || Comparable.class.isAssignableFrom(type)));
+        }
+    }).build();
 
-private static class IncludingAll extends JacksonAnnotationIntrospector {
-private static final long serialVersionUID = 1L;
+    private static class IncludingAll extends JacksonAnnotationIntrospector {
+        private static final long serialVersionUID = 1L;
 
-@Override
-public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated member) {
-return JsonInclude.Value.empty();
-}
-}
+        @Override
+        public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated member) {
+            return JsonInclude.Value.empty();
+        }
+    }
 
-private Payloads() {
+    private Payloads() {
     }
 
     public static JavaType type(Type type) {
@@ -216,23 +217,25 @@ private Payloads() {
     public static @Nullable Object read(byte[] payload, JavaType type) {
         if (payload.length == 0) {
             return null;
-}
-Object value = readFields(payload, type);
-try {
-// A copy, because a getter may fill a cache.
-if (value != null && (payload[0] == '{' || payload[0] == '[') && !Arrays.equals(payload, JSON.writeValueAsBytes(JSON.readValue(payload, type)))) {
-MissingFields.requireNoneBehindGetter(JSON.readTree(payload), tree -> tree(ALL_GETTERS_JSON.writeValueAsBytes(JSON.treeToValue(tree, type))), type);
-}
-} catch (JacksonException cannotBeWritten) {
-// A participant only has to read its payloads.
-}
-return value;
-}
+        }
+        Object value = readFields(payload, type);
+        try {
+            // A copy, because a getter may fill a cache.
+            if (value != null && (payload[0] == '{' || payload[0] == '[')
+                    && !Arrays.equals(payload, JSON.writeValueAsBytes(JSON.readValue(payload, type)))) {
+                MissingFields.requireNoneBehindGetter(JSON.readTree(payload),
+                        tree -> tree(ALL_GETTERS_JSON.writeValueAsBytes(JSON.treeToValue(tree, type))), type);
+            }
+        } catch (JacksonException cannotBeWritten) {
+            MissingFields.requireNoFailedGetter(cannotBeWritten, JSON.readTree(payload), type);
+        }
+        return value;
+    }
 
-private static @Nullable Object readFields(byte[] payload, JavaType type) {
-try {
-try {
-return STRICT_JSON.readValue(payload, type);
+    private static @Nullable Object readFields(byte[] payload, JavaType type) {
+        try {
+            try {
+                return STRICT_JSON.readValue(payload, type);
             } catch (MismatchedInputException ofAnotherRelease) {
                 requireNoFractionLost(payload, type);
                 return readKnownFields(payload, type);

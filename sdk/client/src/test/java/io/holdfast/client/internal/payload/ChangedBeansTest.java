@@ -1,15 +1,18 @@
 package io.holdfast.client.internal.payload;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.beans.ConstructorProperties;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 /** Classes as Lombok generates them read the payloads of an earlier release. */
 class ChangedBeansTest {
@@ -49,25 +52,42 @@ class ChangedBeansTest {
     }
 
     public static class Charge {
-public int cost;
+        public int cost;
 
-@JsonIgnore
-public int getAmount() {
-return cost;
-}
+        @JsonIgnore
+        public int getAmount() {
+            return cost;
+        }
 
-public int getPrice() {
-return cost;
-}
-}
+        public int getPrice() {
+            return cost;
+        }
+    }
 
-@Test
-void aRenamedFieldWhoseGetterRemainsIsRefused() {
-assertThatThrownBy(() -> Payloads.read(json("{'price':30}"), Payloads.type(Charge.class))).hasMessageContaining("lacks the field cost");
-assertThatThrownBy(() -> Payloads.read(json("{'amount':30}"), Payloads.type(Charge.class))).hasMessageContaining("lacks the field cost");
-}
+    @Test
+    void aRenamedFieldWhoseGetterRemainsIsRefused() {
+        assertThatThrownBy(() -> Payloads.read(json("{'price':30}"), Payloads.type(Charge.class)))
+                .hasMessageContaining("lacks the field cost");
+        assertThatThrownBy(() -> Payloads.read(json("{'amount':30}"), Payloads.type(Charge.class)))
+                .hasMessageContaining("lacks the field cost");
+    }
 
-private static byte[] json(String text) {
+    public static class Total {
+        public @Nullable BigDecimal amount;
+
+        @JsonIgnore
+        public int getPrice() {
+            return Objects.requireNonNull(amount).intValue();
+        }
+    }
+
+    @Test
+    void aGetterThatMissesItsStoredValueIsRefused() {
+        assertThatThrownBy(() -> Payloads.read(json("{'price':30}"), Payloads.type(Total.class)))
+                .hasMessageContaining("/price");
+    }
+
+    private static byte[] json(String text) {
         return text.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
     }
 

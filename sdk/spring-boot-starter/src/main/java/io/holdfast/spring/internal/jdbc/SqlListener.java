@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.jdbc;
 
-import java.util.Objects;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.function.Consumer;
@@ -14,29 +13,20 @@ public final class SqlListener {
     }
 
     public static Connection on(Connection connection, Consumer<String> listener) {
-        return on(Connection.class, connection, listener, false);
+        return on(Connection.class, connection, listener);
     }
 
-    /** Also reports calls that commit or set a savepoint, as the statements of those names. */
-public static Connection includingCommits(Connection connection, Consumer<String> listener) {
-return on(Connection.class, connection, listener, true);
-}
-
-/** Every method of a connection or statement that takes SQL takes it first. */
-    private static <T> T on(Class<T> type, T target, Consumer<String> listener, boolean reportsCommits) {
+    /** Every method of a connection or statement that takes SQL takes it first. */
+    private static <T> T on(Class<T> type, T target, Consumer<String> listener) {
         ProxyFactory proxy = new ProxyFactory(type, (MethodInterceptor) call -> {
             String method = call.getMethod().getName();
             if ((method.startsWith("prepare") || method.startsWith("execute") || method.equals("addBatch"))
                     && call.getArguments().length > 0 && call.getArguments()[0] instanceof String sql) {
                 listener.accept(sql);
-            } else if (reportsCommits && (method.equals("commit") || method.equals("setAutoCommit") && Objects.equals(call.getArguments()[0], true))) {
-listener.accept("commit");
-} else if (reportsCommits && method.equals("setSavepoint")) {
-listener.accept("savepoint");
-}
+            }
             Object result = call.proceed();
             return method.equals("createStatement") && result instanceof Statement statement
-                    ? on(Statement.class, statement, listener, false)
+                    ? on(Statement.class, statement, listener)
                     : result;
         });
         proxy.setTarget(target);

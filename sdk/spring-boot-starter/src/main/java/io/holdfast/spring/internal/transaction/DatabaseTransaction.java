@@ -1,13 +1,12 @@
 package io.holdfast.spring.internal.transaction;
 
-import io.holdfast.fence.internal.routing.FixedDataSources;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.fence.internal.GuardedConnection;
+import io.holdfast.fence.internal.routing.FixedDataSources;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
-import io.holdfast.spring.internal.jdbc.SqlListener;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -47,7 +46,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     private final ConnectionHolder holder;
     private final List<Member> members = new ArrayList<>(0);
     private final List<Runnable> awaitingConnection = new ArrayList<>(0);
-private final List<FollowUp> followUps = new ArrayList<>(0);
+    private final List<FollowUp> followUps = new ArrayList<>(0);
 
     /** The number of members when each savepoint was set. */
     private final Map<Object, Integer> savepoints = new IdentityHashMap<>(0);
@@ -118,11 +117,11 @@ private final List<FollowUp> followUps = new ArrayList<>(0);
         }
     }
 
-    private void beforeStatement(String sql) {
+    void beforeStatement(String sql) {
         try {
             if (deciding != null && phase == Phase.OPEN) {
                 GuardedConnection.requireNoCommit(deciding, sql);
-connected();
+                connected();
             }
         } catch (SQLException e) {
             throw new UncategorizedSQLException("Cannot determine whether the statement commits", sql, e);
@@ -171,23 +170,23 @@ connected();
 
     @Override
     public void whenConnected(Runnable work) {
-awaitingConnection.add(work);
-if (!selectsDatabaseLater()) {
-connected();
-}
-}
+        awaitingConnection.add(work);
+        if (!selectsDatabaseLater()) {
+            connected();
+        }
+    }
 
-private void connected() {
-while (!awaitingConnection.isEmpty()) {
-awaitingConnection.remove(0).run();
-}
-}
+    private void connected() {
+        while (!awaitingConnection.isEmpty()) {
+            awaitingConnection.remove(0).run();
+        }
+    }
 
-/** Only its text tells whether a lazy connection has a target, without making it choose one. */
-private boolean selectsDatabaseLater() {
+    /** Only its text tells whether a lazy connection has a target, without making it choose one. */
+    private boolean selectsDatabaseLater() {
         try {
             return database.isWrapperFor(LazyConnectionDataSourceProxy.class) && !FixedDataSources.isFixed(database)
-&& holder.getConnection().toString().contains("Lazy Connection proxy");
+                    && holder.getConnection().toString().contains("Lazy Connection proxy");
         } catch (SQLException | RuntimeException unsupported) {
             return false;
         }
@@ -215,7 +214,7 @@ private boolean selectsDatabaseLater() {
             FailedCommits.arm();
             if (!(database instanceof SmartDataSource)) {
                 holder.requested();
-                BoundConnections.replace(holder, SqlListener.includingCommits(deciding, this::beforeStatement));
+                BoundConnections.replace(holder, DecidingConnection.of(deciding, this));
             }
         }
     }
@@ -266,7 +265,7 @@ private boolean selectsDatabaseLater() {
             members.stream().filter(Member::preventsCommit).forEach(Member::verify);
             runQueued();
             SpringTransactions.refuseRollbackOnly(status.isRollbackOnly(), "a caller");
-connected();
+            connected();
             members.forEach(Member::verify);
             members.forEach(Member::prepare);
         }

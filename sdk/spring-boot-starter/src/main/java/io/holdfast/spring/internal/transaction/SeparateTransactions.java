@@ -45,8 +45,8 @@ final class SeparateTransactions {
             MyBatisCaches.register(false);
             VersionConflicts.register();
         } else if (!VerifiedTransactions.isRunning() && WITH_MESSAGES.contains(TransactionGuard.databaseOf(manager))) {
-// JPA marks its transaction as rollback-only itself, but not for the statements of other libraries.
-holder = holderOn(TransactionGuard.databaseOf(manager));
+            // JPA marks its transaction as rollback-only itself, but not for the statements of other libraries.
+            holder = holderOn(TransactionGuard.databaseOf(manager));
         }
         if (holder != null) {
             if (manager instanceof DataSourceTransactionManager) {

@@ -1,0 +1,42 @@
+package io.holdfast.spring.internal.transaction;
+
+import io.holdfast.fence.internal.TimedConnection;
+import io.holdfast.spring.internal.jdbc.SqlListener;
+import java.sql.Connection;
+import java.sql.Savepoint;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+/** Shows a transaction what the application does on its connection without Spring: statements, commits and savepoints. */
+final class DecidingConnection {
+
+    private DecidingConnection() {
+    }
+
+    static Connection of(Connection connection, DatabaseTransaction transaction) {
+        Connection target = SqlListener.on(connection, transaction::beforeStatement);
+        return TimedConnection.proxy((proxy, method, arguments) -> {
+            String name = method.getName();
+            Object first = arguments == null ? null : arguments[0];
+            if (name.equals("equals")) {
+                return isSame(proxy, first);
+            }
+            if (name.equals("commit") || name.equals("setAutoCommit") && Objects.equals(first, true)) {
+                transaction.beforeStatement("commit");
+            } else if (name.equals("setSavepoint")) {
+                transaction.beforeStatement("savepoint");
+            }
+            Object result = TimedConnection.call(target, method, arguments);
+            if (result instanceof Savepoint) {
+                transaction.savepoint(result);
+            } else if (name.equals("rollback") && first != null && transaction.isCurrent()) {
+                transaction.savepointRollback(first);
+            }
+            return result;
+        });
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a proxy equals itself only
+    private static boolean isSame(Object proxy, @Nullable Object other) {
+        return proxy == other;
+    }
+}
