@@ -390,6 +390,8 @@ class TransactionalCallerTest {
         run(() -> {
             assertThatThrownBy(() -> shop.order(() -> jdbc().execute("truncate table orders")))
                     .hasMessageContaining("would commit");
+            assertThatThrownBy(() -> shop.order(() -> jdbc().execute("rollback to savepoint a")))
+                    .hasMessageContaining("Use NESTED");
             assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).setAutoCommit(true)))
                     .hasMessageContaining("would commit");
             assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).commit()))

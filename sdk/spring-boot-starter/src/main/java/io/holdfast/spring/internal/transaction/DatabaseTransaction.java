@@ -121,6 +121,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         try {
             if (deciding != null && phase == Phase.OPEN) {
                 GuardedConnection.requireNoCommit(deciding, sql);
+                DecidingConnection.requireNoHiddenRollback(sql);
                 connected();
             }
         } catch (SQLException e) {
