@@ -171,8 +171,9 @@ public class HoldfastAutoConfiguration {
     static class DatabaseTransactions {
 
         @Bean
-        static TransactionGuard holdfastTransactionGuard(Environment environment) {
-            return new TransactionGuard(ChecksBodyWrites.isOn(environment));
+        static TransactionGuard holdfastTransactionGuard(Environment environment,
+                ConfigurableListableBeanFactory beans) {
+            return new TransactionGuard(ChecksBodyWrites.isOn(environment), beans);
         }
 
         @Bean

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -135,7 +136,8 @@ class OpenInViewTest {
             JpaTransactionManager manager = new JpaTransactionManager(
                     (EntityManagerFactory) TransactionSynchronizationManager.getResourceMap().keySet().iterator()
                             .next());
-            new TransactionGuard(true).postProcessAfterInitialization(manager, "manager");
+            new TransactionGuard(true, new DefaultListableBeanFactory()).postProcessAfterInitialization(manager,
+                    "manager");
             TransactionTemplate notSupported = new TransactionTemplate(manager);
             notSupported.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
             new TransactionTemplate(manager).executeWithoutResult(outer -> {

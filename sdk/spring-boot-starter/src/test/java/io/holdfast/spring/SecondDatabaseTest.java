@@ -58,11 +58,6 @@ class SecondDatabaseTest {
         }
 
         @Bean
-        JdbcTemplate template(@Qualifier("notes") DataSource notes) {
-            return new JdbcTemplate(notes);
-        }
-
-        @Bean
         PlatformTransactionManager ofGoods(@Qualifier("goods") DataSource goods) {
             return new DataSourceTransactionManager(goods);
         }
@@ -181,7 +176,7 @@ class SecondDatabaseTest {
             for (String manager : List.of("ofGoods", "ofNotes", "ofEntities")) {
                 assertThatThrownBy(() -> holdfast.tcc().run(() -> transaction(context, manager)
                         .executeWithoutResult(
-                                status -> context.getBean(JdbcTemplate.class).update("insert into note values (1)")))
+                                status -> notes(context).update("insert into note values (1)")))
                         .get())
                         .hasMessageContaining("writes in a global transaction, outside a branch");
             }

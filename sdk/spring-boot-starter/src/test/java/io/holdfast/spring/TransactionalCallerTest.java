@@ -288,6 +288,38 @@ class TransactionalCallerTest {
     }
 
     @Test
+    void aSavepointRollbackOnTheDriversConnectionCancelsOnlyIfItPassesAReservation() {
+        run(() -> {
+            assertThatThrownBy(() -> shop.order(() -> {
+                Connection driver = DataSourceUtils.getConnection(pool).unwrap(Connection.class);
+                Savepoint before = driver.setSavepoint();
+                save();
+                context.getBean(Gateway.class).authorize(30);
+                driver.rollback(before);
+            })).isInstanceOf(CancelledException.class);
+            expect(CANCELLED);
+            calls.clear();
+
+            shop.order(() -> {
+                buy();
+                jdbc().execute("savepoint a");
+                save();
+                jdbc().execute("rollback to savepoint a");
+            });
+            expect(CONFIRMED);
+        });
+    }
+
+    @Test
+    void aCommitOnTheDriversConnectionIsReportedAfterARollback() {
+        run(() -> assertThatThrownBy(() -> shop.order(() -> {
+            save();
+            DataSourceUtils.getConnection(pool).unwrap(Connection.class).commit();
+            throw new ArithmeticException();
+        })).hasMessageContaining("writes before that commit persist"));
+    }
+
+    @Test
     void aSavepointRollbackCancelsOnlyTheTransactionAfterIt() {
         run(() -> {
             shop.local(() -> {
@@ -390,8 +422,8 @@ class TransactionalCallerTest {
         run(() -> {
             assertThatThrownBy(() -> shop.order(() -> jdbc().execute("truncate table orders")))
                     .hasMessageContaining("would commit");
-            assertThatThrownBy(() -> shop.order(() -> jdbc().execute("rollback to savepoint a")))
-                    .hasMessageContaining("Use NESTED");
+            assertThatThrownBy(() -> shop.order(() -> jdbc().execute("delete from orders; commit")))
+                    .hasMessageContaining("would commit");
             assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).setAutoCommit(true)))
                     .hasMessageContaining("would commit");
             assertThatThrownBy(() -> shop.order(() -> DataSourceUtils.getConnection(pool).commit()))

@@ -10,6 +10,8 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.Version;
+import java.sql.Connection;
+import org.hibernate.Session;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -116,6 +118,10 @@ class TransactionalJpaCallerTest extends JpaApplication {
                         articles.hold(100);
                     })).isInstanceOf(RejectedException.class);
 
+                    assertThatThrownBy(() -> shop.order(() -> {
+                        articles.hold(1);
+                        entities.unwrap(Session.class).doWork(Connection::commit);
+                    })).hasMessageContaining("would commit");
                     assertThat(other.queryForMap("select free, sold, note from Article").values()).containsExactly(60,
                             30, "ordered and seen");
                 });

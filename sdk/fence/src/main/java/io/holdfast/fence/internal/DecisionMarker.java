@@ -14,7 +14,7 @@ public record DecisionMarker(Fence fence, String gid, Connection transaction) {
 
     /** Waits for another transaction with this gid. Returns false if one has committed, or the commit check has excluded all. */
     public boolean write() throws SQLException {
-        return new MessageMarkers(fence).insert(gid, transaction);
+        return new MessageMarkers(fence).insert(gid, MessageMarkers.BRANCH_ID, transaction);
     }
 
     /**
@@ -25,6 +25,36 @@ public record DecisionMarker(Fence fence, String gid, Connection transaction) {
     public boolean complete() throws SQLException {
         ShardedConnections.requireAtomic(transaction, "the database transaction of " + gid);
         return new MessageMarkers(fence).confirm(gid, MessageMarkers.BRANCH_ID, transaction) == FenceResult.RAN;
+    }
+
+    /** A row that is lost with any rollback to an earlier savepoint, whichever code performs it. */
+    public interface Checkpoint {
+
+        /** Lets the row expire. Returns false if the database has rolled it back. */
+        boolean complete() throws SQLException;
+    }
+
+    /** @param number is unique for this marker */
+    public Checkpoint checkpoint(int number) throws SQLException {
+        MessageMarkers markers = new MessageMarkers(fence);
+        String id = MessageMarkers.BRANCH_ID + "." + number;
+        markers.insert(gid, id, transaction);
+        return () -> markers.confirm(gid, id, transaction) == FenceResult.RAN;
+    }
+
+    /** After a rollback: whether the row exists nevertheless. False if the database does not respond. */
+    public boolean hasSurvived() {
+        try {
+            try {
+                return fence instanceof InDatabase<?> && new MessageMarkers(fence).mayExist(gid, transaction);
+            } finally {
+                if (!transaction.getAutoCommit()) {
+                    transaction.rollback();
+                }
+            }
+        } catch (SQLException | RuntimeException disconnected) {
+            return false;
+        }
     }
 
     /** After a failed commit: returns true if the row is missing and can never commit, and false if the outcome may be a commit. */

@@ -152,7 +152,8 @@ public final class GuardedConnection implements InvocationHandler {
         Matcher keyword = commits.matcher(sql);
         if (keyword.lookingAt()) {
             throw new IllegalStateException("the statement \"" + keyword.group(1) + "\" would commit the transaction"
-                    + " of a branch or caller before its method has completed. Run it outside that transaction; use delete instead of truncate");
+                    + " of a branch or caller before its method has completed. Run it outside that transaction"
+                    + (keyword.group(1).equalsIgnoreCase("truncate") ? "; use delete instead of truncate" : ""));
         }
     }
 }

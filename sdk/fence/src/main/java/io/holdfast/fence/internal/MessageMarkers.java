@@ -69,7 +69,7 @@ public final class MessageMarkers {
         String content = BRANCH_ID + "." + digest;
         // The names that ShardingSphere generates for savepoints are not always valid SQL.
         Savepoint before = transaction.setSavepoint("holdfast_claim");
-        if (insert(gid, transaction)) {
+        if (insert(gid, BRANCH_ID, transaction)) {
             fence.enter(new BranchCall(gid, content, Operation.TRY), transaction);
             confirm(gid, content, transaction);
             transaction.releaseSavepoint(before);
@@ -91,9 +91,9 @@ public final class MessageMarkers {
         return found;
     }
 
-    boolean insert(String gid, Connection transaction) throws SQLException {
+    boolean insert(String gid, String branchId, Connection transaction) throws SQLException {
         try {
-            return fence.enter(new BranchCall(gid, BRANCH_ID, Operation.TRY), transaction);
+            return fence.enter(new BranchCall(gid, branchId, Operation.TRY), transaction);
         } catch (CancelledBeforeException cancelled) {
             return false;
         } catch (SQLException e) {
@@ -121,7 +121,7 @@ public final class MessageMarkers {
                 && mayExist(gid, connection);
     }
 
-    private boolean mayExist(String gid, Connection connection) throws SQLException {
+    boolean mayExist(String gid, Connection connection) throws SQLException {
         return !(fence instanceof InDatabase<?> local)
                 || local.database.layoutOf(connection).hasRow(connection,
                         new BranchCall(gid, BRANCH_ID, Operation.TRY));

@@ -46,6 +46,8 @@ public final class CommitDecision implements LocalTransaction.Member {
 
     private @Nullable Begun begun;
     private boolean isEnded;
+    private int checkpoints;
+    private boolean mayBeChecked;
     private @Nullable Marked marked;
     private @Nullable CommitDecision outer;
     private @Nullable RuntimeException veto;
@@ -80,7 +82,7 @@ public final class CommitDecision implements LocalTransaction.Member {
         local.enlist(this);
         veto = new IllegalStateException("the database transaction is rolled back, because transaction " + gid
                 + " could not begin or has not ended");
-        transaction.decideBy(local);
+        transaction.decideBy(this);
         CommitCheck check = usingDatabase(() -> client.surroundings().commitCheck(client));
         local.expectMarker(check);
         begun = new Begun(check, client.watchers().begin(gid, Mode.TCC));
@@ -111,6 +113,34 @@ public final class CommitDecision implements LocalTransaction.Member {
             trace.threw(failure);
             return cancel(failure);
         }
+    }
+
+    /** Whether the statements of the calling thread belong to the deciding transaction. For any thread. */
+    boolean isCurrent() {
+        return local.isCurrent();
+    }
+
+    /** Runs the reaction before the commit, if the transaction was rolled back to a savepoint before this call without the framework's knowledge. */
+    void onHiddenRollback(Runnable reaction) {
+        Marked known = marked;
+        if (known == null) {
+            // Without a connection there is no savepoint.
+            return;
+        }
+        DecisionMarker.Checkpoint checkpoint = usingDatabase(() -> known.marker().checkpoint(++checkpoints));
+        local.enlist(new LocalTransaction.Member() {
+            @Override
+            public void verify() {
+                if (!usingDatabase(checkpoint::complete)) {
+                    reaction.run();
+                }
+            }
+
+            @Override
+            public void ended(Ending ending) {
+                // A rollback that the framework reports is not hidden.
+            }
+        });
     }
 
     private <T> T usingDatabase(Callable<T> work) {
@@ -168,7 +198,7 @@ public final class CommitDecision implements LocalTransaction.Member {
     /** The transaction whose body has ended, and whose commit callbacks this thread runs. Their requests must not reserve independently. */
     public static @Nullable OpenTransaction committingHere() {
         CommitDecision decision = COMMITTING.get();
-        return decision != null && decision.local.isCurrent() ? decision.transaction : null;
+        return decision != null && decision.isCurrent() ? decision.transaction : null;
     }
 
     @Override
@@ -203,6 +233,7 @@ public final class CommitDecision implements LocalTransaction.Member {
         if (!transaction.hasBegun()) {
             return;
         }
+        mayBeChecked = true;
         Marked known = Objects.requireNonNull(marked);
         Objects.requireNonNull(begun).check().open(gid);
         try {
@@ -216,6 +247,16 @@ public final class CommitDecision implements LocalTransaction.Member {
             // If it is prepared after all, the check finds no marker.
             throw new CancelledException(gid, "the coordinator did not respond before the commit: " + e.getMessage(),
                     e);
+        }
+    }
+
+    @Override
+    public void verifyRolledBack() {
+        // The commit check, or another request for a held transaction, writes the same row.
+        if (marked != null && !transaction.isResumed() && !mayBeChecked && marked.marker().hasSurvived()) {
+            throw new IllegalStateException("transaction " + gid
+                    + " is cancelled, but its code had committed the database"
+                    + " transaction on the driver's connection. The writes before that commit persist: correct them, and remove the commit");
         }
     }
 

@@ -36,6 +36,10 @@ public interface LocalTransaction {
         default void prepare() {
         }
 
+        /** Called after the rollback of the whole transaction. An exception replaces that of the application. */
+        default void verifyRolledBack() {
+        }
+
         /** Called once, while the connection is still held. */
         void ended(Ending ending);
     }

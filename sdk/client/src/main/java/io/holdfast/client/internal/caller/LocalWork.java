@@ -15,12 +15,14 @@ final class LocalWork {
         if (local == null) {
             return;
         }
+        transaction.onHiddenRollback(() -> {
+            throw rolledBack(transaction);
+        });
         // A local Try is not durable before the commit, so neither the body nor a response may precede that.
         boolean isAwaited = !transaction.isDecidedHere() && transaction.activity().enter();
         local.enlist(ending -> {
             if (ending != Ending.COMMITTED) {
-                transaction.abort(new CancelledException(transaction.gid(),
-                        "a branch was called in a database transaction that was then rolled back", null));
+                transaction.abort(rolledBack(transaction));
             }
             if (isAwaited) {
                 transaction.activity().exit();
@@ -28,9 +30,15 @@ final class LocalWork {
         });
     }
 
+    private static CancelledException rolledBack(OpenTransaction transaction) {
+        return new CancelledException(transaction.gid(),
+                "a branch was called in a database transaction that was then rolled back", null);
+    }
+
     static void beforeRequest(OpenTransaction transaction, OutgoingRequest request) {
         LocalTransaction local = transaction.surroundings().localTransaction();
         if (local != null) {
+            transaction.onHiddenRollback(request::abandon);
             local.enlist(ending -> {
                 if (ending != Ending.COMMITTED) {
                     request.abandon();

@@ -93,8 +93,8 @@ public final class OpenTransaction {
     private volatile @Nullable HeldRequest heldRequest;
     private volatile TraceLocation trace = TraceLocation.NONE;
 
-    /** The database transaction whose commit decides; null if the end of the body does. */
-    private volatile @Nullable LocalTransaction deciding;
+    /** Null if the end of the body decides. */
+    private volatile @Nullable CommitDecision deciding;
 
     /** What this process does in the transaction. */
     private enum Role {
@@ -181,8 +181,16 @@ public final class OpenTransaction {
         };
     }
 
-    void decideBy(LocalTransaction local) {
-        deciding = local;
+    void decideBy(CommitDecision decision) {
+        deciding = decision;
+    }
+
+    /** See {@link CommitDecision#onHiddenRollback}. It has no effect outside the deciding database transaction. */
+    void onHiddenRollback(Runnable reaction) {
+        CommitDecision decision = deciding;
+        if (decision != null && decision.isCurrent()) {
+            decision.onHiddenRollback(reaction);
+        }
     }
 
     /** Whether the commit of a database transaction decides. */
@@ -192,8 +200,12 @@ public final class OpenTransaction {
 
     /** Whether that is the transaction of this thread, so that its writes share the outcome. */
     public boolean isDecidedHere() {
-        LocalTransaction local = deciding;
-        return local != null && local.isCurrent();
+        CommitDecision decision = deciding;
+        return decision != null && decision.isCurrent();
+    }
+
+    boolean isResumed() {
+        return role == Role.HOLDER;
     }
 
     boolean hasBegun() {

@@ -25,9 +25,11 @@ import io.holdfast.spring.internal.transaction.DynamicTransactions;
 import io.holdfast.spring.internal.transaction.LocalTry;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
 import io.holdfast.spring.internal.transaction.ThreadResources;
+import io.holdfast.spring.internal.transaction.TransactionGuard;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -44,9 +46,11 @@ public final class SpringSurroundings extends TenantSurroundings {
     private final LaterWrites callers;
     private final SingletonSupplier<ParticipantFences> fences;
     private final boolean checksWrites;
+    private final Supplier<List<DataSource>> databases;
 
     public SpringSurroundings(ObjectProvider<TenantSource> tenants, ConfigurableListableBeanFactory beans) {
         super(tenants);
+        this.databases = TransactionGuard.databasesOf(beans);
         this.callers = new LaterWrites(beans);
         this.fences = SingletonSupplier.of(() -> beans.getBean(ParticipantFences.class));
         this.checksWrites = CheckSwitches.isOn(beans, BodyWrites.CODE);
@@ -131,7 +135,7 @@ public final class SpringSurroundings extends TenantSurroundings {
     @Override
     public void beforeBody(@Nullable Object input) {
         if (checksWrites && localTransaction() instanceof DatabaseTransaction open) {
-            open.checkOtherConnections();
+            open.checkOtherConnections(databases);
         }
         if (Library.HIBERNATE.isPresent()) {
             EntitiesInBody.beforeBody(input, callers);

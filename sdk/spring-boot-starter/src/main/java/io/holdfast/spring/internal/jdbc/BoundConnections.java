@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.jdbc;
 import java.lang.reflect.Field;
 import java.sql.Connection;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.util.ReflectionUtils;
 
@@ -23,5 +24,11 @@ public final class BoundConnections {
     /** The holder keeps the replacement while its connection is requested. */
     public static void replace(ConnectionHolder holder, Connection replacement) {
         ReflectionUtils.setField(CONNECTION, holder, replacement);
+    }
+
+    /** Shows the SQL of a holder to a listener, until its transaction ends. */
+    public static void listen(ConnectionHolder holder, Consumer<String> listener) {
+        holder.requested();
+        replace(holder, SqlListener.on(holder.getConnection(), listener));
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -33,7 +34,7 @@ public final class SqlText {
     }
 
     /** A driver may accept several in one text. The dialect is unknown, so each reading counts that closes every literal. */
-    private static Stream<String> statements(String sql) {
+    public static Stream<String> statements(String sql) {
         if (sql.indexOf(';') < 0) {
             return Stream.of(sql);
         }
@@ -41,6 +42,12 @@ public final class SqlText {
                 .filter(rest -> rest.indexOf('\'') < 0).toList();
         return (readings.isEmpty() ? Stream.of(sql) : readings.stream()).flatMap(rest -> Stream.of(rest.split(";")))
                 .filter(part -> !part.isBlank());
+    }
+
+    /** Without the literals and comments of MariaDB and MySQL. */
+    static String withoutLiterals(String sql) {
+        return QUOTED.get(1).matcher(sql)
+                .replaceAll(quoted -> quoted.group().startsWith("`") ? Matcher.quoteReplacement(quoted.group()) : " ");
     }
 
     /** Whether a query, or a part of one, takes a lock. */

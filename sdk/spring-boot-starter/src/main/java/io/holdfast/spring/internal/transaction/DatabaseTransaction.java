@@ -7,6 +7,10 @@ import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.fence.internal.GuardedConnection;
 import io.holdfast.fence.internal.routing.FixedDataSources;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
+import io.holdfast.spring.internal.jdbc.CommittingProcedures;
+import io.holdfast.spring.internal.jdbc.SqlText;
+import io.holdfast.spring.internal.jpa.SessionConnections;
+import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -16,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.UncategorizedSQLException;
@@ -55,8 +60,13 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     private @Nullable UnknownCommit unknown;
     private @Nullable UncheckedWrites writes;
 
-    /** The connection for markers; null until one is expected. */
-    private @Nullable Connection deciding;
+    /** Null until a marker is expected. */
+    private @Nullable Deciding deciding;
+    private @Nullable OtherConnections others;
+    private @Nullable RuntimeException incompleteRollback;
+
+    /** @param restore gives Hibernate its own connection back */
+    private record Deciding(Connection connection, CommittingProcedures procedures, Runnable restore) {}
 
     private enum Phase {
         OPEN, COMMITTING, ENDED
@@ -78,7 +88,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
                 && known.getTransactionSynchronization() != AbstractPlatformTransactionManager.SYNCHRONIZATION_NEVER;
     }
 
-    static void begun(PlatformTransactionManager manager, TransactionStatus status, boolean checksWrites) {
+    static void begun(PlatformTransactionManager manager, TransactionStatus status, boolean checksWrites,
+            Supplier<List<DataSource>> databases) {
         DataSource database = TransactionGuard.databaseOf(manager);
         if (database != null && status instanceof DefaultTransactionStatus own && own.isNewSynchronization()
                 && TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder) {
@@ -87,6 +98,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
             if (checksWrites && CurrentScope.isInBody() && isPossible(manager)) {
                 transaction.writes = new UncheckedWrites(holder, transaction.selectsDatabaseLater());
                 transaction.enlist(transaction.writes);
+                transaction.checkOtherConnections(databases);
             }
         }
     }
@@ -118,10 +130,15 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     }
 
     void beforeStatement(String sql) {
+        if (writes != null) {
+            writes.startCounting();
+        }
         try {
             if (deciding != null && phase == Phase.OPEN) {
-                GuardedConnection.requireNoCommit(deciding, sql);
-                DecidingConnection.requireNoHiddenRollback(sql);
+                for (String statement : SqlText.statements(sql).toList()) {
+                    GuardedConnection.requireNoCommit(deciding.connection(), statement);
+                }
+                deciding.procedures().check(sql);
                 connected();
             }
         } catch (SQLException e) {
@@ -150,7 +167,18 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     /** Runs a branch, which may write where its caller may not. */
     <T extends @Nullable Object> T runBranch(Callable<T> branch) throws Exception {
         runQueued();
-        return writes == null ? branch.call() : writes.excluding(branch);
+        // The fence has its own rule for other databases.
+        OtherConnections suspended = others;
+        if (suspended != null) {
+            suspended.suspend();
+        }
+        try {
+            return writes == null ? branch.call() : writes.excluding(branch);
+        } finally {
+            if (suspended != null) {
+                suspended.resume();
+            }
+        }
     }
 
     public void runSuspended(Runnable code) {
@@ -195,7 +223,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     @Override
     public Connection connection() throws SQLException {
-        Connection connection = Objects.requireNonNull(deciding);
+        Connection connection = Objects.requireNonNull(deciding).connection();
         SpringCommits.requireNoLostWrite(connection);
         return connection;
     }
@@ -209,26 +237,28 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
                     + " database, or set holdfast.branches.messages.fence to a fence on the same DataSource");
         }
         if (deciding == null) {
-            deciding = holder.getConnection();
+            Connection connection = holder.getConnection();
+            Connection ofSession = Objects.requireNonNull(holder.getConnectionHandle()).getConnection();
+            deciding = new Deciding(connection, new CommittingProcedures(connection),
+                    Library.HIBERNATE.isPresent()
+                            ? SessionConnections.replace(ofSession, DecidingConnection.of(ofSession, this))
+                            : () -> {
+                            });
             MyBatisBatches.register();
             MyBatisCaches.register(false);
             FailedCommits.arm();
             if (!(database instanceof SmartDataSource)) {
                 holder.requested();
-                BoundConnections.replace(holder, DecidingConnection.of(deciding, this));
+                BoundConnections.replace(holder, DecidingConnection.of(connection, this));
             }
         }
     }
 
-    /** The caller may already have used other databases, through connections that nothing checks. */
-    public void checkOtherConnections() {
-        TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
-            if (resource instanceof ConnectionHolder other && !other.equals(holder)
-                    && other.getConnectionHandle() != null
-                    && !(key instanceof SmartDataSource)) {
-                UncheckedWrites.checkStatements(other);
-            }
-        });
+    /** @param databases all data sources of the application */
+    public void checkOtherConnections(Supplier<List<DataSource>> databases) {
+        if (others == null) {
+            others = OtherConnections.check(this, databases.get());
+        }
     }
 
     @Override
@@ -278,6 +308,9 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         DatabaseTransaction transaction = IN_DOUBT.get();
         if (transaction != null && transaction.status.equals(ended)) {
             IN_DOUBT.remove();
+            if (transaction.incompleteRollback != null) {
+                throw transaction.incompleteRollback;
+            }
             UnknownCommit commit = Objects.requireNonNull(transaction.unknown);
             UnknownOutcomeException exception = new UnknownOutcomeException(commit.gid(),
                     "the database did not acknowledge the"
@@ -316,11 +349,14 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     @Override
     public void beforeCompletion() {
+        if (deciding != null) {
+            deciding.restore().run();
+        }
         if (!members.isEmpty()) {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void afterCompletion(int outcome) {
-                    if (unknown != null) {
+                    if (unknown != null || incompleteRollback != null) {
                         IN_DOUBT.set(DatabaseTransaction.this);
                     }
                     runFollowUps(TransactionBoundary::afterRelease);
@@ -342,6 +378,13 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
                 ? Ending.COMMITTED
                 : phase == Phase.COMMITTING ? Ending.IN_DOUBT : Ending.ROLLED_BACK;
         phase = Phase.ENDED;
+        if (ending == Ending.ROLLED_BACK && outcome == STATUS_ROLLED_BACK) {
+            try {
+                members.forEach(Member::verifyRolledBack);
+            } catch (IllegalStateException e) {
+                incompleteRollback = e;
+            }
+        }
         end(0, ending);
     }
 

@@ -5,21 +5,11 @@ import io.holdfast.spring.internal.jdbc.SqlListener;
 import java.sql.Connection;
 import java.sql.Savepoint;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 /** Shows a transaction what the application does on its connection without Spring: statements, commits and savepoints. */
 final class DecidingConnection {
 
-    private static final Pattern ROLLBACK_TO = Pattern.compile("(?i)\\s*rollback\\s+(?:\\w+\\s+)?to\\b");
-
     private DecidingConnection() {
-    }
-
-    static void requireNoHiddenRollback(String sql) {
-        if (ROLLBACK_TO.matcher(sql).lookingAt()) {
-            throw new IllegalStateException("a rollback to a savepoint in SQL would keep the reservations made"
-                    + " since. Use NESTED propagation or Connection.setSavepoint");
-        }
     }
 
     static Connection of(Connection connection, DatabaseTransaction transaction) {

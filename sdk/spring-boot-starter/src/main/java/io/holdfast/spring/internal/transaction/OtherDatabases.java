@@ -134,7 +134,7 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
         }
     }
 
-    private static IllegalStateException refusal() {
+    static IllegalStateException refusal() {
         return new IllegalStateException("branch " + TransactionContext.current().branch()
                 + " writes to a second database, outside the fence's transaction, so a crash could leave a partial"
                 + " update. Move that write into its own branch, or set holdfast.branches.NAME.fence=intent. If it"

@@ -11,10 +11,14 @@ import io.holdfast.spring.internal.jpa.SuspendedSessions;
 import io.holdfast.spring.internal.routing.ShardingHints;
 import io.holdfast.spring.internal.settings.Library;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
@@ -24,6 +28,7 @@ import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractTransactionStatus;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Refuses database transactions whose writes would stay when a global transaction is cancelled, or be repeated by a workflow. It looks at every manager: Spring Boot gives
@@ -43,21 +48,32 @@ public final class TransactionGuard implements BeanPostProcessor {
     };
 
     private final boolean checksWrites;
+    private final Supplier<List<DataSource>> databases;
 
     /** @param checksWrites whether {@link BodyWrites} is switched on */
-    public TransactionGuard(boolean checksWrites) {
+    public TransactionGuard(boolean checksWrites, ConfigurableListableBeanFactory beans) {
         this.checksWrites = checksWrites;
+        this.databases = databasesOf(beans);
+    }
+
+    /** The data sources that exist at the time of each call. */
+    public static Supplier<List<DataSource>> databasesOf(ConfigurableListableBeanFactory beans) {
+        SingletonSupplier<String[]> names = SingletonSupplier
+                .of(() -> beans.getBeanNamesForType(DataSource.class, false, false));
+        return () -> Stream.of(names.obtain()).filter(beans::containsSingleton).map(name -> beans.getBean(name))
+                .filter(DataSource.class::isInstance).map(DataSource.class::cast).toList();
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof ConfigurableTransactionManager manager) {
-            manager.addListener(new Listener(manager, checksWrites));
+            manager.addListener(new Listener(manager, checksWrites, databases));
         }
         return bean;
     }
 
-    private record Listener(TransactionManager manager, boolean checksWrites) implements TransactionExecutionListener {
+    private record Listener(TransactionManager manager, boolean checksWrites,
+            Supplier<List<DataSource>> databases) implements TransactionExecutionListener {
 
         @Override
         public void beforeBegin(TransactionExecution transaction) {
@@ -98,7 +114,7 @@ public final class TransactionGuard implements BeanPostProcessor {
                 SeparateTransactions.observe(manager);
                 if (transaction instanceof TransactionStatus status
                         && manager instanceof PlatformTransactionManager platform) {
-                    DatabaseTransaction.begun(platform, status, checksWrites);
+                    DatabaseTransaction.begun(platform, status, checksWrites, databases);
                 }
             } else if (Library.JDBC.isPresent() && failure == null && transaction.isNewTransaction()) {
                 SeparateTransactions.observeReads(manager);

@@ -10,7 +10,6 @@ import io.holdfast.fence.internal.WriteCounter;
 import io.holdfast.fence.internal.workflow.StepProgress;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
-import io.holdfast.spring.internal.jdbc.SqlListener;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.Callable;
@@ -25,17 +24,26 @@ final class UncheckedWrites implements LocalTransaction.Member {
     private final Connection connection;
     private final long intendedBefore = BodyWrites.intendedOnThread();
     private @Nullable WriteCounter counter;
+    private boolean hasStarted;
 
     /** @param connectsLazily whether a query would select the database too early */
     UncheckedWrites(ConnectionHolder holder, boolean connectsLazily) {
         connection = holder.getConnection();
-        checkStatements(holder);
-        counter = connectsLazily ? null : count();
+        BoundConnections.listen(holder, sql -> {
+            BodyWrites.check(sql);
+            startCounting();
+        });
+        if (!connectsLazily) {
+            startCounting();
+        }
     }
 
-    static void checkStatements(ConnectionHolder holder) {
-        holder.requested();
-        BoundConnections.replace(holder, SqlListener.on(holder.getConnection(), BodyWrites::check));
+    /** Called before each statement. */
+    void startCounting() {
+        if (!hasStarted) {
+            hasStarted = true;
+            counter = count();
+        }
     }
 
     private @Nullable WriteCounter count() {
@@ -56,7 +64,7 @@ final class UncheckedWrites implements LocalTransaction.Member {
         try {
             return branch.call();
         } finally {
-            counter = count();
+            counter = hasStarted ? count() : null;
         }
     }
 
@@ -70,6 +78,7 @@ final class UncheckedWrites implements LocalTransaction.Member {
 
     @Override
     public void ended(LocalTransaction.Ending ending) {
+        hasStarted = true;
         counter = null;
     }
 }

@@ -1,0 +1,57 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.spring.TransactionalCallerTest.Shop;
+import io.holdfast.testkit.component.MariaDbServer;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+/** Routines write and commit although the SQL of their caller does not show it. */
+class StoredRoutinesIT {
+
+    @Test
+    void hiddenWritesAndCommitsAreRefused() throws Exception {
+        MariaDbServer.require();
+        try (MariaDbServer server = MariaDbServer.start()) {
+            new JdbcTemplate(new DriverManagerDataSource(server.url("mysql"))).execute("create database bank");
+            DataSource database = new DriverManagerDataSource(server.url("bank"));
+            List.of("create table orders (id int, note text)",
+                    "create function save() returns int begin insert into orders values (1, ''); return 1; end",
+                    "create procedure committing() begin if true then commit; end if; end",
+                    "create procedure indirect() begin insert into orders values (2, ''); call `committing`(); end",
+                    "create procedure plain() begin insert into orders values (case when true then truncate(3.1, 0) end, '; commit'); end")
+                    .forEach(new JdbcTemplate(database)::execute);
+            AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
+                @Override
+                protected Object determineCurrentLookupKey() {
+                    return "a";
+                }
+            };
+            router.setTargetDataSources(Map.of("a", database));
+            router.afterPropertiesSet();
+            Banks.on(new LazyConnectionDataSourceProxy(router), Shop.class, Banks.Bank.class)
+                    .withPropertyValues("holdfast.fence.create=always")
+                    .withConfiguration(AutoConfigurations.of(RoutingAutoConfiguration.class)).run(context -> {
+                        Shop shop = context.getBean(Shop.class);
+                        JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+
+                        assertThatThrownBy(
+                                () -> shop.global(() -> shop.local(() -> jdbc.queryForList("select save()"))))
+                                .hasMessageContaining("T13");
+                        assertThatThrownBy(() -> shop.order(() -> jdbc.execute("{call bank.indirect()}")))
+                                .hasMessageContaining("in procedure committing");
+                        shop.order(() -> jdbc.execute("call plain()"));
+
+                        assertThat(jdbc.queryForList("select id from orders", Integer.class)).containsExactly(3);
+                    });
+        }
+    }
+}
