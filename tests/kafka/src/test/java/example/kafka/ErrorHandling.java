@@ -1,5 +1,6 @@
 package example.kafka;
 
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.annotation.Bean;
@@ -16,7 +17,7 @@ class ErrorHandling {
     DefaultErrorHandler errorHandler(KafkaTemplate<?, ?> kafka) {
         var handler = new DefaultErrorHandler(new DeadLetterPublishingRecoverer(kafka),
                 new FixedBackOff(500, FixedBackOff.UNLIMITED_ATTEMPTS));
-        handler.addNotRetryableExceptions(OrderRejectedException.class);
+        handler.setClassifications(Map.of(OrderRejectedException.class, false), true);
         handler.setRetryListeners((record, e, attempt) -> LOG.warn("Order {} failed", record.key(), e));
         return handler;
     }

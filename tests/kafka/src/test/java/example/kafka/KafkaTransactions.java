@@ -1,5 +1,6 @@
 package example.kafka;
 
+import java.util.Map;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ class KafkaTransactions {
     DefaultAfterRollbackProcessor<Object, Object> afterRollback(KafkaTemplate<?, ?> kafka) {
         var processor = new DefaultAfterRollbackProcessor<>(new DeadLetterPublishingRecoverer(kafka),
                 new FixedBackOff(500, FixedBackOff.UNLIMITED_ATTEMPTS), kafka, true);
-        processor.addNotRetryableExceptions(OrderRejectedException.class);
+        processor.setClassifications(Map.of(OrderRejectedException.class, false), true);
         processor.setRetryListeners((record, e, attempt) -> LOG.warn("Order {} failed", record.key(), e));
         return processor;
     }

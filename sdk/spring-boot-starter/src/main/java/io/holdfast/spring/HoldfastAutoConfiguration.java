@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.spring.internal.instrumentation.IgnoredKafkaSends;
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
@@ -177,6 +178,12 @@ public class HoldfastAutoConfiguration {
         }
 
         @Bean
+@ConditionalOnClass(name = IgnoredKafkaSends.TEMPLATE)
+static BeanPostProcessor holdfastIgnoredKafkaSends() {
+return new IgnoredKafkaSends();
+}
+
+@Bean
         static TransactionBoundary.Installer holdfastTransactionBoundary() {
             return new TransactionBoundary.Installer();
         }

@@ -22,7 +22,7 @@ final class ApplicationCallbacks {
             MyBatisBatches.class, MyBatisCaches.class, SpringCaches.class, CalledTransactions.class,
             FailedCommits.class, DatabaseTransaction.class, JoiningTransactions.class, UncommittedTables.class,
             ListenerWrites.class,
-            OtherDatabases.class, VerifiedTransactions.class, VersionConflicts.class);
+            OtherDatabases.class, OtherConnections.class, VerifiedTransactions.class, VersionConflicts.class);
 
     private ApplicationCallbacks() {
     }
