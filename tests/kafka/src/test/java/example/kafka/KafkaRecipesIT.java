@@ -1,7 +1,5 @@
 package example.kafka;
 
-import org.springframework.kafka.core.KafkaTemplate;
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +36,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Runs the recipes of the Kafka guide against a broker and PostgreSQL. Each order must be either paid once or dead-lettered. */
@@ -120,7 +120,8 @@ class KafkaRecipesIT {
                 "spring.kafka.consumer.group-id=" + Broker.GROUP, "spring.kafka.consumer.auto-offset-reset=earliest",
                 "spring.kafka.consumer.value-deserializer=" + Deliveries.class.getName(),
                 "spring.kafka.listener.concurrency=2", "spring.kafka.listener.poll-timeout=500ms",
-                "spring.kafka.consumer.heartbeat-interval=300ms", "spring.kafka.producer.properties.max.request.size=4000000",
+                "spring.kafka.consumer.heartbeat-interval=300ms",
+                "spring.kafka.producer.properties.max.request.size=4000000",
                 "spring.kafka.consumer.properties.max.poll.interval.ms=6000");
         shop = (switch (recipe) {
             case TCC -> builder.sources(OrderListener.class, ErrorHandling.class);
@@ -225,34 +226,34 @@ class KafkaRecipesIT {
     }
 
     @Test
-void aFailureThatSpringKafkaConsidersFatalIsRetried() throws Exception {
-once(() -> {
-throw new ClassCastException();
-});
-broker.send(order);
+    void aFailureThatSpringKafkaConsidersFatalIsRetried() throws Exception {
+        once(() -> {
+            throw new ClassCastException();
+        });
+        broker.send(order);
 
-assertPlaced(order);
-}
+        assertPlaced(order);
+    }
 
-@Test
-@SuppressWarnings({"unchecked", "FutureReturnValueIgnored"})
-void anActionIsRetriedIfItsRecordCouldBeLost() {
-KafkaTemplate<String, String> kafka = shop.getBean(KafkaTemplate.class);
-AtomicInteger attempts = new AtomicInteger();
-bank.beforePayment(order, () -> {
-if (attempts.incrementAndGet() == 1) {
-// The broker rejects the larger record asynchronously.
-kafka.send("orders-placed", "x".repeat(kafka.isTransactional() ? 1 : 2_000_000));
-}
-});
+    @Test
+    @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"})
+    void anActionIsRetriedIfItsRecordCouldBeLost() {
+        KafkaTemplate<String, String> kafka = shop.getBean(KafkaTemplate.class);
+        AtomicInteger attempts = new AtomicInteger();
+        bank.beforePayment(order, () -> {
+            if (attempts.incrementAndGet() == 1) {
+                // The broker rejects the larger record asynchronously.
+                kafka.send("orders-placed", "x".repeat(kafka.isTransactional() ? 1 : 2_000_000));
+            }
+        });
 
-shop.getBean(Holdfast.class).saga().then(shop.getBean(Payment.class)::pay, order).waitUpTo(TIMEOUT).run().get();
+        shop.getBean(Holdfast.class).saga().then(shop.getBean(Payment.class)::pay, order).waitUpTo(TIMEOUT).run().get();
 
-assertThat(attempts).hasValue(2);
-assertThat(bank.payments(order)).containsExactly("paid");
-}
+        assertThat(attempts).hasValue(2);
+        assertThat(bank.payments(order)).containsExactly("paid");
+    }
 
-@Test
+    @Test
     void kafkaTransactionCannotDecideAnOrder() {
         assumeTrue(recipe == Recipe.KAFKA_TRANSACTIONS);
         assertThatThrownBy(() -> shop.getBean(KafkaCheckout.class).place(order))

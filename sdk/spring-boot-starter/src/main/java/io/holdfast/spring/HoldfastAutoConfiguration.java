@@ -1,6 +1,5 @@
 package io.holdfast.spring;
 
-import io.holdfast.spring.internal.instrumentation.IgnoredKafkaSends;
 import io.holdfast.api.OngoingException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
@@ -16,6 +15,7 @@ import io.holdfast.spring.internal.instrumentation.BodyWritesOfJdbc;
 import io.holdfast.spring.internal.instrumentation.BodyWritesOfJooq;
 import io.holdfast.spring.internal.instrumentation.BodyWritesOfMyBatis;
 import io.holdfast.spring.internal.instrumentation.EntityChecks;
+import io.holdfast.spring.internal.instrumentation.IgnoredKafkaSends;
 import io.holdfast.spring.internal.instrumentation.StatementsOfHibernate;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.participant.ClientBean;
@@ -178,12 +178,12 @@ public class HoldfastAutoConfiguration {
         }
 
         @Bean
-@ConditionalOnClass(name = IgnoredKafkaSends.TEMPLATE)
-static BeanPostProcessor holdfastIgnoredKafkaSends() {
-return new IgnoredKafkaSends();
-}
+        @ConditionalOnClass(name = IgnoredKafkaSends.TEMPLATE)
+        static BeanPostProcessor holdfastIgnoredKafkaSends() {
+            return new IgnoredKafkaSends();
+        }
 
-@Bean
+        @Bean
         static TransactionBoundary.Installer holdfastTransactionBoundary() {
             return new TransactionBoundary.Installer();
         }

@@ -25,7 +25,7 @@ class StoredRoutinesIT {
             DataSource database = new DriverManagerDataSource(server.url("bank"));
             List.of("create table orders (id int, note text)",
                     "create function save() returns int begin insert into orders values (1, ''); return 1; end",
-                    "create procedure committing() begin if true then commit; end if; end",
+                    "create procedure committing() begin if true then # it's time\n commit; end if; end",
                     "create procedure indirect() begin insert into orders values (2, ''); call `committing`(); end",
                     "create procedure plain() begin insert into orders values (case when true then truncate(3.1, 0) end, '; commit'); end")
                     .forEach(new JdbcTemplate(database)::execute);

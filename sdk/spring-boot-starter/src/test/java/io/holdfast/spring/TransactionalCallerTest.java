@@ -14,6 +14,8 @@ import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.caller.BodyScope;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.fence.internal.TimedConnection;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -305,6 +308,32 @@ class TransactionalCallerTest {
                 jdbc().execute("savepoint a");
                 save();
                 jdbc().execute("rollback to savepoint a");
+            });
+            expect(CONFIRMED);
+        });
+    }
+
+    @Test
+    void aSavepointRollbackAbandonsARequestFromASuspendedScope() {
+        pool.setMaximumPoolSize(2);
+        run(() -> shop.order(() -> {
+            assertThatThrownBy(() -> shop.nested(() -> {
+                shop.separate(() -> Objects.requireNonNull(OutgoingRequest.begin()).answered());
+                throw new ArithmeticException();
+            })).isInstanceOf(ArithmeticException.class);
+            assertThat(((BodyScope) Objects.requireNonNull(CurrentScope.get())).transaction().requests().unsuccessful())
+                    .containsExactly("1");
+        }));
+    }
+
+    /** MyBatis keeps its connection until the commit. */
+    @Test
+    void aConnectionFromBeforeTheBodyStaysOpenWhenItIsReleased() {
+        run(() -> {
+            shop.local(() -> {
+                Connection early = DataSourceUtils.getConnection(pool);
+                shop.global(this::buy);
+                DataSourceUtils.releaseConnection(early, pool);
             });
             expect(CONFIRMED);
         });

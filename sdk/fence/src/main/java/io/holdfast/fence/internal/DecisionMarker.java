@@ -35,10 +35,15 @@ public record DecisionMarker(Fence fence, String gid, Connection transaction) {
     }
 
     /** @param number is unique for this marker */
-    public Checkpoint checkpoint(int number) throws SQLException {
+    public Checkpoint checkpoint(int number) {
         MessageMarkers markers = new MessageMarkers(fence);
         String id = MessageMarkers.BRANCH_ID + "." + number;
-        markers.insert(gid, id, transaction);
+        try {
+            markers.insert(gid, id, transaction);
+        } catch (SQLException aborted) {
+            // The application may be about to roll back to a savepoint.
+            return () -> false;
+        }
         return () -> markers.confirm(gid, id, transaction) == FenceResult.RAN;
     }
 

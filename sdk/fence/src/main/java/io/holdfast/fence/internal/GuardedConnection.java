@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardedConnection implements InvocationHandler {
 
-    private static final String PREFIX = "(?is)(?:\\s++|--[^\\n]*+\\n|/\\*.*?\\*/)*+";
+    private static final String PREFIX = "(?is)(?:\\s++|(?:--|#)[^\\n]*+\\n|/\\*.*?\\*/)*+";
     private static final Pattern COMMITS = Pattern.compile(PREFIX + "(commit|end)\\b");
     /** MariaDB, MySQL and H2 also commit before these. */
     private static final Pattern COMMITS_IMPLICITLY = Pattern.compile(PREFIX
@@ -56,11 +56,11 @@ public final class GuardedConnection implements InvocationHandler {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // a proxy equals itself only
+
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         switch (method.getName()) {
             case "equals" :
-                return arguments != null && proxy == arguments[0];
+                return TimedConnection.standsFor(proxy, connection, arguments);
             case "hashCode" :
                 return System.identityHashCode(proxy);
             case "commit", "setAutoCommit", "close" :

@@ -91,11 +91,10 @@ final class RollbackObserver implements InvocationHandler {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // a proxy equals itself only
     private @Nullable Object call(Object target, Object proxy, Method method, Object @Nullable [] arguments)
             throws Throwable {
         if (method.getName().equals("equals")) {
-            return arguments != null && proxy == arguments[0];
+            return TimedConnection.standsFor(proxy, target, arguments);
         }
         try {
             return method.invoke(target, arguments);

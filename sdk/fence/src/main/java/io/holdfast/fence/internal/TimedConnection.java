@@ -38,6 +38,12 @@ public final class TimedConnection implements InvocationHandler {
                 new Class<?>[]{Connection.class}, handler);
     }
 
+    /** Spring closes a released connection unless the one that it holds equals it, so a proxy also equals what it wraps. */
+    @SuppressWarnings("ReferenceEquality")
+    public static boolean standsFor(Object proxy, Object target, Object @Nullable [] arguments) {
+        return arguments != null && (proxy == arguments[0] || target.equals(arguments[0]));
+    }
+
     @Override
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         Object result = call(connection, method, arguments);
@@ -49,10 +55,10 @@ public final class TimedConnection implements InvocationHandler {
         return result;
     }
 
-    public static @Nullable Object call(Connection connection, Method method, Object @Nullable [] arguments)
+    public static @Nullable Object call(Object target, Method method, Object @Nullable [] arguments)
             throws Throwable {
         try {
-            return method.invoke(connection, arguments);
+            return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause() == null ? e : e.getCause();
         }

@@ -120,25 +120,46 @@ public final class CommitDecision implements LocalTransaction.Member {
         return local.isCurrent();
     }
 
-    /** Runs the reaction before the commit, if the transaction was rolled back to a savepoint before this call without the framework's knowledge. */
-    void onHiddenRollback(Runnable reaction) {
+    /** Runs the reaction before the commit if the transaction returns to a savepoint that precedes this call, by whichever means. For any thread. */
+    void onRollback(Runnable reaction) {
+        if (local.isCurrent()) {
+            watch(reaction);
+        } else {
+            local.beforeNextUse(() -> watch(reaction));
+        }
+    }
+
+    /** The commit fails with this exception. */
+    void veto(RuntimeException reason) {
+        transaction.abort(reason);
+        if (progress == Progress.AWAITING_COMMIT) {
+            veto = reason;
+        }
+    }
+
+    private void watch(Runnable reaction) {
         Marked known = marked;
-        if (known == null) {
-            // Without a connection there is no savepoint.
+        // Without a connection there is no savepoint.
+        if (known == null || isEnded) {
             return;
         }
-        DecisionMarker.Checkpoint checkpoint = usingDatabase(() -> known.marker().checkpoint(++checkpoints));
+        DecisionMarker.Checkpoint checkpoint = known.marker().checkpoint(++checkpoints);
         local.enlist(new LocalTransaction.Member() {
             @Override
             public void verify() {
                 if (!usingDatabase(checkpoint::complete)) {
                     reaction.run();
                 }
+                if (veto != null) {
+                    throw veto;
+                }
             }
 
             @Override
             public void ended(Ending ending) {
-                // A rollback that the framework reports is not hidden.
+                if (ending != Ending.COMMITTED && !isEnded) {
+                    reaction.run();
+                }
             }
         });
     }

@@ -59,6 +59,9 @@ public interface LocalTransaction {
 
     void enlist(Member member);
 
+    /** Runs work on the transaction's thread, before its next statement, savepoint or rollback to a savepoint. For any thread. */
+    void beforeNextUse(Runnable work);
+
     /** Runs at once or, if the next statement selects the database, before that statement. At the latest, it runs before the commit. */
     void whenConnected(Runnable work);
 

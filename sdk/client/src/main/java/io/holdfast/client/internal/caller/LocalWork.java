@@ -11,13 +11,15 @@ final class LocalWork {
 
     /** Called before a branch is registered. */
     static void beforeBranch(OpenTransaction transaction) {
+        CommitDecision decision = transaction.deciding();
+        if (decision != null) {
+            decision.onRollback(() -> decision.veto(rolledBack(transaction)));
+        }
         LocalTransaction local = transaction.surroundings().localTransaction();
         if (local == null) {
             return;
         }
-        transaction.onHiddenRollback(() -> {
-            throw rolledBack(transaction);
-        });
+
         // A local Try is not durable before the commit, so neither the body nor a response may precede that.
         boolean isAwaited = !transaction.isDecidedHere() && transaction.activity().enter();
         local.enlist(ending -> {
@@ -36,9 +38,13 @@ final class LocalWork {
     }
 
     static void beforeRequest(OpenTransaction transaction, OutgoingRequest request) {
+        CommitDecision decision = transaction.deciding();
+        if (decision != null) {
+            decision.onRollback(request::abandon);
+        }
         LocalTransaction local = transaction.surroundings().localTransaction();
         if (local != null) {
-            transaction.onHiddenRollback(request::abandon);
+
             local.enlist(ending -> {
                 if (ending != Ending.COMMITTED) {
                     request.abandon();

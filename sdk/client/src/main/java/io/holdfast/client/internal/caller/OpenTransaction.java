@@ -185,12 +185,9 @@ public final class OpenTransaction {
         deciding = decision;
     }
 
-    /** See {@link CommitDecision#onHiddenRollback}. It has no effect outside the deciding database transaction. */
-    void onHiddenRollback(Runnable reaction) {
-        CommitDecision decision = deciding;
-        if (decision != null && decision.isCurrent()) {
-            decision.onHiddenRollback(reaction);
-        }
+    @Nullable
+    CommitDecision deciding() {
+        return deciding;
     }
 
     /** Whether the commit of a database transaction decides. */

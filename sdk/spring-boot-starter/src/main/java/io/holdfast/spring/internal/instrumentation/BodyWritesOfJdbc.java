@@ -23,16 +23,18 @@ import org.springframework.core.NativeDetector;
 import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcOperations;
+import org.springframework.jdbc.core.simple.AbstractJdbcCall;
 import org.springframework.jdbc.core.simple.AbstractJdbcInsert;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.object.RdbmsOperation;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /** Applies {@link StatementChecks} and {@link UncommittedWrites} to the JDBC templates that are beans, or fields of the application's beans. */
 public final class BodyWritesOfJdbc implements BeanPostProcessor {
 
     private static final List<Class<?>> TEMPLATES = List.of(JdbcOperations.class, NamedParameterJdbcOperations.class,
-            JdbcClient.class, AbstractJdbcInsert.class);
+            JdbcClient.class, AbstractJdbcInsert.class, AbstractJdbcCall.class, RdbmsOperation.class);
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
@@ -72,6 +74,12 @@ public final class BodyWritesOfJdbc implements BeanPostProcessor {
         }
         if (value instanceof AbstractJdbcInsert insert) {
             return guard(insert.getJdbcTemplate());
+        }
+        if (value instanceof AbstractJdbcCall call) {
+            return guard(call.getJdbcTemplate());
+        }
+        if (value instanceof RdbmsOperation operation) {
+            return guard(operation.getJdbcTemplate());
         }
         if (value instanceof JdbcClient) {
             DirectFieldAccessor fields = new DirectFieldAccessor(value);

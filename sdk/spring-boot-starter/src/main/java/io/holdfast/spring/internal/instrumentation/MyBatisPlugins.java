@@ -7,9 +7,7 @@ import io.holdfast.spring.internal.transaction.VersionedUpdate;
 import io.holdfast.spring.internal.workflow.QueriesBetweenSteps;
 import org.apache.ibatis.mapping.Environment;
 import org.apache.ibatis.session.Configuration;
-import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
-import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /** Adds the plugins that keep the caches, batches and versions of MyBatis consistent with the transaction of a branch or message. */
@@ -25,9 +23,7 @@ public final class MyBatisPlugins implements BeanPostProcessor {
                 sessions.getConfiguration().addInterceptor(
                         new QueriesBetweenSteps(TargetRouter.of(environment.getDataSource()) != null));
             }
-        } else if (bean instanceof SqlSessionTemplate template && template.getExecutorType() == ExecutorType.BATCH
-                && template.getConfiguration().getDefaultExecutorType() != ExecutorType.BATCH) {
-            template.getConfiguration().addInterceptor(new MyBatisBatches.EarlyFlush());
+
         }
         return bean;
     }
@@ -36,9 +32,7 @@ public final class MyBatisPlugins implements BeanPostProcessor {
         if (VersionedUpdate.IS_POSSIBLE) {
             configuration.addInterceptor(new UpdateCountPlugin());
         }
-        if (configuration.getDefaultExecutorType() == ExecutorType.BATCH) {
-            configuration.addInterceptor(new MyBatisBatches.EarlyFlush());
-        }
+        configuration.addInterceptor(new MyBatisBatches.EarlyFlush());
         configuration.addInterceptor(new SessionRollbacks());
         configuration.addInterceptor(new QueriesBetweenCalls());
         configuration.addInterceptor(new GeneratedKeysOfMyBatis());

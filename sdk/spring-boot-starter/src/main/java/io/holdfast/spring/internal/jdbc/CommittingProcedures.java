@@ -72,7 +72,8 @@ public final class CommittingProcedures {
                     + " may commit the transaction of the caller, and this database"
                     + " user cannot read its definition. Grant access to it in information_schema.routines, or call it outside the global transaction");
         }
-        String code = DYNAMIC.matcher(definition).find() ? definition : SqlText.withoutLiterals(definition);
+        String plain = SqlText.withoutLiterals(definition);
+        String code = DYNAMIC.matcher(plain).find() ? SqlText.withoutComments(definition) : plain;
         for (String statement : BEFORE_STATEMENT.split(code, -1)) {
             try {
                 GuardedConnection.requireNoCommit(connection, statement);

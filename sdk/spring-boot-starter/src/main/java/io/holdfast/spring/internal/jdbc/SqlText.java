@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -26,6 +25,11 @@ public final class SqlText {
     private static final List<Pattern> QUOTED = List.of(Pattern.compile("(?s)'[^']*+'" + OTHER_QUOTED),
             Pattern.compile("(?s)'(?:[^'\\\\]++|\\\\.)*+'" + OTHER_QUOTED));
 
+    private static final Pattern QUOTED_IN_MYSQL = Pattern.compile(
+            "(?s)('(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|`[^`]*+`)|(?:--(?=\\s)|#)[^\\n]*+|/\\*M?!\\d*+|/\\*.*?\\*/");
+    private static final Pattern SAVEPOINT = Pattern
+            .compile(START + "(?:savepoint|rollback\\s++(?:work\\s++|transaction\\s++)?to)\\b");
+
     private SqlText() {
     }
 
@@ -44,10 +48,19 @@ public final class SqlText {
                 .filter(part -> !part.isBlank());
     }
 
-    /** Without the literals and comments of MariaDB and MySQL. */
+    /** Without the comments of MariaDB and MySQL, except those that they execute. */
+    static String withoutComments(String sql) {
+        return QUOTED_IN_MYSQL.matcher(sql).replaceAll(part -> part.group(1) == null ? " " : "$0");
+    }
+
+    /** Also without their literals. */
     static String withoutLiterals(String sql) {
-        return QUOTED.get(1).matcher(sql)
-                .replaceAll(quoted -> quoted.group().startsWith("`") ? Matcher.quoteReplacement(quoted.group()) : " ");
+        return QUOTED_IN_MYSQL.matcher(sql).replaceAll(part -> part.group().startsWith("`") ? "$0" : " ");
+    }
+
+    /** Whether it sets a savepoint or returns to one. */
+    public static boolean usesSavepoint(String statement) {
+        return SAVEPOINT.matcher(statement).lookingAt();
     }
 
     /** Whether a query, or a part of one, takes a lock. */

@@ -18,7 +18,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -51,6 +53,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     private final ConnectionHolder holder;
     private final List<Member> members = new ArrayList<>(0);
     private final List<Runnable> awaitingConnection = new ArrayList<>(0);
+    private final Queue<Runnable> awaitingUse = new ConcurrentLinkedQueue<>();
     private final List<FollowUp> followUps = new ArrayList<>(0);
 
     /** The number of members when each savepoint was set. */
@@ -98,6 +101,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
             if (checksWrites && CurrentScope.isInBody() && isPossible(manager)) {
                 transaction.writes = new UncheckedWrites(holder, transaction.selectsDatabaseLater());
                 transaction.enlist(transaction.writes);
+                BoundConnections.replace(holder, DecidingConnection.of(holder.getConnection(), transaction));
                 transaction.checkOtherConnections(databases);
             }
         }
@@ -135,8 +139,13 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         }
         try {
             if (deciding != null && phase == Phase.OPEN) {
+                used();
                 for (String statement : SqlText.statements(sql).toList()) {
                     GuardedConnection.requireNoCommit(deciding.connection(), statement);
+                    if (SqlText.usesSavepoint(statement)) {
+                        // A queued write would otherwise end up on the other side of the savepoint.
+                        runQueued();
+                    }
                 }
                 deciding.procedures().check(sql);
                 connected();
@@ -202,6 +211,24 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         awaitingConnection.add(work);
         if (!selectsDatabaseLater()) {
             connected();
+        }
+    }
+
+    @Override
+    public void beforeNextUse(Runnable work) {
+        awaitingUse.add(work);
+    }
+
+    private void used() {
+        for (Runnable work = awaitingUse.poll(); work != null; work = awaitingUse.poll()) {
+            work.run();
+        }
+    }
+
+    @Override
+    public void resume() {
+        if (phase == Phase.OPEN) {
+            used();
         }
     }
 
@@ -337,6 +364,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     @Override
     public void savepointRollback(Object savepoint) {
+        used();
         end(Math.min(savepoints.getOrDefault(savepoint, 0), members.size()), Ending.ROLLED_BACK);
         // The rest of the transaction may need the reservations.
         runFollowUps(work -> work.run(false));

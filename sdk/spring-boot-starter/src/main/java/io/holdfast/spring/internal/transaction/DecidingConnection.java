@@ -5,7 +5,6 @@ import io.holdfast.spring.internal.jdbc.SqlListener;
 import java.sql.Connection;
 import java.sql.Savepoint;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 /** Shows a transaction what the application does on its connection without Spring: statements, commits and savepoints. */
 final class DecidingConnection {
 
@@ -18,12 +17,14 @@ final class DecidingConnection {
             String name = method.getName();
             Object first = arguments == null ? null : arguments[0];
             if (name.equals("equals")) {
-                return isSame(proxy, first);
+                return TimedConnection.standsFor(proxy, target, arguments);
             }
             if (name.equals("commit") || name.equals("setAutoCommit") && Objects.equals(first, true)) {
                 transaction.beforeStatement("commit");
             } else if (name.equals("setSavepoint")) {
                 transaction.beforeStatement("savepoint");
+            } else if (name.equals("rollback") && first != null) {
+                transaction.beforeStatement("rollback to savepoint");
             }
             Object result = TimedConnection.call(target, method, arguments);
             if (result instanceof Savepoint) {
@@ -35,8 +36,4 @@ final class DecidingConnection {
         });
     }
 
-    @SuppressWarnings("ReferenceEquality") // a proxy equals itself only
-    private static boolean isSame(Object proxy, @Nullable Object other) {
-        return proxy == other;
-    }
 }

@@ -88,6 +88,9 @@ public final class MyBatisBatches implements TransactionSynchronization {
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
             Object result = invocation.proceed();
+            if (Sessions.batching().isEmpty()) {
+                return result;
+            }
             if (isRegistered() && TransactionProgress.ofCurrentThread() != TransactionProgress.RUNNING) {
                 ((Executor) invocation.getTarget()).flushStatements();
             } else if (CalledTransactions.isBetweenCalls()) {

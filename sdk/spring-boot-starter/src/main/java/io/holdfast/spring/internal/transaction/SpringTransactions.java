@@ -219,9 +219,9 @@ public final class SpringTransactions implements Transactions {
                 @Override
                 public void beforeCommit(boolean isReadOnly) {
                     calls.requireNoHiddenFailure();
-if (transaction.isNewTransaction()) {
-BrokerTransactions.requireNone();
-}
+                    if (transaction.isNewTransaction()) {
+                        BrokerTransactions.requireNone();
+                    }
                     refuseRollbackOnly(transaction.isRollbackOnly(), "an operation");
                 }
 
