@@ -1,5 +1,7 @@
 package example.kafka;
 
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -244,12 +246,21 @@ class KafkaRecipesIT {
             if (attempts.incrementAndGet() == 1) {
                 // The broker rejects the larger record asynchronously.
                 kafka.send("orders-placed", "x".repeat(kafka.isTransactional() ? 1 : 2_000_000));
-            }
+            } else if (attempts.get() == 2) {
+TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+@Override
+public void beforeCommit(boolean isReadOnly) {
+kafka.send("orders-placed", "x".repeat(2_000_000));
+}
+});
+} else if (!kafka.isTransactional()) {
+kafka.send("orders-placed", "x".repeat(2_000_000)).handle((sent, failure) -> "tolerated").join();
+}
         });
 
         shop.getBean(Holdfast.class).saga().then(shop.getBean(Payment.class)::pay, order).waitUpTo(TIMEOUT).run().get();
 
-        assertThat(attempts).hasValue(2);
+        assertThat(attempts).hasValue(3);
         assertThat(bank.payments(order)).containsExactly("paid");
     }
 

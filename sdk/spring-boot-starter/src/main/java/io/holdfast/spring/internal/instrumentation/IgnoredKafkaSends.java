@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.instrumentation;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.holdfast.spring.internal.transaction.BrokerTransactions;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import java.lang.reflect.Modifier;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +41,8 @@ public final class IgnoredKafkaSends implements BeanPostProcessor {
     }
 
     private static CompletableFuture<Object> observe(CompletableFuture<?> sent) {
-        Send observed = new Send();
+        AtomicBoolean isAwaited = new AtomicBoolean();
+Send<Object> observed = new Send<>(isAwaited);
         var unused = sent.whenComplete((result, failure) -> {
             if (failure == null) {
                 observed.complete(result);
@@ -47,35 +50,47 @@ public final class IgnoredKafkaSends implements BeanPostProcessor {
                 observed.completeExceptionally(failure);
             }
         });
-        CurrentScope.checkAtEnd(() -> {
-            if (!observed.isAwaited) {
-                // The delivery timeout of the producer bounds this wait.
-                sent.join();
-            }
-        });
+        Runnable check = () -> {
+if (!isAwaited.get()) {
+// The delivery timeout of the producer bounds this wait.
+sent.join();
+}
+};
+CurrentScope.checkAtEnd(check);
+BrokerTransactions.beforeCommit(check);
         return observed;
     }
 
-    private static final class Send extends CompletableFuture<Object> {
+    /** Waiting for a dependent stage, such as a fallback, counts too. */
+private static final class Send<T> extends CompletableFuture<T> {
 
-        private volatile boolean isAwaited;
+private final AtomicBoolean isAwaited;
+
+Send(AtomicBoolean isAwaited) {
+this.isAwaited = isAwaited;
+}
+
+@Override
+public <U> CompletableFuture<U> newIncompleteFuture() {
+return new Send<>(isAwaited);
+}
 
         @Override
-        public Object join() {
-            isAwaited = true;
+        public T join() {
+            isAwaited.set(true);
             return super.join();
         }
 
         @Override
-        public Object get() throws InterruptedException, ExecutionException {
-            isAwaited = true;
+        public T get() throws InterruptedException, ExecutionException {
+            isAwaited.set(true);
             return super.get();
         }
 
         @Override
-        public Object get(long timeout, TimeUnit unit)
+        public T get(long timeout, TimeUnit unit)
                 throws InterruptedException, ExecutionException, TimeoutException {
-            isAwaited = true;
+            isAwaited.set(true);
             return super.get(timeout, unit);
         }
     }
