@@ -1,7 +1,5 @@
 package example.kafka;
 
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -40,6 +38,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Runs the recipes of the Kafka guide against a broker and PostgreSQL. Each order must be either paid once or dead-lettered. */
 @Tag("nightly")
@@ -247,15 +247,15 @@ class KafkaRecipesIT {
                 // The broker rejects the larger record asynchronously.
                 kafka.send("orders-placed", "x".repeat(kafka.isTransactional() ? 1 : 2_000_000));
             } else if (attempts.get() == 2) {
-TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-@Override
-public void beforeCommit(boolean isReadOnly) {
-kafka.send("orders-placed", "x".repeat(2_000_000));
-}
-});
-} else if (!kafka.isTransactional()) {
-kafka.send("orders-placed", "x".repeat(2_000_000)).handle((sent, failure) -> "tolerated").join();
-}
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean isReadOnly) {
+                        kafka.send("orders-placed", "x".repeat(2_000_000));
+                    }
+                });
+            } else if (!kafka.isTransactional()) {
+                kafka.send("orders-placed", "x".repeat(2_000_000)).handle((sent, failure) -> "tolerated").join();
+            }
         });
 
         shop.getBean(Holdfast.class).saga().then(shop.getBean(Payment.class)::pay, order).waitUpTo(TIMEOUT).run().get();

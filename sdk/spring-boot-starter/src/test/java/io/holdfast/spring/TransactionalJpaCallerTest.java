@@ -11,6 +11,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.Version;
 import java.sql.Connection;
+import java.sql.Savepoint;
 import org.hibernate.Session;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -122,6 +123,16 @@ class TransactionalJpaCallerTest extends JpaApplication {
                         articles.hold(1);
                         entities.unwrap(Session.class).doWork(Connection::commit);
                     })).hasMessageContaining("would commit");
+                    for (boolean flushes : new boolean[]{true, false}) {
+                        assertThatThrownBy(() -> shop.order(() -> entities.unwrap(Session.class).doWork(connection -> {
+                            Savepoint before = connection.setSavepoint();
+                            entities.find(Article.class, 1L).note = "rolled back";
+                            if (flushes) {
+                                entities.flush();
+                            }
+                            connection.rollback(before);
+                        }))).hasMessageContaining("ignore that rollback");
+                    }
                     assertThat(other.queryForMap("select free, sold, note from Article").values()).containsExactly(60,
                             30, "ordered and seen");
                 });

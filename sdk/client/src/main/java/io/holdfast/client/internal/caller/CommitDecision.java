@@ -43,6 +43,7 @@ public final class CommitDecision implements LocalTransaction.Member {
     private final LocalTransaction local;
     private final Duration wait;
     private final String gid;
+    private final Thread caller = Thread.currentThread();
 
     private @Nullable Begun begun;
     private boolean isEnded;
@@ -126,6 +127,10 @@ public final class CommitDecision implements LocalTransaction.Member {
             watch(reaction);
         } else {
             local.beforeNextUse(() -> watch(reaction));
+            if (!caller.equals(Thread.currentThread()) && local.hasReturnedToSavepoint()) {
+                // The code that was rolled back may have submitted this task.
+                reaction.run();
+            }
         }
     }
 

@@ -62,6 +62,9 @@ public interface LocalTransaction {
     /** Runs work on the transaction's thread, before its next statement, savepoint or rollback to a savepoint. For any thread. */
     void beforeNextUse(Runnable work);
 
+    /** Whether it has rolled back to a savepoint since a marker was expected. For any thread. */
+    boolean hasReturnedToSavepoint();
+
     /** Runs at once or, if the next statement selects the database, before that statement. At the latest, it runs before the commit. */
     void whenConnected(Runnable work);
 

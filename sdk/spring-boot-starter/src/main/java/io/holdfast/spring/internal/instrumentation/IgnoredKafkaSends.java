@@ -1,13 +1,13 @@
 package io.holdfast.spring.internal.instrumentation;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.holdfast.spring.internal.transaction.BrokerTransactions;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.spring.internal.transaction.BrokerTransactions;
 import java.lang.reflect.Modifier;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
@@ -42,7 +42,7 @@ public final class IgnoredKafkaSends implements BeanPostProcessor {
 
     private static CompletableFuture<Object> observe(CompletableFuture<?> sent) {
         AtomicBoolean isAwaited = new AtomicBoolean();
-Send<Object> observed = new Send<>(isAwaited);
+        Send<Object> observed = new Send<>(isAwaited);
         var unused = sent.whenComplete((result, failure) -> {
             if (failure == null) {
                 observed.complete(result);
@@ -51,29 +51,29 @@ Send<Object> observed = new Send<>(isAwaited);
             }
         });
         Runnable check = () -> {
-if (!isAwaited.get()) {
-// The delivery timeout of the producer bounds this wait.
-sent.join();
-}
-};
-CurrentScope.checkAtEnd(check);
-BrokerTransactions.beforeCommit(check);
+            if (!isAwaited.get()) {
+                // The delivery timeout of the producer bounds this wait.
+                sent.join();
+            }
+        };
+        CurrentScope.checkAtEnd(check);
+        BrokerTransactions.beforeCommit(check);
         return observed;
     }
 
     /** Waiting for a dependent stage, such as a fallback, counts too. */
-private static final class Send<T> extends CompletableFuture<T> {
+    private static final class Send<T> extends CompletableFuture<T> {
 
-private final AtomicBoolean isAwaited;
+        private final AtomicBoolean isAwaited;
 
-Send(AtomicBoolean isAwaited) {
-this.isAwaited = isAwaited;
-}
+        Send(AtomicBoolean isAwaited) {
+            this.isAwaited = isAwaited;
+        }
 
-@Override
-public <U> CompletableFuture<U> newIncompleteFuture() {
-return new Send<>(isAwaited);
-}
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            return new Send<>(isAwaited);
+        }
 
         @Override
         public T join() {

@@ -37,7 +37,7 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
                 if (checksWrites && !DatabaseTransaction.decidesWritesTo(factory.getDataSource())) {
                     checkWrite(sql);
                 }
-                DatabaseTransaction.beforeStatement(factory.getDataSource(), sql);
+                DatabaseTransaction.beforeEntityStatement(factory.getDataSource(), sql);
                 ExpectedTenant.verify();
                 UncommittedTables.check(sql);
                 CalledTransactions.beforeStatementOfHibernate(sql);

@@ -20,6 +20,7 @@ public final class CommittingProcedures {
     private static final Pattern BEFORE_STATEMENT = Pattern.compile(
             "(?i)[;'\"]|\\b(?:begin(?:\\s++not\\s++atomic)?|end|then|else|do|loop|repeat|sqlexception|sqlwarning|found|truncate(?=\\s*+\\())\\b");
     private static final Pattern DYNAMIC = Pattern.compile("(?i)\\bexecute\\b");
+    private static final Pattern IMMEDIATE = Pattern.compile("(?i)\\s*+execute\\s++immediate\\s*+['\"]");
     private static final String DEFINITION = "select routine_schema, routine_definition from information_schema.routines"
             + " where routine_type = 'PROCEDURE' and routine_schema = coalesce(?, database()) and routine_name = ?";
 
@@ -35,6 +36,10 @@ public final class CommittingProcedures {
 
     /** @throws IllegalStateException before a statement that is refused */
     public void check(String sql) throws SQLException {
+        Matcher immediate = IMMEDIATE.matcher(sql);
+        if (immediate.lookingAt()) {
+            GuardedConnection.requireNoCommit(connection, sql.substring(immediate.end()));
+        }
         if (CALL.matcher(sql).find() && DialectDetection.of(connection) == Dialect.MARIADB) {
             Set<Procedure> visited = new HashSet<>(accepted);
             checkCalls(SqlText.withoutLiterals(sql), null, visited);

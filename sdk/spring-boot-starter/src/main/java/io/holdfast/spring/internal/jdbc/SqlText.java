@@ -27,8 +27,9 @@ public final class SqlText {
 
     private static final Pattern QUOTED_IN_MYSQL = Pattern.compile(
             "(?s)('(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|`[^`]*+`)|(?:--(?=\\s)|#)[^\\n]*+|/\\*M?!\\d*+|/\\*.*?\\*/");
-    private static final Pattern SAVEPOINT = Pattern
-            .compile(START + "(?:savepoint|rollback\\s++(?:work\\s++|transaction\\s++)?to)\\b");
+    private static final Pattern SAVEPOINT = Pattern.compile(START + "savepoint\\b");
+    private static final Pattern ROLLBACK_TO = Pattern
+            .compile(START + "rollback\\s++(?:work\\s++|transaction\\s++)?to\\b");
 
     private SqlText() {
     }
@@ -58,9 +59,12 @@ public final class SqlText {
         return QUOTED_IN_MYSQL.matcher(sql).replaceAll(part -> part.group().startsWith("`") ? "$0" : " ");
     }
 
-    /** Whether it sets a savepoint or returns to one. */
-    public static boolean usesSavepoint(String statement) {
+    public static boolean setsSavepoint(String statement) {
         return SAVEPOINT.matcher(statement).lookingAt();
+    }
+
+    public static boolean returnsToSavepoint(String statement) {
+        return ROLLBACK_TO.matcher(statement).lookingAt();
     }
 
     /** Whether a query, or a part of one, takes a lock. */

@@ -67,4 +67,9 @@ public final class OpenSessions {
         }));
         return locked;
     }
+
+    /** Whether the sessions of this thread hold entities. */
+    public static boolean haveEntities() {
+        return ofThread().stream().anyMatch(session -> !StaleEntities.loadedBy(session).isEmpty());
+    }
 }

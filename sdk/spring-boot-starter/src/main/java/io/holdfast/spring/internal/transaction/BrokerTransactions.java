@@ -16,24 +16,24 @@ public final class BrokerTransactions {
 
     private record Acknowledgement(Runnable await) implements TransactionSynchronization {}
 
-/** Waits for a send after the last callback before the commit of this thread's transaction, if there is one. */
-public static void beforeCommit(Runnable await) {
-if (TransactionSynchronizationManager.isSynchronizationActive()) {
-TransactionSynchronizationManager.registerSynchronization(new Acknowledgement(await));
-}
-}
+    /** Waits for a send after the last callback before the commit of this thread's transaction, if there is one. */
+    public static void beforeCommit(Runnable await) {
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            TransactionSynchronizationManager.registerSynchronization(new Acknowledgement(await));
+        }
+    }
 
-static void awaitSends() {
-if (TransactionSynchronizationManager.isSynchronizationActive()) {
-for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
-if (callback instanceof Acknowledgement send) {
-send.await().run();
-}
-}
-}
-}
+    static void awaitSends() {
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
+                if (callback instanceof Acknowledgement send) {
+                    send.await().run();
+                }
+            }
+        }
+    }
 
-/** Called before the commit of a fence. Spring would commit a transaction of the broker after it. */
+    /** Called before the commit of a fence. Spring would commit a transaction of the broker after it. */
     static void requireNone() {
         for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
             if (callback instanceof ResourceHolderSynchronization<?, ?>

@@ -59,6 +59,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     /** The number of members when each savepoint was set. */
     private final Map<Object, Integer> savepoints = new IdentityHashMap<>(0);
 
+    private final OrmSavepoints orm = new OrmSavepoints();
+    private volatile boolean hasReturnedToSavepoint;
     private Phase phase = Phase.OPEN;
     private @Nullable UnknownCommit unknown;
     private @Nullable UncheckedWrites writes;
@@ -142,9 +144,12 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
                 used();
                 for (String statement : SqlText.statements(sql).toList()) {
                     GuardedConnection.requireNoCommit(deciding.connection(), statement);
-                    if (SqlText.usesSavepoint(statement)) {
-                        // A queued write would otherwise end up on the other side of the savepoint.
+                    if (SqlText.setsSavepoint(statement)) {
+                        // A queued write would otherwise follow the savepoint.
                         runQueued();
+                        orm.set(null);
+                    } else if (SqlText.returnsToSavepoint(statement)) {
+                        beforeRollbackTo(null);
                     }
                 }
                 deciding.procedures().check(sql);
@@ -153,6 +158,31 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         } catch (SQLException e) {
             throw new UncategorizedSQLException("Cannot determine whether the statement commits", sql, e);
         }
+    }
+
+    /** As {@link #beforeStatement(DataSource, String)}, for Hibernate. */
+    public static void beforeEntityStatement(@Nullable DataSource source, String sql) {
+        DatabaseTransaction transaction = current();
+        if (transaction != null && source != null && transaction.isOn(source)) {
+            transaction.beforeStatement(sql);
+            if (transaction.deciding != null) {
+                transaction.orm.statementOfHibernate(sql);
+            }
+        }
+    }
+
+    /** @param savepoint null for one that is named in SQL */
+    void beforeRollbackTo(@Nullable Object savepoint) {
+        if (deciding != null && phase == Phase.OPEN) {
+            hasReturnedToSavepoint = true;
+            used();
+            orm.beforeRollback(savepoint);
+        }
+    }
+
+    @Override
+    public boolean hasReturnedToSavepoint() {
+        return hasReturnedToSavepoint;
     }
 
     boolean isOn(DataSource source) {
@@ -319,6 +349,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     }
 
     private void prepare() {
+        orm.verify();
         if (!members.isEmpty()) {
             members.stream().filter(Member::preventsCommit).forEach(Member::verify);
             runQueued();
@@ -357,6 +388,9 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     @Override
     public void savepoint(Object savepoint) {
+        if (deciding != null) {
+            orm.set(savepoint);
+        }
         if (!members.isEmpty()) {
             savepoints.put(savepoint, members.size());
         }

@@ -24,7 +24,7 @@ final class DecidingConnection {
             } else if (name.equals("setSavepoint")) {
                 transaction.beforeStatement("savepoint");
             } else if (name.equals("rollback") && first != null) {
-                transaction.beforeStatement("rollback to savepoint");
+                transaction.beforeRollbackTo(first);
             }
             Object result = TimedConnection.call(target, method, arguments);
             if (result instanceof Savepoint) {

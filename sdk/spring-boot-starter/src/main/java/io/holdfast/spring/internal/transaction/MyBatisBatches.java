@@ -47,6 +47,10 @@ public final class MyBatisBatches implements TransactionSynchronization {
         }
     }
 
+    static boolean isUsed() {
+        return Library.MYBATIS_SPRING.isPresent() && !Sessions.batching().isEmpty();
+    }
+
     /** Before a message is submitted. */
     @Override
     public int getOrder() {

@@ -132,7 +132,7 @@ public final class TransactionGuard implements BeanPostProcessor {
             }
             if (transaction.isNewTransaction()) {
                 UnsentMessage.requireNone();
-BrokerTransactions.awaitSends();
+                BrokerTransactions.awaitSends();
                 GeneratedIdCheck.beforeCommit();
             }
             if (Library.HIBERNATE.isPresent() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
