@@ -2,12 +2,10 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.OpenSessions;
-import io.holdfast.spring.internal.jpa.StaleEntities;
 import io.holdfast.spring.internal.settings.Library;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 /** Entities and queued statements keep their changes when the database returns to a savepoint. For the thread of a deciding transaction. */
 final class OrmSavepoints {
 
@@ -35,7 +33,7 @@ final class OrmSavepoints {
         isOutOfSync |= MyBatisBatches.isUsed() || Library.HIBERNATE.isPresent()
                 && (writes > writesBefore.getOrDefault(savepoint, Math.max(0, writesBeforeFirst))
                         && OpenSessions.haveEntities()
-                        || StaleEntities.haveChanges(TransactionSynchronizationManager.getResourceMap().values()));
+                        || OpenSessions.areDirty());
     }
 
     void verify() {
