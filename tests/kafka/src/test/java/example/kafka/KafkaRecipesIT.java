@@ -265,6 +265,16 @@ class KafkaRecipesIT {
     }
 
     @Test
+    @SuppressWarnings("unchecked")
+    void aLocalTryCannotPublishInTheTransactionOfItsCaller() {
+        assumeTrue(recipe == Recipe.KAFKA_TRANSACTIONS);
+        once(() -> shop.getBean(KafkaTemplate.class).send("orders-placed", order).join());
+
+        assertThatThrownBy(() -> shop.getBean(Checkout.class).place(order))
+                .hasMessageContaining("executeInTransaction");
+    }
+
+    @Test
     void kafkaTransactionCannotDecideAnOrder() {
         assumeTrue(recipe == Recipe.KAFKA_TRANSACTIONS);
         assertThatThrownBy(() -> shop.getBean(KafkaCheckout.class).place(order))

@@ -21,6 +21,9 @@ public final class MessageMarkers {
     /** The branch id of a marker. */
     public static final String BRANCH_ID = "commit";
 
+    /** Encloses no statement of the application. */
+    public static final String SAVEPOINT = "holdfast_claim";
+
     /** The state of a gid that another message may have used. */
     public enum Claim {
         /** The gid was unused, and the marker is now written. */
@@ -68,7 +71,7 @@ public final class MessageMarkers {
     public Claim claim(String gid, String digest, Connection transaction) throws SQLException {
         String content = BRANCH_ID + "." + digest;
         // The names that ShardingSphere generates for savepoints are not always valid SQL.
-        Savepoint before = transaction.setSavepoint("holdfast_claim");
+        Savepoint before = transaction.setSavepoint(SAVEPOINT);
         if (insert(gid, BRANCH_ID, transaction)) {
             fence.enter(new BranchCall(gid, content, Operation.TRY), transaction);
             confirm(gid, content, transaction);

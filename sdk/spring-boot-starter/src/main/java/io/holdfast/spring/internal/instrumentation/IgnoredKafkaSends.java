@@ -1,7 +1,9 @@
 package io.holdfast.spring.internal.instrumentation;
 
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.transaction.BrokerTransactions;
+import io.holdfast.spring.internal.transaction.LocalTry;
 import java.lang.reflect.Modifier;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -27,7 +29,22 @@ public final class IgnoredKafkaSends implements BeanPostProcessor {
                 || NativeDetector.inNativeImage()) {
             return bean;
         }
+        ThreadLocal<Boolean> inOwnTransaction = ThreadLocal.withInitial(() -> false);
+        NameMatchMethodPointcutAdvisor transactions = new NameMatchMethodPointcutAdvisor((MethodInterceptor) call -> {
+            inOwnTransaction.set(true);
+            try {
+                return call.proceed();
+            } finally {
+                inOwnTransaction.remove();
+            }
+        });
+        transactions.setMappedName("executeInTransaction");
         NameMatchMethodPointcutAdvisor sends = new NameMatchMethodPointcutAdvisor((MethodInterceptor) call -> {
+            // The transaction of its caller, or of a listener container.
+            if (Library.JDBC.isPresent() && LocalTry.isJoining() && !inOwnTransaction.get()
+                    && Boolean.TRUE.equals(template.getMethod("inTransaction").invoke(bean))) {
+                throw BrokerTransactions.refusal();
+            }
             Object result = call.proceed();
             return CurrentScope.isActive() && !CurrentScope.isInBody() && result instanceof CompletableFuture<?> sent
                     ? observe(sent)
@@ -36,7 +53,7 @@ public final class IgnoredKafkaSends implements BeanPostProcessor {
         sends.setMappedNames("send", "sendDefault");
         ProxyFactory proxy = new ProxyFactory(bean);
         proxy.setProxyTargetClass(true);
-        proxy.addAdvisor(sends);
+        proxy.addAdvisors(sends, transactions);
         return proxy.getProxy(bean.getClass().getClassLoader());
     }
 
@@ -56,8 +73,7 @@ public final class IgnoredKafkaSends implements BeanPostProcessor {
                 sent.join();
             }
         };
-        CurrentScope.checkAtEnd(check);
-        BrokerTransactions.beforeCommit(check);
+        BrokerTransactions.awaitLater(check);
         return observed;
     }
 

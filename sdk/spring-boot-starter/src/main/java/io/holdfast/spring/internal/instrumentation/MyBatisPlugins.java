@@ -33,6 +33,7 @@ public final class MyBatisPlugins implements BeanPostProcessor {
             configuration.addInterceptor(new UpdateCountPlugin());
         }
         configuration.addInterceptor(new MyBatisBatches.EarlyFlush());
+        configuration.addInterceptor(new MyBatisBatches.ImplicitFlush());
         configuration.addInterceptor(new SessionRollbacks());
         configuration.addInterceptor(new QueriesBetweenCalls());
         configuration.addInterceptor(new GeneratedKeysOfMyBatis());

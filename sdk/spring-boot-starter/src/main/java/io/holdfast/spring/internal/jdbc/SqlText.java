@@ -27,7 +27,7 @@ public final class SqlText {
 
     private static final Pattern QUOTED_IN_MYSQL = Pattern.compile(
             "(?s)('(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|`[^`]*+`)|(?:--(?=\\s)|#)[^\\n]*+|/\\*M?!\\d*+|/\\*.*?\\*/");
-    private static final Pattern SAVEPOINT = Pattern.compile(START + "savepoint\\b");
+
     private static final Pattern ROLLBACK_TO = Pattern
             .compile(START + "rollback\\s++(?:work\\s++|transaction\\s++)?to\\b");
 
@@ -57,10 +57,6 @@ public final class SqlText {
     /** Also without their literals. */
     static String withoutLiterals(String sql) {
         return QUOTED_IN_MYSQL.matcher(sql).replaceAll(part -> part.group().startsWith("`") ? "$0" : " ");
-    }
-
-    public static boolean setsSavepoint(String statement) {
-        return SAVEPOINT.matcher(statement).lookingAt();
     }
 
     public static boolean returnsToSavepoint(String statement) {

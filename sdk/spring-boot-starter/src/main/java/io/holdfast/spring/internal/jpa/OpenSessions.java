@@ -8,7 +8,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import org.hibernate.LockMode;
-import org.hibernate.Session;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
 import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
@@ -71,11 +70,8 @@ public final class OpenSessions {
 
     /** Whether the sessions of this thread hold entities. */
     public static boolean haveEntities() {
-        return ofThread().stream().anyMatch(session -> !StaleEntities.loadedBy(session).isEmpty());
+        return ofThread().stream()
+                .anyMatch(session -> session.getPersistenceContextInternal().getNumberOfManagedEntities() > 0);
     }
 
-    /** Whether a flush would insert, update or delete a row. */
-    public static boolean areDirty() {
-        return ofThread().stream().anyMatch(session -> session instanceof Session stateful && stateful.isDirty());
-    }
 }

@@ -9,6 +9,7 @@ import io.holdfast.fence.internal.routing.FixedDataSources;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.CommittingProcedures;
 import io.holdfast.spring.internal.jdbc.SqlText;
+import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.SessionConnections;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
@@ -59,7 +60,9 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     /** The number of members when each savepoint was set. */
     private final Map<Object, Integer> savepoints = new IdentityHashMap<>(0);
 
-    private final OrmSavepoints orm = new OrmSavepoints();
+    private boolean hasEntityWrites;
+    /** Entities and queued statements keep their state when the database returns to a savepoint. */
+    private boolean isOrmOutOfSync;
     private volatile boolean hasReturnedToSavepoint;
     private Phase phase = Phase.OPEN;
     private @Nullable UnknownCommit unknown;
@@ -144,12 +147,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
                 used();
                 for (String statement : SqlText.statements(sql).toList()) {
                     GuardedConnection.requireNoCommit(deciding.connection(), statement);
-                    if (SqlText.setsSavepoint(statement)) {
-                        // A queued write would otherwise follow the savepoint.
-                        runQueued();
-                        orm.set(null);
-                    } else if (SqlText.returnsToSavepoint(statement)) {
-                        beforeRollbackTo(null);
+                    if (SqlText.returnsToSavepoint(statement)) {
+                        returnsToSavepoint();
                     }
                 }
                 deciding.procedures().check(sql);
@@ -165,19 +164,15 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         DatabaseTransaction transaction = current();
         if (transaction != null && source != null && transaction.isOn(source)) {
             transaction.beforeStatement(sql);
-            if (transaction.deciding != null) {
-                transaction.orm.statementOfHibernate(sql);
-            }
+            transaction.hasEntityWrites = transaction.hasEntityWrites || SqlText.mayChangeData(sql);
         }
     }
 
-    /** @param savepoint null for one that is named in SQL */
-    void beforeRollbackTo(@Nullable Object savepoint) {
-        if (deciding != null && phase == Phase.OPEN) {
-            hasReturnedToSavepoint = true;
-            used();
-            orm.beforeRollback(savepoint);
-        }
+    private void returnsToSavepoint() {
+        hasReturnedToSavepoint = deciding != null;
+        isOrmOutOfSync |= hasEntityWrites || MyBatisBatches.isUsed()
+                || Library.HIBERNATE.isPresent() && OpenSessions.haveEntities();
+        used();
     }
 
     @Override
@@ -349,7 +344,11 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     }
 
     private void prepare() {
-        orm.verify();
+        if (isOrmOutOfSync && deciding != null) {
+            throw new IllegalStateException(
+                    "the transaction has rolled back to a savepoint, but its entities or MyBatis batches"
+                            + " ignore that rollback. Retry the whole transaction instead");
+        }
         if (!members.isEmpty()) {
             members.stream().filter(Member::preventsCommit).forEach(Member::verify);
             runQueued();
@@ -388,9 +387,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     @Override
     public void savepoint(Object savepoint) {
-        if (deciding != null) {
-            orm.set(savepoint);
-        }
+
         if (!members.isEmpty()) {
             savepoints.put(savepoint, members.size());
         }
@@ -398,7 +395,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     @Override
     public void savepointRollback(Object savepoint) {
-        used();
+        returnsToSavepoint();
         end(Math.min(savepoints.getOrDefault(savepoint, 0), members.size()), Ending.ROLLED_BACK);
         // The rest of the transaction may need the reservations.
         runFollowUps(work -> work.run(false));

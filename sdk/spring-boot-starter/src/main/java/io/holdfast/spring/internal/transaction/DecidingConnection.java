@@ -1,10 +1,14 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.fence.internal.MessageMarkers;
 import io.holdfast.fence.internal.TimedConnection;
 import io.holdfast.spring.internal.jdbc.SqlListener;
 import java.sql.Connection;
 import java.sql.Savepoint;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Objects;
+import java.util.Set;
 /** Shows a transaction what the application does on its connection without Spring: statements, commits and savepoints. */
 final class DecidingConnection {
 
@@ -12,6 +16,7 @@ final class DecidingConnection {
     }
 
     static Connection of(Connection connection, DatabaseTransaction transaction) {
+        Set<Object> ofMessages = Collections.newSetFromMap(new IdentityHashMap<>(0));
         Connection target = SqlListener.on(connection, transaction::beforeStatement);
         return TimedConnection.proxy((proxy, method, arguments) -> {
             String name = method.getName();
@@ -23,13 +28,14 @@ final class DecidingConnection {
                 transaction.beforeStatement("commit");
             } else if (name.equals("setSavepoint")) {
                 transaction.beforeStatement("savepoint");
-            } else if (name.equals("rollback") && first != null) {
-                transaction.beforeRollbackTo(first);
             }
             Object result = TimedConnection.call(target, method, arguments);
-            if (result instanceof Savepoint) {
+            if (result instanceof Savepoint && MessageMarkers.SAVEPOINT.equals(first)) {
+                ofMessages.add(result);
+            } else if (result instanceof Savepoint) {
                 transaction.savepoint(result);
-            } else if (name.equals("rollback") && first != null && transaction.isCurrent()) {
+            } else if (name.equals("rollback") && first != null && !ofMessages.contains(first)
+                    && transaction.isCurrent()) {
                 transaction.savepointRollback(first);
             }
             return result;

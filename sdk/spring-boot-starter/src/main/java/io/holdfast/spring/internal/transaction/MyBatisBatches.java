@@ -2,7 +2,9 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.settings.Library;
+import java.lang.reflect.InvocationTargetException;
 import java.util.List;
+import org.apache.ibatis.executor.BatchExecutorException;
 import org.apache.ibatis.executor.Executor;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.plugin.Interceptor;
@@ -10,6 +12,8 @@ import org.apache.ibatis.plugin.Intercepts;
 import org.apache.ibatis.plugin.Invocation;
 import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.ResultHandler;
+import org.apache.ibatis.session.RowBounds;
 import org.apache.ibatis.session.SqlSession;
 import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionHolder;
@@ -23,6 +27,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class MyBatisBatches implements TransactionSynchronization {
 
     private boolean hasIgnoredSavepoint;
+    private @Nullable Throwable failedBeforeQuery;
 
     private MyBatisBatches() {
     }
@@ -64,6 +69,11 @@ public final class MyBatisBatches implements TransactionSynchronization {
 
     @Override
     public void beforeCommit(boolean isReadOnly) {
+        if (failedBeforeQuery != null) {
+            throw new IllegalStateException(
+                    "a MyBatis batch failed when a query flushed it, and its other statements are lost",
+                    failedBeforeQuery);
+        }
         if (hasIgnoredSavepoint) {
             throw new IllegalStateException("the transaction of this branch or message has rolled back to a"
                     + " savepoint, which the MyBatis batch executor ignores. Use the simple executor with NESTED");
@@ -101,6 +111,26 @@ public final class MyBatisBatches implements TransactionSynchronization {
                 runQueued();
             }
             return result;
+        }
+    }
+
+    /** A query flushes the batch first. Code that tolerates the failure of that query does not expect to lose writes. */
+    @Intercepts(@Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
+            RowBounds.class, ResultHandler.class}))
+    public static final class ImplicitFlush implements Interceptor {
+
+        @Override
+        public @Nullable Object intercept(Invocation invocation) throws Throwable {
+            try {
+                return invocation.proceed();
+            } catch (InvocationTargetException e) {
+                if (e.getCause() instanceof BatchExecutorException && isRegistered()) {
+                    TransactionSynchronizationManager.getSynchronizations().stream()
+                            .filter(MyBatisBatches.class::isInstance)
+                            .forEach(watch -> ((MyBatisBatches) watch).failedBeforeQuery = e.getCause());
+                }
+                throw e;
+            }
         }
     }
 }
