@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.instrumentation;
 
 import io.holdfast.spring.internal.jdbc.TargetRouter;
+import io.holdfast.spring.internal.transaction.BatchesOfCaller;
 import io.holdfast.spring.internal.transaction.MyBatisBatches;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
 import io.holdfast.spring.internal.transaction.VersionedUpdate;
@@ -33,7 +34,7 @@ public final class MyBatisPlugins implements BeanPostProcessor {
             configuration.addInterceptor(new UpdateCountPlugin());
         }
         configuration.addInterceptor(new MyBatisBatches.EarlyFlush());
-        configuration.addInterceptor(new MyBatisBatches.ImplicitFlush());
+        configuration.addInterceptor(new BatchesOfCaller());
         configuration.addInterceptor(new SessionRollbacks());
         configuration.addInterceptor(new QueriesBetweenCalls());
         configuration.addInterceptor(new GeneratedKeysOfMyBatis());

@@ -9,7 +9,6 @@ import io.holdfast.fence.internal.routing.FixedDataSources;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.CommittingProcedures;
 import io.holdfast.spring.internal.jdbc.SqlText;
-import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.SessionConnections;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
@@ -60,9 +59,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     /** The number of members when each savepoint was set. */
     private final Map<Object, Integer> savepoints = new IdentityHashMap<>(0);
 
-    private boolean hasEntityWrites;
-    /** Entities and queued statements keep their state when the database returns to a savepoint. */
-    private boolean isOrmOutOfSync;
+    private final OrmState orm = new OrmState();
     private volatile boolean hasReturnedToSavepoint;
     private Phase phase = Phase.OPEN;
     private @Nullable UnknownCommit unknown;
@@ -164,14 +161,15 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         DatabaseTransaction transaction = current();
         if (transaction != null && source != null && transaction.isOn(source)) {
             transaction.beforeStatement(sql);
-            transaction.hasEntityWrites = transaction.hasEntityWrites || SqlText.mayChangeData(sql);
+            if (SqlText.mayChangeData(sql)) {
+                transaction.orm.wrote();
+            }
         }
     }
 
     private void returnsToSavepoint() {
         hasReturnedToSavepoint = deciding != null;
-        isOrmOutOfSync |= hasEntityWrites || MyBatisBatches.isUsed()
-                || Library.HIBERNATE.isPresent() && OpenSessions.haveEntities();
+        orm.returnsToSavepoint();
         used();
     }
 
@@ -182,6 +180,10 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     boolean isOn(DataSource source) {
         return OtherDatabases.sharesTransaction(source, database);
+    }
+
+    OrmState orm() {
+        return orm;
     }
 
     ConnectionHolder holder() {
@@ -344,10 +346,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     }
 
     private void prepare() {
-        if (isOrmOutOfSync && deciding != null) {
-            throw new IllegalStateException(
-                    "the transaction has rolled back to a savepoint, but its entities or MyBatis batches"
-                            + " ignore that rollback. Retry the whole transaction instead");
+        if (deciding != null) {
+            orm.verify();
         }
         if (!members.isEmpty()) {
             members.stream().filter(Member::preventsCommit).forEach(Member::verify);

@@ -2,9 +2,7 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.settings.Library;
-import java.lang.reflect.InvocationTargetException;
 import java.util.List;
-import org.apache.ibatis.executor.BatchExecutorException;
 import org.apache.ibatis.executor.Executor;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.plugin.Interceptor;
@@ -12,8 +10,6 @@ import org.apache.ibatis.plugin.Intercepts;
 import org.apache.ibatis.plugin.Invocation;
 import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.ExecutorType;
-import org.apache.ibatis.session.ResultHandler;
-import org.apache.ibatis.session.RowBounds;
 import org.apache.ibatis.session.SqlSession;
 import org.jspecify.annotations.Nullable;
 import org.mybatis.spring.SqlSessionHolder;
@@ -27,7 +23,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class MyBatisBatches implements TransactionSynchronization {
 
     private boolean hasIgnoredSavepoint;
-    private @Nullable Throwable failedBeforeQuery;
 
     private MyBatisBatches() {
     }
@@ -52,10 +47,6 @@ public final class MyBatisBatches implements TransactionSynchronization {
         }
     }
 
-    static boolean isUsed() {
-        return Library.MYBATIS_SPRING.isPresent() && !Sessions.batching().isEmpty();
-    }
-
     /** Before a message is submitted. */
     @Override
     public int getOrder() {
@@ -69,11 +60,7 @@ public final class MyBatisBatches implements TransactionSynchronization {
 
     @Override
     public void beforeCommit(boolean isReadOnly) {
-        if (failedBeforeQuery != null) {
-            throw new IllegalStateException(
-                    "a MyBatis batch failed when a query flushed it, and its other statements are lost",
-                    failedBeforeQuery);
-        }
+
         if (hasIgnoredSavepoint) {
             throw new IllegalStateException("the transaction of this branch or message has rolled back to a"
                     + " savepoint, which the MyBatis batch executor ignores. Use the simple executor with NESTED");
@@ -114,23 +101,4 @@ public final class MyBatisBatches implements TransactionSynchronization {
         }
     }
 
-    /** A query flushes the batch first. Code that tolerates the failure of that query does not expect to lose writes. */
-    @Intercepts(@Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
-            RowBounds.class, ResultHandler.class}))
-    public static final class ImplicitFlush implements Interceptor {
-
-        @Override
-        public @Nullable Object intercept(Invocation invocation) throws Throwable {
-            try {
-                return invocation.proceed();
-            } catch (InvocationTargetException e) {
-                if (e.getCause() instanceof BatchExecutorException && isRegistered()) {
-                    TransactionSynchronizationManager.getSynchronizations().stream()
-                            .filter(MyBatisBatches.class::isInstance)
-                            .forEach(watch -> ((MyBatisBatches) watch).failedBeforeQuery = e.getCause());
-                }
-                throw e;
-            }
-        }
-    }
 }

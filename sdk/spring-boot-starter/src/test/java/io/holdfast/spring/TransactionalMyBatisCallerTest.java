@@ -1,0 +1,68 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.spring.TransactionalCallerTest.Shop;
+import javax.sql.DataSource;
+import org.apache.ibatis.annotations.Insert;
+import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.apache.ibatis.session.SqlSessionFactoryBuilder;
+import org.junit.jupiter.api.Test;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.jdbc.core.JdbcTemplate;
+/** The queue and the cache of MyBatis must not separate a caller's writes from its branches. */
+class TransactionalMyBatisCallerTest {
+
+    interface Orders {
+        @Insert("insert into orders values (#{id})")
+        void save(int id);
+
+        @Select("select count(*) from orders")
+        int count();
+    }
+
+    @Test
+    void lostStatementsFailTheCallerAndRolledBackRowsLeaveTheCache() {
+        DataSource database = Banks.database();
+        new JdbcTemplate(database).execute("create table orders (id int primary key)");
+        Configuration configuration = new Configuration(
+                new Environment("test", new SpringManagedTransactionFactory(), database));
+        configuration.addMapper(Orders.class);
+        SqlSessionFactory sessions = new SqlSessionFactoryBuilder().build(configuration);
+        Orders batch = new SqlSessionTemplate(sessions, ExecutorType.BATCH).getMapper(Orders.class);
+        Orders simple = new SqlSessionTemplate(sessions).getMapper(Orders.class);
+
+        Banks.on(database, Shop.class, Banks.Bank.class).withBean(SqlSessionFactory.class, () -> sessions)
+                .withConfiguration(AutoConfigurations.of(RoutingAutoConfiguration.class)).run(context -> {
+                    Shop shop = context.getBean(Shop.class);
+                    Banks.Money money = context.getBean(Banks.Money.class);
+                    assertThatThrownBy(() -> shop.local(() -> {
+                        batch.save(1);
+                        batch.save(1);
+                        assertThatThrownBy(batch::count).isInstanceOf(RuntimeException.class);
+                        shop.global(() -> money.hold(30));
+                    })).hasMessageContaining("batch has failed");
+
+                    shop.local(() -> {
+                        assertThatThrownBy(() -> shop.nested(() -> {
+                            simple.save(simple.count());
+                            throw new ArithmeticException("orders: " + simple.count());
+                        })).hasMessage("orders: 1");
+                        shop.global(() -> {
+                            simple.save(simple.count());
+                            money.hold(30);
+                        });
+                    });
+                    assertThat(new JdbcTemplate(database).queryForList("select id from orders", Integer.class))
+                            .containsExactly(0);
+                    assertThat(Banks.account(database)).startsWith("70/");
+                });
+    }
+}
