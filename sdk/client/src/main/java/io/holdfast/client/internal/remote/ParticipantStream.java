@@ -15,6 +15,7 @@ import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.rpc.v1.InstanceReport;
 import io.holdfast.rpc.v1.OfferedBranch;
 import io.holdfast.rpc.v1.PoolFrame;
+import io.holdfast.rpc.v1.PoolWelcome;
 import io.holdfast.rpc.v1.WorkerCall;
 import io.holdfast.rpc.v1.WorkerDetail;
 import io.holdfast.rpc.v1.WorkerFrame;
@@ -48,7 +49,8 @@ import org.slf4j.event.Level;
 
 /**
  * The stream with one node. A call begins only within the lease that began when the last acknowledged ping was sent: after that the node may
- * have given the call to another instance. Everything but the calls happens on one thread.
+ * have given the call to another instance. The event loop of the connection hands calls to their threads, which send the
+ * results. Connecting, pings and reports happen on one other thread.
  */
 final class ParticipantStream {
 
@@ -71,7 +73,7 @@ final class ParticipantStream {
     private @Nullable Connection connection;
     private volatile boolean isOpen;
     private boolean wasOpen;
-    private boolean leaving;
+    private volatile boolean leaving;
     private long retryMillis = FIRST_RETRY_MILLIS;
     private String lastProblem = "";
 
@@ -136,7 +138,8 @@ final class ParticipantStream {
         }
         Connection next = new Connection();
         connection = next;
-        WorkersGrpc.newStub(node.channel()).work(next);
+        // Receiving a frame neither blocks nor runs application code, so the event loop can do it.
+        WorkersGrpc.newStub(node.channel()).withExecutor(Runnable::run).work(next);
         next.send(WorkerFrame.newBuilder().setHello(hello).build());
         next.ping();
     }
@@ -193,18 +196,26 @@ final class ParticipantStream {
     }
 
     private void run(Connection from, List<WorkerCall> calls) {
-        if (!leaving && from.mayBegin()) {
+        Lease lease = from.lease;
+        if (!leaving && lease.isValid(System.nanoTime())) {
             try {
-                // One that takes long after all could let the lease of the next one run out.
-                callers.execute(
-                        () -> from.answer(calls.stream().map(call -> (from.mayBegin() ? result(call) : handedBack())
-                                .setCallId(call.getCallId()).build()).toList()));
+                callers.execute(() -> from.answer(results(calls, lease)));
                 return;
             } catch (RejectedExecutionException e) {
                 // It is closing.
             }
         }
         from.answer(calls.stream().map(call -> handedBack().setCallId(call.getCallId()).build()).toList());
+    }
+
+    /** A call that takes long after all could let the lease of the next one run out. */
+    private List<WorkerResult> results(List<WorkerCall> calls, Lease lease) {
+        List<WorkerResult> results = new ArrayList<>(calls.size());
+        for (WorkerCall call : calls) {
+            results.add((lease.isValid(System.nanoTime()) ? result(call) : handedBack()).setCallId(call.getCallId())
+                    .build());
+        }
+        return results;
     }
 
     private static WorkerResult.Builder handedBack() {
@@ -240,12 +251,14 @@ final class ParticipantStream {
 
     /** Null if this version does not know it. */
     private static @Nullable Operation operation(WorkerCall call) {
-        for (Operation operation : Operation.values()) {
-            if (call.getOperation().name().equals("OPERATION_" + operation.name())) {
-                return operation;
-            }
-        }
-        return null;
+        return switch (call.getOperation()) {
+            case OPERATION_TRY -> Operation.TRY;
+            case OPERATION_CONFIRM -> Operation.CONFIRM;
+            case OPERATION_CANCEL -> Operation.CANCEL;
+            case OPERATION_ACTION -> Operation.ACTION;
+            case OPERATION_COMPENSATE -> Operation.COMPENSATE;
+            case OPERATION_UNSPECIFIED, UNRECOGNIZED -> null;
+        };
     }
 
     private static WorkerResult.Builder unknown(String why) {
@@ -278,14 +291,15 @@ final class ParticipantStream {
     private final class Connection implements ClientResponseObserver<WorkerFrame, PoolFrame> {
         private final Pings pings = new Pings();
         private final Queue<WorkerResult> results = new ConcurrentLinkedQueue<>();
-        private final AtomicBoolean isFlushDue = new AtomicBoolean();
-        private @Nullable ClientCallStreamObserver<WorkerFrame> to;
-        /** Written by the loop thread, read by the threads that run calls. */
-        private volatile Lease lease = Lease.NONE;
+        private final Queue<WorkerFrame> controlFrames = new ConcurrentLinkedQueue<>();
+        private final AtomicBoolean isSending = new AtomicBoolean();
+        private volatile @Nullable ClientCallStreamObserver<WorkerFrame> to;
+        /** Used only while a frame is received. Each call keeps the lease with which it arrived. */
+        private Lease lease = Lease.NONE;
         private int leaseMillis;
         private int pingMillis = DEFAULT_PING_MILLIS;
-        private long heardNanos = System.nanoTime();
-        private boolean isOver;
+        private volatile long heardNanos = System.nanoTime();
+        private volatile boolean isOver;
         private @Nullable InstanceReport reported;
 
         @Override
@@ -295,7 +309,19 @@ final class ParticipantStream {
 
         @Override
         public void onNext(PoolFrame frame) {
-            onLoop(() -> take(frame));
+            heardNanos = System.nanoTime();
+            if (frame.hasWelcome()) {
+                leaseMillis = frame.getWelcome().getLeaseMillis();
+                onLoop(() -> welcomed(frame.getWelcome()));
+            }
+            synchronized (pings) {
+                lease = pings.heard(frame.getHeardPing(), leaseMillis, lease);
+            }
+            begin(this, frame.getCallsList());
+            if (frame.hasDescribe()) {
+                diagnose(source -> source.describe(frame.getDescribe()),
+                        reply -> send(WorkerFrame.newBuilder().setDescription(reply).build()));
+            }
         }
 
         @Override
@@ -308,24 +334,14 @@ final class ParticipantStream {
             onLoop(() -> lost(this, "the node closed the stream"));
         }
 
-        private void take(PoolFrame frame) {
-            heardNanos = System.nanoTime();
-            if (frame.hasWelcome()) {
-                isOpen = true;
-                wasOpen = true;
-                leaseMillis = frame.getWelcome().getLeaseMillis();
-                pingMillis = Math.max(1, frame.getWelcome().getPingMillis());
-                retryMillis = FIRST_RETRY_MILLIS;
-                lastProblem = "";
-            }
-            lease = pings.heard(frame.getHeardPing(), leaseMillis, lease);
-            begin(this, frame.getCallsList());
-            if (frame.getWelcome().getAcceptsReports()) {
+        private void welcomed(PoolWelcome welcome) {
+            isOpen = true;
+            wasOpen = true;
+            pingMillis = Math.max(1, welcome.getPingMillis());
+            retryMillis = FIRST_RETRY_MILLIS;
+            lastProblem = "";
+            if (welcome.getAcceptsReports()) {
                 report();
-            }
-            if (frame.hasDescribe()) {
-                diagnose(source -> source.describe(frame.getDescribe()),
-                        reply -> send(WorkerFrame.newBuilder().setDescription(reply).build()));
             }
         }
 
@@ -355,30 +371,39 @@ final class ParticipantStream {
             }
         }
 
-        private boolean mayBegin() {
-            return lease.isValid(System.nanoTime());
-        }
-
         /** Answers that are there at the same time share a frame. Called by any thread. */
         private void answer(List<WorkerResult> some) {
             results.addAll(some);
-            if (isFlushDue.compareAndSet(false, true)) {
-                onLoop(this::flush);
+            flush();
+        }
+
+        private void send(WorkerFrame frame) {
+            controlFrames.add(frame);
+            flush();
+        }
+
+        /** The thread that finds nobody sending sends for all. */
+        private void flush() {
+            while (!(controlFrames.isEmpty() && results.isEmpty()) && isSending.compareAndSet(false, true)) {
+                try {
+                    WorkerFrame control = controlFrames.poll();
+                    if (control != null) {
+                        write(control);
+                    } else if (!results.isEmpty()) {
+                        write(nextResults());
+                    }
+                } finally {
+                    isSending.set(false);
+                }
             }
         }
 
-        private void flush() {
-            isFlushDue.set(false);
-            while (!results.isEmpty()) {
-                WorkerFrame.Builder frame = WorkerFrame.newBuilder();
-                for (WorkerResult next = results.poll(); next != null; next = results.poll()) {
-                    frame.addResults(next);
-                    if (frame.getResultsCount() == MOST_PER_FRAME) {
-                        break;
-                    }
-                }
-                send(frame.build());
+        private WorkerFrame nextResults() {
+            WorkerFrame.Builder frame = WorkerFrame.newBuilder();
+            while (frame.getResultsCount() < MOST_PER_FRAME && !results.isEmpty()) {
+                frame.addResults(results.remove());
             }
+            return frame.build();
         }
 
         private void ping() {
@@ -394,12 +419,15 @@ final class ParticipantStream {
                 lost(this, "no message received for " + TimeUnit.NANOSECONDS.toSeconds(SILENT_NANOS) + " s");
                 return;
             }
-            send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(pings.next(now)).setCpuLoad(-1))
-                    .build());
+            long number;
+            synchronized (pings) {
+                number = pings.next(now);
+            }
+            send(WorkerFrame.newBuilder().setPing(WorkerPing.newBuilder().setNumber(number).setCpuLoad(-1)).build());
             var unused = loop.schedule(this::ping, pingMillis, TimeUnit.MILLISECONDS);
         }
 
-        private void send(WorkerFrame frame) {
+        private void write(WorkerFrame frame) {
             ClientCallStreamObserver<WorkerFrame> open = to;
             if (open == null || isOver) {
                 return;

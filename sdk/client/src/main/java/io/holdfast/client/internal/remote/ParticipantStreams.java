@@ -28,6 +28,7 @@ final class ParticipantStreams {
     private ScheduledExecutorService loop = newLoop();
     private @Nullable Thread search;
     private volatile @Nullable StreamDiagnostics diagnostics;
+    private volatile @Nullable ClassLoader applicationLoader;
     private boolean isClosed;
 
     ParticipantStreams(List<Node> nodes, RemoteSettings settings) {
@@ -35,8 +36,13 @@ final class ParticipantStreams {
         this.settings = settings;
     }
 
-    private static ExecutorService newCallers() {
-        return Executors.newCachedThreadPool(task -> thread(task, true));
+    private ExecutorService newCallers() {
+        return Executors.newCachedThreadPool(task -> {
+            Thread thread = thread(task, true);
+            // It would inherit that of an event loop, which other applications in this JVM may have started.
+            thread.setContextClassLoader(applicationLoader);
+            return thread;
+        });
     }
 
     /** Keeps a process alive that has nothing else to do than to take part. */
@@ -65,6 +71,7 @@ final class ParticipantStreams {
             return;
         }
         stopSearch();
+        applicationLoader = Thread.currentThread().getContextClassLoader();
         search = thread(new ReachableParticipants(Map.copyOf(participants), this::open), false);
         search.start();
     }
