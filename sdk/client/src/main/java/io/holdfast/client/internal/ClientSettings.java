@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param name     of the service
  */
 public record ClientSettings(String server, Duration deadline, Duration waiting, @Nullable String token,
-        Map<String, String> urls, String name, BranchTimeouts timeouts) {
+        Map<String, String> urls, String name, BranchTimeouts timeouts, ConfirmBatchSizes confirmBatches) {
 
     static final String DEFAULT_SERVER = "http://127.0.0.1:36789";
     private static final String PREFIX = "holdfast.";
@@ -34,6 +34,7 @@ public record ClientSettings(String server, Duration deadline, Duration waiting,
             if (!isKnown(key)) {
                 throw new IllegalArgumentException("unknown setting " + key + "; allowed: " + PREFIX
                         + String.join(", " + PREFIX, new TreeSet<>(KNOWN))
+                        + ", holdfast.branches.NAME.confirm-batch"
                         + ", holdfast.branches.NAME.url, holdfast.branches.NAME.fence, holdfast.branches.NAME.timeout;"
                         + " with Spring also holdfast.enabled, holdfast.problemdetails.enabled,"
                         + " holdfast.checks, holdfast.http.path, holdfast.http.token, holdfast.branches.NAME.thread-locals");
@@ -44,7 +45,8 @@ public record ClientSettings(String server, Duration deadline, Duration waiting,
                 Durations.parse("holdfast.deadline", settings.getOrDefault("holdfast.deadline", "30s")),
                 Durations.parse("holdfast.wait", settings.getOrDefault("holdfast.wait", "1s")),
                 token.isEmpty() ? null : token, urls(settings),
-                settings.getOrDefault("holdfast.name", "application").strip(), new BranchTimeouts(settings));
+                settings.getOrDefault("holdfast.name", "application").strip(), new BranchTimeouts(settings),
+                new ConfirmBatchSizes(settings));
     }
 
     private static Map<String, String> urls(Map<String, String> settings) {
@@ -64,7 +66,7 @@ public record ClientSettings(String server, Duration deadline, Duration waiting,
 
     static boolean isKnown(String key) {
         String name = key.startsWith(PREFIX) ? key.substring(PREFIX.length()) : "";
-        return KNOWN.contains(name)
+        return KNOWN.contains(name) || ConfirmBatchSizes.isSetting(key)
                 || name.startsWith("branches.")
                         && (name.endsWith(URL) || name.endsWith(".fence") || name.endsWith(BranchTimeouts.SUFFIX));
     }
