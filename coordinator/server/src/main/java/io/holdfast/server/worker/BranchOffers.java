@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -12,18 +13,28 @@ import org.jspecify.annotations.Nullable;
 record BranchOffers(String name, List<ServiceInstance> instances) {
 
     static BranchOffers of(String name, List<ServiceInstance> connected) {
-        return new BranchOffers(name, connected.stream().filter(one -> !one.fences(name).isEmpty()).toList());
+        return select(name, connected, one -> !one.fences(name).isEmpty());
+    }
+
+    /** Runs several times for each call, so it builds no stream. */
+    private static BranchOffers select(String name, List<ServiceInstance> all, Predicate<ServiceInstance> condition) {
+        List<ServiceInstance> selected = new ArrayList<>();
+        for (ServiceInstance instance : all) {
+            if (condition.test(instance)) {
+                selected.add(instance);
+            }
+        }
+        return new BranchOffers(name, selected);
     }
 
     /** Only the instances that may receive calls for the audience. */
     BranchOffers eligible(StreamPolicy policy, Audience audience) {
-        return new BranchOffers(name,
-                instances.stream().filter(one -> policy.mayReceive(one.principal(), audience)).toList());
+        return select(name, instances, one -> policy.mayReceive(one.principal(), audience));
     }
 
     /** Only the instances with this fence; the empty fence selects those that have none. */
     BranchOffers with(String fence) {
-        return new BranchOffers(name, instances.stream().filter(one -> one.fences(name).contains(fence)).toList());
+        return select(name, instances, one -> one.fences(name).contains(fence));
     }
 
     /** The distinct fences. The empty one comes last. */
@@ -48,13 +59,21 @@ record BranchOffers(String name, List<ServiceInstance> instances) {
     /** Whether services with different names run different code for the branch. A fence that they share does not tell them apart. */
     boolean hasCollision() {
         // With one service, as is usual, no pairs are compared.
-        return instances.stream().anyMatch(one -> !one.service().equals(instances.getFirst().service()))
-                && instances.stream()
-                        .anyMatch(one -> instances.stream().anyMatch(other -> one.differsFrom(other, name)));
+        return any(one -> !one.service().equals(instances.getFirst().service()))
+                && any(one -> any(other -> one.differsFrom(other, name)));
     }
 
     boolean hasLiveInstance() {
-        return instances.stream().anyMatch(ServiceInstance::isLive);
+        return any(ServiceInstance::isLive);
+    }
+
+    private boolean any(Predicate<ServiceInstance> condition) {
+        for (ServiceInstance instance : instances) {
+            if (condition.test(instance)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -12,7 +12,6 @@ import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.rpc.v1.WorkerResult;
 import io.holdfast.server.settings.Settings;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -23,7 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,24 +37,23 @@ final class ConnectedServices {
     /** How long a Try waits for a service that may connect in a moment; at most half of its time. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Executor SOON = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
-    private static final Comparator<Delivery> PHASE_TWO_FIRST = Comparator.comparing(Delivery::isPhaseOne);
 
     private final List<ServiceInstance> instances = new CopyOnWriteArrayList<>();
     private final AbsentServices absent = new AbsentServices(System::nanoTime);
-    private final List<Delivery> waiting = new ArrayList<>();
-    /** Counted separately, because the list is empty while its calls are being examined. */
+    private final WaitingCalls waiting = new WaitingCalls(
+            () -> instances.forEach(instance -> instance.phaseTwoWaits(false)));
     private final Map<String, Integer> waitingByBranch = new ConcurrentHashMap<>();
-    private final AtomicBoolean isWatched = new AtomicBoolean();
-    /** Usually false: then an answer costs no lock. */
-    private volatile boolean someWait;
     private volatile @Nullable Coordinator coordinator;
     private volatile StreamPolicy policy = StreamPolicy.UNCONFIGURED;
     private volatile Map<String, BranchLimit> limits = Map.of();
     private volatile BiConsumer<String, String> reachable = (address, partition) -> {
     };
 
+    /** Everything that decides which slots a call can use. */
+    private record Needs(Audience audience, @Nullable String fence, Operation operation, boolean hasTenant) {}
+
     /** A call on its way to an instance. One thread at a time works on it. */
-    private final class Delivery implements CallListener {
+    private final class Delivery implements CallListener, WaitingCalls.Waiting {
 
         final Attributes attributes;
         final CallListener listener;
@@ -75,6 +72,10 @@ final class ConnectedServices {
         /** The limit against which the call in flight counts. */
         @Nullable
         BranchLimit permit;
+        /** When it was last examined. */
+        long examinedNanos;
+        /** The policy under which it was queued. */
+        StreamPolicy queuedUnder = policy;
 
         Delivery(Call call, BranchAddress address, Attributes attributes, CallListener listener) {
             this.attributes = attributes;
@@ -87,6 +88,7 @@ final class ConnectedServices {
 
         void restart() {
             long now = System.nanoTime();
+            examinedNanos = now;
             fence = address.fence().isEmpty() ? null : address.fence();
             absentNanos = isTry() ? now + Math.min(PATIENCE_NANOS, (untilNanos - now) / 2) : now;
         }
@@ -95,7 +97,31 @@ final class ConnectedServices {
             return call.operation() == Operation.TRY;
         }
 
-        boolean isPhaseOne() {
+        @Override
+        public Needs needs() {
+            queuedUnder = policy;
+            return new Needs(audience(), fence, call.operation(), OutdatedClients.hasTenant(call, queuedUnder));
+        }
+
+        @Override
+        public boolean isDue(long nowNanos) {
+            return nowNanos - untilNanos >= 0 || queuedUnder != policy
+                    || nowNanos - absentNanos >= 0 && examinedNanos - absentNanos < 0;
+        }
+
+        @Override
+        public boolean resume() {
+            String branch = address.name();
+            examinedNanos = System.nanoTime();
+            boolean isGiven = give(this, offers(this));
+            if (isGiven) {
+                countWaiting(branch, -1);
+            }
+            return isGiven;
+        }
+
+        @Override
+        public boolean isPhaseOne() {
             return ServiceInstance.isPhaseOne(call.operation());
         }
 
@@ -234,24 +260,7 @@ final class ConnectedServices {
     private void deliver(Delivery one) {
         if (!give(one, offers(one))) {
             countWaiting(one.address.name(), 1);
-            await(List.of(one));
-        }
-    }
-
-    /**
-     * Looks at the waiting calls again in a moment. Some have to end when no service says anything; and an instance may have become free, or
-     * may have left, just before a call began to wait.
-     */
-    private void await(List<Delivery> some) {
-        synchronized (waiting) {
-            waiting.addAll(some);
-            someWait = true;
-        }
-        if (isWatched.compareAndSet(false, true)) {
-            SOON.execute(() -> {
-                isWatched.set(false);
-                giveWaiting();
-            });
+            waiting.add(one);
         }
     }
 
@@ -378,33 +387,9 @@ final class ConnectedServices {
         });
     }
 
-    /** Gives calls that wait to instances that have become free, and ends those whose time is over. */
+    /** Gives calls that wait to instances that have become free. */
     void giveWaiting() {
-        if (!someWait) {
-            return;
-        }
-        List<Delivery> some;
-        synchronized (waiting) {
-            some = new ArrayList<>(waiting);
-            waiting.clear();
-            someWait = false;
-        }
-        some.sort(PHASE_TWO_FIRST);
-        instances.forEach(instance -> instance.phaseTwoWaits(false));
-        List<Delivery> left = new ArrayList<>();
-        // Looked up once for each audience: thousands of calls may wait for the same one.
-        Map<Audience, BranchOffers> offers = new HashMap<>();
-        for (Delivery one : some) {
-            Audience audience = one.audience();
-            if (give(one, offers.computeIfAbsent(audience, key -> offers(one)))) {
-                countWaiting(audience.branch(), -1);
-            } else {
-                left.add(one);
-            }
-        }
-        if (!left.isEmpty()) {
-            await(left);
-        }
+        waiting.resume();
     }
 
     boolean join(WorkerSession session) {

@@ -15,14 +15,16 @@ final class OutdatedClients {
 
     /** Returns the instances that can run the call safely. */
     static BranchOffers exclude(BranchOffers offers, Call call, StreamPolicy policy) {
-        String switched = TenantNames.ofBranchId(call.branchId());
-        boolean hasTenant = policy.hasTenant(call.gid())
-                || switched != null && policy.hasTenant(TenantNames.prefix(switched));
         // A commit check runs no application code, and a tenant's token cannot begin a gid outside its tenant.
-        return !hasTenant || offers.name().equals(BranchAddress.COMMIT_CHECK)
+        return !hasTenant(call, policy) || offers.name().equals(BranchAddress.COMMIT_CHECK)
                 ? offers
                 : new BranchOffers(offers.name(), offers.instances().stream()
                         .filter(one -> one.sendsParent() || one.principal().tenant() != null).toList());
+    }
+
+    static boolean hasTenant(Call call, StreamPolicy policy) {
+        String switched = TenantNames.ofBranchId(call.branchId());
+        return policy.hasTenant(call.gid()) || switched != null && policy.hasTenant(TenantNames.prefix(switched));
     }
 
     static String refusal(BranchOffers offers) {

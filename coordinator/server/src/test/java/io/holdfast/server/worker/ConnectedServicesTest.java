@@ -313,6 +313,19 @@ class ConnectedServicesTest {
     }
 
     @Test
+    void aCallTimesOutBehindOthersThatKeepWaiting() throws Exception {
+        new Instance("wallet", "a", 1);
+        var unused = deliver(Operation.CONFIRM, "branch:stock@a");
+        Future<Result> ahead = deliver(Operation.CONFIRM, "branch:stock@a");
+        CompletableFuture<Result> behind = new CompletableFuture<>();
+        server.workers.call(new Call("g", Mode.TCC, "01", Operation.CONFIRM, "branch:stock@a", Payload.EMPTY,
+                List.of(), 100, "", "java", "1.1"), behind::complete);
+
+        assertThat(await(behind)).asString().contains("was busy");
+        assertThat(ahead).isNotDone();
+    }
+
+    @Test
     void oneSlotIsReservedForPhaseTwo() throws Exception {
         Instance wallet = new Instance("wallet", "a", 2);
         var unused = deliver(Operation.ACTION, "branch:stock@a");
