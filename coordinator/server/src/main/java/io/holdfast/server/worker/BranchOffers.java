@@ -87,7 +87,7 @@ record BranchOffers(String name, List<ServiceInstance> instances) {
         int first = instances.size() < 2 ? 0 : ThreadLocalRandom.current().nextInt(instances.size());
         for (int i = 0; i < instances.size(); i++) {
             ServiceInstance instance = instances.get((first + i) % instances.size());
-            int free = instance == except ? 0 : instance.free(operation);
+            int free = instance == except ? 0 : instance.free(name, operation);
             if (free > most) {
                 most = free;
                 freest = instance;

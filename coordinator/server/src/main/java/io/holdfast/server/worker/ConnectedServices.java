@@ -331,7 +331,7 @@ final class ConnectedServices {
         for (ServiceInstance free = offers.freest(operation, except); free != null; free = offers.freest(operation,
                 except)) {
             one.sentTo = free;
-            if (free.send(one.call, isRepeatable, one)) {
+            if (free.send(offers.name(), one.call, isRepeatable, one)) {
                 return true;
             }
         }

@@ -106,9 +106,9 @@ final class ServiceInstance {
     }
 
     /** How many more calls of this operation it accepts. */
-    int free(Operation operation) {
+    int free(String branchName, Operation operation) {
         if (!isPhaseOne(operation)) {
-            return session.free();
+            return session.free() + (operation == Operation.CONFIRM ? session.freeInBatch(branchName) : 0);
         }
         return phaseTwoWaits ? 0 : Math.min(session.free(), phaseOneSlots - phaseOneCalls.get());
     }
@@ -123,7 +123,10 @@ final class ServiceInstance {
      *
      * @param isRepeatable whether the call counts as handed back if the stream ends without a response
      */
-    boolean send(Call call, boolean isRepeatable, CallListener listener) {
+    boolean send(String branchName, Call call, boolean isRepeatable, CallListener listener) {
+        if (call.operation() == Operation.CONFIRM && session.giveToBatch(branchName, call, listener)) {
+            return true;
+        }
         boolean isPhaseOne = isPhaseOne(call.operation());
         if (isPhaseOne && phaseOneCalls.incrementAndGet() > phaseOneSlots || !session.take()) {
             release(isPhaseOne);

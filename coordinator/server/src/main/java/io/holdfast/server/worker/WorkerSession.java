@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,6 +46,8 @@ import org.slf4j.LoggerFactory;
 final class WorkerSession implements StreamObserver<WorkerFrame> {
 
     static final int MOST_SLOTS = 4_096;
+    /** Bounds the Confirms that one branch may receive beyond the slots. */
+    private static final int MAX_CONFIRM_BATCH = 128;
     private static final int MAX_IMPLEMENTATION = 256;
     private static final LeaseTerms TERMS = LeaseTerms.USUAL;
     private static final int SWEEP_MILLIS = 250;
@@ -69,6 +72,8 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     /** What a service does that takes part itself; empty for a worker. */
     private volatile Set<BranchAddress> branches = Set.of();
     private volatile Map<String, String> implementations = Map.of();
+    /** By branch: the places for Confirms that the service queues for a batch. They need no slot. */
+    private volatile Map<String, Semaphore> batchPlaces = Map.of();
     private volatile long heardNanos = System.nanoTime();
     private volatile String clientVersion = "";
     private volatile boolean leaving;
@@ -80,7 +85,8 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
     private boolean wasQuiet;
     private @Nullable Future<?> sweep;
 
-    private record Leased(Call call, CallListener listener) {}
+    /** @param place null if the call occupies a slot */
+    private record Leased(Call call, CallListener listener, @Nullable Semaphore place) {}
 
     WorkerSession(WorkerPool pool, Principal principal, Consumer<String> auditRefusal,
             ServerCallStreamObserver<PoolFrame> to, ScheduledExecutorService loop) {
@@ -136,7 +142,27 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
 
     /** Sends a leased call to the worker, in the reserved slot. */
     void give(Call call, CallListener listener) {
-        unsent.add(new Leased(call, listener));
+        enqueue(new Leased(call, listener, null));
+    }
+
+    /** How many more Confirms of a branch it takes without a slot. */
+    int freeInBatch(String branchName) {
+        Semaphore places = batchPlaces.get(branchName);
+        return places != null && isLive() ? places.availablePermits() : 0;
+    }
+
+    /** Sends a Confirm without a slot. Returns false if the branch has no place for it. */
+    boolean giveToBatch(String branchName, Call confirm, CallListener listener) {
+        Semaphore places = batchPlaces.get(branchName);
+        if (places == null || !places.tryAcquire()) {
+            return false;
+        }
+        enqueue(new Leased(confirm, listener, places));
+        return true;
+    }
+
+    private void enqueue(Leased leased) {
+        unsent.add(leased);
         if (flushIsDue.compareAndSet(false, true)) {
             try {
                 loop.execute(this::flush);
@@ -220,6 +246,11 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
         }
         implementations = hello.getBranchesList().stream().collect(Collectors
                 .toUnmodifiableMap(OfferedBranch::getName, OfferedBranch::getImplementation, (first, second) -> first));
+        // One batch fills while another one runs.
+        batchPlaces = hello.getBranchesList().stream().filter(branch -> branch.getConfirmBatch() > 1)
+                .collect(Collectors.toUnmodifiableMap(OfferedBranch::getName,
+                        branch -> new Semaphore(2 * Math.min(branch.getConfirmBatch(), MAX_CONFIRM_BATCH)),
+                        (first, second) -> first));
         if (!authorize()) {
             return false;
         }
@@ -366,7 +397,11 @@ final class WorkerSession implements StreamObserver<WorkerFrame> {
 
     private void report(Leased leased, Runnable told) {
         // First, so that the listener finds the slot free.
-        taken.decrementAndGet();
+        if (leased.place == null) {
+            taken.decrementAndGet();
+        } else {
+            leased.place.release();
+        }
         try {
             told.run();
         } catch (RuntimeException e) {

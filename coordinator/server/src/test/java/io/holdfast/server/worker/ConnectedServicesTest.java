@@ -326,6 +326,24 @@ class ConnectedServicesTest {
     }
 
     @Test
+    void twoBatchesOfConfirmsNeedNoSlot() throws Exception {
+        ScriptedStream wallet = new ScriptedStream(channel, pings, WorkerHello.newBuilder().setName("wallet")
+                .setSlots(1).addBranches(OfferedBranch.newBuilder().setName("stock").setFence("a").setConfirmBatch(2)));
+        var unused = deliver(Operation.CANCEL, "branch:stock@a");
+        unused = deliver(Operation.CANCEL, "branch:stock@a");
+        WorkerCall cancel = wallet.next();
+        for (int i = 0; i < 5; i++) {
+            unused = deliver(Operation.CONFIRM, "branch:stock@a");
+        }
+        List<WorkerCall> confirms = List.of(wallet.next(), wallet.next(), wallet.next(), wallet.next());
+
+        wallet.succeed(cancel);
+        assertThat(WireCalls.call(wallet.next()).operation()).isEqualTo(Operation.CANCEL);
+        wallet.succeed(confirms.getFirst());
+        assertThat(WireCalls.call(wallet.next()).operation()).isEqualTo(Operation.CONFIRM);
+    }
+
+    @Test
     void oneSlotIsReservedForPhaseTwo() throws Exception {
         Instance wallet = new Instance("wallet", "a", 2);
         var unused = deliver(Operation.ACTION, "branch:stock@a");
