@@ -17,6 +17,10 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-server</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-rpc</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-components</artifactId></dependency>
+    <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria</artifactId></dependency>
     <dependency><groupId>com.linecorp.armeria</groupId><artifactId>armeria-grpc</artifactId></dependency>
     <!-- The floor of a group of nodes. -->

@@ -8,6 +8,7 @@ import io.holdfast.bench.process.Progress;
 import io.holdfast.bench.process.ServerJvm;
 import io.holdfast.bench.process.Workplace;
 import io.holdfast.bench.soak.SoakCommand;
+import io.holdfast.components.MissingProgramException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -20,18 +21,18 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine;
 
 /** {@code holdfast bench}: measures this machine, and compares each figure with a floor from the same run. */
 @Command(name = "bench", description = "Runs benchmarks and compares each result with a baseline measured in the same run.", mixinStandardHelpOptions = true, sortOptions = false, subcommands = SoakCommand.class)
 public final class BenchCommand implements Callable<Integer> {
 
-    private static final List<Benchmark> USUAL = List.of(new CommandsBench(), new GroupBench(),
+    private static final List<Benchmark> USUAL = List.of(new OrdersBench(), new OrderVariantsBench(), new CommandsBench(), new GroupBench(),
             new SagaBench(), new SlowParticipantBench(10), new DtmSagaBench(DtmSagaBench.CALLERS),
             new TccBench(), new PlatformBench(), new ConsoleBench(), new CallsBench(),
             new RandomIdsBench(), new RestartBench(RestartBench.TURNS, true), new HeapBench(), new TimerBench());
@@ -40,10 +41,10 @@ public final class BenchCommand implements Callable<Integer> {
 
     private final String serverMain;
 
-    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: commands, group, saga, slow-participant, dtm-saga, tcc, platform, console, calls, random-ids, restart, heap, timer.")
+    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: orders, orders-variants, commands, group, saga, slow-participant, dtm-saga, tcc, platform, console, calls, random-ids, restart, heap, timer.")
     private List<String> only = List.of();
 
-    @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Measurement time in seconds for each side of a throughput benchmark, baseline and Holdfast"
+    @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Measurement time in seconds for each side of a throughput benchmark, baseline and Holdfast; the order benchmarks use two thirds of it per row"
             + " (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
@@ -101,8 +102,15 @@ public final class BenchCommand implements Callable<Integer> {
         try (Workplace workplace = Workplace.create(directory)) {
             describe(workplace, out);
             for (Benchmark benchmark : chosen) {
+                try {
                 results.addAll(benchmark.run(new Run(workplace, serverMain, seconds, transactions, archived,
                         beside, progress(benchmark.name(), out))));
+                } catch (MissingProgramException e) {
+                    if (!only.isEmpty()) {
+                        throw e;
+                    }
+                    progress(benchmark.name(), out).say("skipped, because " + e.getMessage());
+                }
             }
         }
         ResultTable.print(results, out);

@@ -1,6 +1,7 @@
 package io.holdfast.bench;
 
 import io.holdfast.bench.child.ChildMain;
+import io.holdfast.bench.orders.OrderJvm;
 import io.holdfast.bench.process.ChildJvm;
 import io.holdfast.bench.process.Progress;
 import io.holdfast.bench.process.ServerJvm;
@@ -37,6 +38,10 @@ record Run(Workplace workplace, String serverMain, int seconds, int transactions
         List<String> all = new ArrayList<>(List.of(role));
         all.addAll(List.of(arguments));
         return ChildJvm.start(workplace, ChildMain.class.getName(), all, progress);
+    }
+
+    OrderJvm orderApplication() throws IOException {
+        return new OrderJvm(ChildJvm.startApplication(workplace, ChildMain.class.getName(), List.of(ChildMain.ORDERS), progress));
     }
 
     /** Starts a server without waiting for it. */

@@ -53,7 +53,7 @@ final class Production implements ImportOption {
                             "components", "router", "testkit")),
             Map.entry("bench",
                     Set.of("api", "core", "wire", "rpc", "engine", "log", "raft", "store", "server", "client", "fence",
-                            "testkit")),
+                            "components", "testkit")),
             Map.entry("cli",
                     Set.of("api", "discovery", "check", "fence", "move", "core", "wire", "rpc", "engine", "files",
                             "log",

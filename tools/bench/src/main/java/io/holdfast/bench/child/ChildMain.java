@@ -1,5 +1,6 @@
 package io.holdfast.bench.child;
 
+import io.holdfast.bench.orders.OrderApplication;
 import io.holdfast.bench.process.ParentLink;
 import java.util.Arrays;
 import java.util.List;
@@ -12,6 +13,7 @@ public final class ChildMain {
     public static final String BARE_GROUP = "bare-group";
     public static final String ENGINE_GROUP = "engine-group";
     public static final String PARTICIPANT = "participant";
+    public static final String ORDERS = "orders";
     public static final String RELAY = "relay";
     public static final String PREPARE = "prepare";
     public static final String ORDER_HISTORY = "order-history";
@@ -31,6 +33,7 @@ public final class ChildMain {
                 case BARE_GROUP -> GroupTurns.ofBareRatis(parent, rest);
                 case ENGINE_GROUP -> GroupTurns.ofEngines(parent, rest);
                 case PARTICIPANT -> YesParticipant.serve(parent);
+                case ORDERS -> OrderApplication.serve(parent);
                 case RELAY -> BareRelay.serve(parent);
                 case PREPARE -> Prepare.run(parent, rest);
                 case ORDER_HISTORY -> OrderHistory.run(parent, rest);

@@ -3,6 +3,7 @@ package io.holdfast.bench.measure;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.DoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,11 @@ public record BenchResult(String name, Figure floor, Figure product, double rati
     public static BenchResult ofFigures(String name, Figure floor, Figure product, @Nullable Goal goal,
             Conditions conditions) {
         return new BenchResult(name, floor, product, product.value() / floor.value(), Map.of(), goal, conditions);
+    }
+
+    /** Sets a goal that depends on the ratio. */
+    public BenchResult withGoal(DoubleFunction<Goal> ofRatio) {
+        return new BenchResult(name, floor, product, ratio, details, ofRatio.apply(ratio), conditions);
     }
 
     /** Adds a figure. */

@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
-/** A closed loop: a number of virtual threads, each of which makes one call after the other. */
+/** A closed loop: a number of threads, virtual by default, each of which makes one call after the other. */
 public final class Callers {
 
     private static final long LONGEST_MICROS = 60_000_000L;
@@ -42,6 +42,12 @@ public final class Callers {
      * @throws IllegalStateException if a call failed, with the first failure as its cause
      */
     public static Measured run(Plan plan, CpuTime cpu, Call call) throws InterruptedException, IOException {
+        return run(plan, Thread.ofVirtual(), cpu, call);
+    }
+
+    /** The same on the given kind of threads. */
+    public static Measured run(Plan plan, Thread.Builder threads, CpuTime cpu, Call call)
+            throws InterruptedException, IOException {
         long started = System.nanoTime();
         long begin = started + plan.warmUpMillis * 1_000_000L;
         long end = begin + plan.millis * 1_000_000L;
@@ -52,7 +58,7 @@ public final class Callers {
             Histogram histogram = new Histogram(LONGEST_MICROS, 2);
             histograms.add(histogram);
             int caller = i;
-            Thread.ofVirtual().start(() -> {
+            threads.start(() -> {
                 try {
                     long periodNanos = plan.periodMillis * 1_000_000L;
                     loop(caller, new Times(started + periodNanos / plan.callers * caller, periodNanos), begin, end,

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 public final class ResultTable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final String ROW = "%-16s %14s %14s %7s   %-24s %s%n";
+    private static final String ROW = "%-20s %14s %14s %7s   %-24s %s%n";
 
     private ResultTable() {
     }

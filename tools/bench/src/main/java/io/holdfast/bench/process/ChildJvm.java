@@ -48,9 +48,20 @@ public final class ChildJvm implements AutoCloseable {
      */
     public static ChildJvm start(Workplace workplace, String mainClass, List<String> arguments, Progress progress)
             throws IOException {
+        return start(workplace, Launch.flags(), mainClass, arguments, progress);
+    }
+
+    /** Starts a child that represents a user's application, with Java's default tuning. */
+    public static ChildJvm startApplication(Workplace workplace, String mainClass, List<String> arguments, Progress progress)
+            throws IOException {
+        return start(workplace, Launch.applicationFlags(), mainClass, arguments, progress);
+    }
+
+    private static ChildJvm start(Workplace workplace, List<String> flags, String mainClass, List<String> arguments,
+            Progress progress) throws IOException {
         String name = arguments.isEmpty() ? mainClass : arguments.getFirst();
         Path output = workplace.newFile(name);
-        Process process = Launch.start(Launch.java(mainClass, arguments, output), workplace);
+        Process process = Launch.start(Launch.java(flags, mainClass, arguments, output), workplace);
         ChildJvm child = new ChildJvm(name, workplace, process, output);
         Thread.ofPlatform().daemon().name("bench-hears-" + name).start(() -> child.hear(progress));
         return child;

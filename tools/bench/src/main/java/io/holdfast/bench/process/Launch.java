@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Starts the JVMs of a benchmark like this one: with the flags and the class path of the launcher. */
 final class Launch {
@@ -22,10 +23,20 @@ final class Launch {
                 .toList();
     }
 
+    /** An application has neither the launcher's tuning nor its start-up cache. Only a limit on the compilers, as in tests, is kept. */
+    static List<String> applicationFlags() {
+        return Stream.concat(Stream.of("-Xmx1g"),
+                flags().stream().filter(flag -> !flag.startsWith("-X") || flag.startsWith("-XX:TieredStopAtLevel"))).toList();
+    }
+
     static ProcessBuilder java(String mainClass, List<String> arguments, Path output) {
+        return java(flags(), mainClass, arguments, output);
+    }
+
+    static ProcessBuilder java(List<String> flags, String mainClass, List<String> arguments, Path output) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(flags());
+        command.addAll(flags);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
         command.addAll(arguments);
         return new ProcessBuilder(command).redirectError(Redirect.appendTo(output.toFile()));

@@ -1,0 +1,7 @@
+package io.holdfast.bench.orders;
+
+/** The two sides of a comparison. */
+enum Side {
+    BASELINE,
+    HOLDFAST
+}
