@@ -40,6 +40,11 @@ public interface BranchRows extends OwnTable {
     /** Begins the Confirm of a tried branch with one statement. Returns false, without a change, if another state or no row is there. */
     boolean beginConfirm(Connection connection, BranchCall call) throws SQLException;
 
+    /** As {@link #beginConfirm}, but writes the final state. Also returns false if the layout needs several statements for that. */
+    default boolean confirm(Connection connection, BranchCall call, long nowMillis) throws SQLException {
+        return false;
+    }
+
     /** Replaces the state {@link BranchState#RUNNING}. Returns false, without a change, if another state or no row is there. */
     boolean complete(Connection connection, BranchCall call, BranchState next, long nowMillis) throws SQLException;
 

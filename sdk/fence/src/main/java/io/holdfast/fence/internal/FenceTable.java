@@ -36,6 +36,7 @@ public abstract sealed class FenceTable implements BranchRows
 
     private final String table;
     private final String confirmSql;
+    private final String confirmedSql;
     private final String intentSql;
     private final String endIntentSql;
     private final String completeSql;
@@ -67,6 +68,9 @@ public abstract sealed class FenceTable implements BranchRows
         expiredSql = "select gid, branch_id from " + table
                 + " where state = ? and changed_at_millis < ? order by changed_at_millis limit ?";
         deleteSql = "delete from " + table + KEY + " and state = ? and changed_at_millis < ?";
+        // The state is an expression, so that the planner cannot prefer the index by age to the key.
+        confirmedSql = updateSql + " and concat(state, '') = '" + BranchState.TRIED.column() + "' and met < "
+                + MET_OF_INTENT + SynchronousCommit.condition(dialect);
     }
 
     public static FenceTable of(Dialect dialect, String table) {
@@ -152,6 +156,11 @@ public abstract sealed class FenceTable implements BranchRows
     @Override
     public final boolean beginConfirm(Connection connection, BranchCall call) throws SQLException {
         return change(confirmSql, connection, call, BranchState.TRIED, BranchState.RUNNING, 0);
+    }
+
+    @Override
+    public final boolean confirm(Connection connection, BranchCall call, long nowMillis) throws SQLException {
+        return update(connection, confirmedSql, call, BranchState.CONFIRMED, nowMillis);
     }
 
     @Override

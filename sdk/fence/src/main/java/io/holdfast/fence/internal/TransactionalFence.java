@@ -1,6 +1,7 @@
 package io.holdfast.fence.internal;
 
 import io.holdfast.api.OngoingException;
+import io.holdfast.api.Operation;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Delivery;
 import io.holdfast.fence.Dialect;
@@ -76,6 +77,9 @@ public final class TransactionalFence extends InDatabase<BranchRows> implements 
     public boolean enter(BranchCall call, Connection transaction) throws SQLException {
         BranchRows rows = database.rows();
         long nowMillis = System.currentTimeMillis();
+        if (call.operation() == Operation.CONFIRM && rows.confirm(transaction, call, nowMillis)) {
+            return true;
+        }
         BranchState found = rows.enter(transaction, call, false, nowMillis);
         Transition transition = Transition.of(call.operation(), found);
         if (!transition.result().isSuccess()) {

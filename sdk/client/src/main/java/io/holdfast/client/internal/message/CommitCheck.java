@@ -200,6 +200,11 @@ public final class CommitCheck implements Participant, Messages {
 
     private Answer checkMarker(BranchRequest request) {
         try {
+            // Most senders have committed by now.
+            FenceResult confirmed = fence.pass(delivery(request, Operation.CONFIRM), () -> null).result();
+            if (confirmed.isSuccess()) {
+                return new Answer.Done(confirmed == FenceResult.ALREADY_DONE, null);
+            }
             // It waits for the transaction. Without its row, one is left that refuses a later attempt with this gid: its message would be lost.
             if (fence.pass(delivery(request, Operation.CANCEL), () -> {
                 throw new CommittedException();
