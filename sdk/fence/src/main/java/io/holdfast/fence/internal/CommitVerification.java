@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A fence therefore writes the state {@code running} before the method, and replaces it with the last statement of the transaction. That
  * statement fails in an aborted transaction, and finds no such row after a rollback. If the method has committed early and then failed, the
- * row stays {@code running}, so the partial work never counts as a completed operation.
+ * row stays {@code running}, so the partial work never counts as a completed operation. {@link WatchedTransaction} saves the second
+ * write where none of this can have happened.
  */
 public final class CommitVerification {
 

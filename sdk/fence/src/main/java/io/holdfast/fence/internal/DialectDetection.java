@@ -22,6 +22,9 @@ public final class DialectDetection {
     }
 
     public static Dialect of(Connection connection) throws SQLException {
+        if (WatchedConnection.of(connection) != null) {
+            return Dialect.POSTGRESQL;
+        }
         DatabaseMetaData database = connection.getMetaData();
         String product = database.getDatabaseProductName();
         return switch (product) {

@@ -27,6 +27,11 @@ enum DriverState {
         }
     }
 
+    /** Whether this is the driver's own connection, and no wrapper. */
+    static boolean isDriver(Connection connection) {
+        return ACCESSOR != null && ACCESSOR.getDeclaringClass().isInstance(connection);
+    }
+
     private static @Nullable Method accessor() {
         try {
             return Class.forName("org.postgresql.core.BaseConnection").getMethod("getTransactionState");

@@ -28,6 +28,8 @@ public abstract sealed class FenceTable implements BranchRows
         permits PostgresFenceTable, MariaDbFenceTable, H2FenceTable {
     static final String COLUMNS = "(gid, branch_id, state, met, changed_at_millis)";
     private static final String KEY = " where gid = ? and branch_id = ?";
+    /** An expression, so that the planner cannot prefer the index by age to the key when few rows have that state. */
+    private static final String HAS_STATE = " and concat(state, '') = ";
     /** The row of the table's own id. Ids of transactions are never empty. */
     private static final String ID_GID = "''";
     private static final String ID_BRANCH = "'id'";
@@ -53,7 +55,7 @@ public abstract sealed class FenceTable implements BranchRows
     FenceTable(Dialect dialect, String table, String nowSql) {
         this.table = table;
         insertSql = "insert into " + table + " " + COLUMNS + " values (?, ?, ?, 0, ?)";
-        String change = "state = ?, changed_at_millis = " + nowSql + " + ?" + KEY + " and state = ?";
+        String change = "state = ?, changed_at_millis = " + nowSql + " + ?" + KEY + HAS_STATE + "?";
         confirmSql = "update " + table + " set " + change + " and met < " + MET_OF_INTENT;
         intentSql = "update " + table + " set met = " + MET_OF_INTENT + ", " + change
                 + SynchronousCommit.condition(dialect);
@@ -68,8 +70,7 @@ public abstract sealed class FenceTable implements BranchRows
         expiredSql = "select gid, branch_id from " + table
                 + " where state = ? and changed_at_millis < ? order by changed_at_millis limit ?";
         deleteSql = "delete from " + table + KEY + " and state = ? and changed_at_millis < ?";
-        // The state is an expression, so that the planner cannot prefer the index by age to the key.
-        confirmedSql = updateSql + " and concat(state, '') = '" + BranchState.TRIED.column() + "' and met < "
+        confirmedSql = updateSql + HAS_STATE + "'" + BranchState.TRIED.column() + "' and met < "
                 + MET_OF_INTENT + SynchronousCommit.condition(dialect);
     }
 

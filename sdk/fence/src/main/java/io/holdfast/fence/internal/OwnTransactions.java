@@ -20,7 +20,8 @@ public final class OwnTransactions implements Transactions {
     public <T> T run(Duration timeout, Body<T> body) throws Exception {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         try (Connection connection = CallerConnection.another(db)) {
-            return OwnTransactions.<T, Exception>commit(connection,
+            return OwnTransactions.<T, Exception>commit(
+                    WatchedConnection.supports(db, connection) ? WatchedConnection.around(connection) : connection,
                     same -> BoundTransaction.during(db, same, deadlineNanos, body));
         }
     }

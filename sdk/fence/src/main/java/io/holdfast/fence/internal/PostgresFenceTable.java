@@ -72,15 +72,20 @@ final class PostgresFenceTable extends FenceTable {
         return List.of(upsertSql, lockSql, updateSql, expiredSql, deleteSql);
     }
 
+    @Override
+    public boolean complete(Connection connection, BranchCall call, BranchState next, long nowMillis)
+            throws SQLException {
+        return replace(connection, call, BranchState.RUNNING, next, nowMillis);
+    }
+
     /**
      * An upsert, because an update takes a predicate lock on an index page at SERIALIZABLE, and unrelated Trys would then abort each other.
      * If the row is missing, the inserted one is rolled back with the transaction.
      */
-    @Override
-    public boolean complete(Connection connection, BranchCall call, BranchState next, long nowMillis)
+    boolean replace(Connection connection, BranchCall call, BranchState present, BranchState next, long nowMillis)
             throws SQLException {
         try (PreparedStatement upsert = connection.prepareStatement(completeSql.get(next))) {
-            bindRow(upsert, call, BranchState.RUNNING, nowMillis);
+            bindRow(upsert, call, present, nowMillis);
             try (ResultSet row = upsert.executeQuery()) {
                 return row.next() && row.getString(1).equals(next.column());
             }

@@ -2,6 +2,7 @@ package io.holdfast.fence.internal;
 
 import io.holdfast.fence.Dialect;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 
@@ -22,6 +23,20 @@ public final class SynchronousCommit {
     /** A suffix for the where clause of an update. It is true for every row. */
     public static String condition(Dialect dialect) {
         return dialect == Dialect.POSTGRESQL ? " and " + EXPRESSION + " <> 'off'" : "";
+    }
+
+    /** Commits a PostgreSQL transaction. The driver sends both statements in one round trip. */
+    static void enforceAndCommit(Connection transaction) throws SQLException {
+        try (PreparedStatement statement = transaction.prepareStatement("select " + EXPRESSION + "; commit")) {
+            // A commit that is cancelled while it waits for a standby reports success.
+            statement.setQueryTimeout(0);
+            statement.execute();
+        } catch (SQLException e) {
+            OwnTransactions.undo(e, transaction::rollback);
+            throw e;
+        }
+        // Informs the pool; the driver sends nothing.
+        transaction.commit();
     }
 
     /** For a transaction without such an update. */

@@ -27,6 +27,10 @@ public final class TimedConnection implements InvocationHandler {
     }
 
     public static Connection of(Connection connection, long deadlineNanos) throws SQLException {
+        WatchedConnection watched = WatchedConnection.of(connection);
+        if (watched != null) {
+            return watched.until(deadlineNanos);
+        }
         // H2 would keep the time-out for the whole session, beyond this transaction. Its lock time-out ends each wait.
         return DialectDetection.of(connection) == Dialect.H2
                 ? connection
@@ -48,11 +52,15 @@ public final class TimedConnection implements InvocationHandler {
     public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         Object result = call(connection, method, arguments);
         if (result instanceof Statement statement) {
-            // A second at least, so that the fence can still note how a late method has ended.
-            long leftNanos = Math.max(deadlineNanos - System.nanoTime(), SECOND_NANOS);
-            statement.setQueryTimeout((int) ((leftNanos + SECOND_NANOS - 1) / SECOND_NANOS));
+            limit(statement, deadlineNanos);
         }
         return result;
+    }
+
+    static void limit(Statement statement, long deadlineNanos) throws SQLException {
+        // A second at least, so that the fence can still note how a late method has ended.
+        long leftNanos = Math.max(deadlineNanos - System.nanoTime(), SECOND_NANOS);
+        statement.setQueryTimeout((int) ((leftNanos + SECOND_NANOS - 1) / SECOND_NANOS));
     }
 
     public static @Nullable Object call(Object target, Method method, Object @Nullable [] arguments)

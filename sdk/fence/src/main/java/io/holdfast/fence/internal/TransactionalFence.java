@@ -46,7 +46,10 @@ public final class TransactionalFence extends InDatabase<BranchRows> implements 
             // On PostgreSQL, a duplicate key would abort the transaction of the caller.
             boolean mayExist = met || rows instanceof BarrierTable && CallerConnection.isHeld()
                     && DialectDetection.of(connection) == Dialect.POSTGRESQL;
-            Transition transition = rows.begin(connection, call, mayExist, System.currentTimeMillis());
+            WatchedTransaction watched = WatchedTransaction.availableOn(connection);
+            Transition transition = watched != null && rows instanceof PostgresFenceTable table
+                    ? watched.begin(table, connection, call, System.currentTimeMillis())
+                    : rows.begin(connection, call, mayExist, System.currentTimeMillis());
             if (transition.result() != FenceResult.RAN) {
                 return new Committed(new Passage(transition.result(), null), null);
             }
@@ -56,7 +59,9 @@ public final class TransactionalFence extends InDatabase<BranchRows> implements 
                     ? Objects.requireNonNull(transition.next())
                     : Transition.ongoing(call.operation());
             CommitVerification.beforeCommit(transactions, connection, call,
-                    same -> rows.complete(same, call, next, System.currentTimeMillis()));
+                    same -> watched != null && rows instanceof PostgresFenceTable table
+                            ? watched.complete(table, same, call, next, System.currentTimeMillis())
+                            : rows.complete(same, call, next, System.currentTimeMillis()));
             return result;
         });
         if (committed.ongoing() != null) {

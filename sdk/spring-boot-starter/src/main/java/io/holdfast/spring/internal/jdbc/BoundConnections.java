@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.util.ReflectionUtils;
 
 /** Changes the connection that JdbcTemplate and MyBatis get in an open transaction. */
@@ -13,8 +14,11 @@ public final class BoundConnections {
     /** The holder has no public setter, and a second holder would lose its timeout and its rollback-only flag. */
     private static final Field CONNECTION = Objects
             .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "currentConnection"));
+    private static final Field HANDLE = Objects
+            .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "connectionHandle"));
 
     static {
+        ReflectionUtils.makeAccessible(HANDLE);
         ReflectionUtils.makeAccessible(CONNECTION);
     }
 
@@ -24,6 +28,12 @@ public final class BoundConnections {
     /** The holder keeps the replacement while its connection is requested. */
     public static void replace(ConnectionHolder holder, Connection replacement) {
         ReflectionUtils.setField(CONNECTION, holder, replacement);
+    }
+
+    /** For a holder of a JDBC transaction manager, which then also commits and closes the replacement. */
+    public static void replacePermanently(ConnectionHolder holder, Connection replacement) {
+        ReflectionUtils.setField(HANDLE, holder, new SimpleConnectionHandle(replacement));
+        replace(holder, replacement);
     }
 
     /** Shows the SQL of a holder to a listener, until its transaction ends. */

@@ -2,16 +2,19 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.fence.PreparingDataSource;
 import io.holdfast.fence.Transactions;
+import io.holdfast.fence.internal.WatchedConnection;
 import io.holdfast.spring.internal.check.PartitionedWrites;
 import io.holdfast.spring.internal.check.ReleasedLockCheck;
 import io.holdfast.spring.internal.check.ReleasedSessionLocks;
 import io.holdfast.spring.internal.check.TableCheck;
 import io.holdfast.spring.internal.jdbc.BetweenSteps;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.UncommittedTables;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +31,7 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -163,6 +167,7 @@ public final class SpringTransactions implements Transactions {
             MyBatisCaches.register(isPrepared);
             MyBatisBatches.register();
             VersionConflicts.register();
+            watchConnection(chosen);
             Connection connection = DataSourceUtils.getConnection(database);
             if (chosen instanceof DataSourceTransactionManager jdbc && TransactionSynchronizationManager
                     .getResource(Objects.requireNonNull(jdbc.getDataSource())) instanceof ConnectionHolder holder) {
@@ -186,6 +191,16 @@ public final class SpringTransactions implements Transactions {
         } catch (Throwable e) {
             rollBack(chosen, transaction, e);
             throw e;
+        }
+    }
+
+    /** Any other manager, such as that of JPA, may have its own reference to the connection. */
+    private void watchConnection(PlatformTransactionManager chosen) throws SQLException {
+        if ((chosen.getClass() == DataSourceTransactionManager.class || chosen.getClass() == JdbcTransactionManager.class)
+                && database.equals(((DataSourceTransactionManager) chosen).getDataSource())
+                && TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder
+                && WatchedConnection.supports(database, holder.getConnection())) {
+            BoundConnections.replacePermanently(holder, WatchedConnection.around(holder.getConnection()));
         }
     }
 
