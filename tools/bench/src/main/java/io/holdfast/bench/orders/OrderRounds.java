@@ -87,6 +87,9 @@ public final class OrderRounds {
             progress.say(String.format(Locale.ROOT, "%s, round %d of %d: baseline %,.0f/s, holdfast %,.0f/s", name, round, count,
                     baseline.getLast().perSecond(), holdfast.getLast().perSecond()));
         }
+        if (!isCompiled(baseline)) {
+            baselines.remove(code);
+        }
         Turns turns = Turns.of(baseline.stream().map(Round::measured).toList(), holdfast.stream().map(Round::measured).toList());
         String workload = String.format(Locale.ROOT, "orders on %s, %s, callers: %d, items: %,d", deployment.database().product(),
                 deployment.role().description(), load.callers(), load.items());
@@ -96,7 +99,7 @@ public final class OrderRounds {
                 .with("floor_database_cpu_us", Median.of(baseline, Round::databaseMicros))
                 .with("floor_jit_share", Median.of(baseline, Round::compilerShare))
                 .with("warm_up_ms", warmUp.millis()).with("floor_warm_up_ms", baselineWarmUp.millis())
-                .with("plateau", warmUp.isPlateau() && baselineWarmUp.isPlateau());
+                .with("plateau", warmUp.isPlateau() && baselineWarmUp.isPlateau() && isCompiled(holdfast) && isCompiled(baseline));
         if (load.callers() > 1) {
             return row;
         }
@@ -104,6 +107,11 @@ public final class OrderRounds {
                 .mapToObj(round -> holdfast.get(round).callers().p50Micros() / baseline.get(round).callers().p50Micros()).toList());
         return new BenchResult(name, new Figure(turns.floor().p50Micros(), "us", "p50 of " + row.floor().what()),
                 new Figure(turns.product().p50Micros(), "us", "p50 of " + workload), ratio, row.details(), null, row.conditions());
+    }
+
+    /** Other load on the machine can slow a warm-up so much that the compilers look idle. */
+    private static boolean isCompiled(List<Round> rounds) {
+        return Median.of(rounds, Round::compilerShare) < Plateau.IDLE_COMPILER_SHARE;
     }
 
     private static Round measure(Deployment deployment, Side side, OrderLoad load) throws IOException, InterruptedException, SQLException {

@@ -6,7 +6,7 @@ package io.holdfast.bench.orders;
  */
 final class Plateau {
     /** The compilers never stop completely. With a backlog, they use several times this share. */
-    private static final double IDLE_COMPILER_SHARE = 0.05;
+    static final double IDLE_COMPILER_SHARE = 0.05;
     private static final double FASTER = 1.05;
     private static final int STEADY_ROUNDS = 2;
 
