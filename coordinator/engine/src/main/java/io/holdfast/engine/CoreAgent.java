@@ -213,6 +213,11 @@ final class CoreAgent implements Agent {
     }
 
     @Override
+public boolean writesToDisk() {
+return false;
+}
+
+@Override
     public Wakeup wakeup() {
         return wakeup;
     }

@@ -114,6 +114,11 @@ final class DispatchAgent implements Agent {
     }
 
     @Override
+public boolean writesToDisk() {
+return false;
+}
+
+@Override
     public Wakeup wakeup() {
         return wakeup;
     }

@@ -11,7 +11,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Wakeup {
 
-    private volatile boolean asleep;
+    /** A thread that may do the work of a sleeping agent itself. */
+public interface Substitute {
+
+/** If it returns true, this thread will either do that work or call {@link Wakeup#unpark}. */
+boolean takesOver(Wakeup sleeping);
+}
+
+private volatile boolean asleep;
     private volatile @Nullable Thread sleeper;
 
     /** Wakes the sleeper, if there is one. Any thread. */
@@ -19,11 +26,16 @@ public final class Wakeup {
         // A new element of a queue must be visible before the look at the sleeper. Queues publish with weaker stores,
         // which a later read may overtake; each thread would then rely on the other one.
         VarHandle.fullFence();
-        if (asleep) {
-            asleep = false;
-            LockSupport.unpark(sleeper);
-        }
-    }
+        if (asleep && !(Thread.currentThread() instanceof Substitute substitute && substitute.takesOver(this))) {
+unpark();
+}
+}
+
+/** As {@link #signal}, without a {@link Substitute}. */
+public void unpark() {
+asleep = false;
+LockSupport.unpark(sleeper);
+}
 
     /**
      * Sleeps until a signal, at most as long as {@code idleNanos} says; may return early. For one thread only.

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 public final class EngineThreads implements AutoCloseable {
 
     private final Engine engine;
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<AgentThread> threads = new ArrayList<>();
     private final CountDownLatch ended;
     private final AtomicBoolean toldOfBug = new AtomicBoolean();
     private volatile boolean stopping;
@@ -31,28 +31,17 @@ public final class EngineThreads implements AutoCloseable {
         this.engine = engine;
         List<Agent> agents = engine.agents();
         this.ended = new CountDownLatch(agents.size());
-        for (Agent agent : agents) {
-            Thread thread = Thread.ofPlatform().name("holdfast-" + agent.name()).unstarted(() -> run(agent, onBug));
-            threads.add(thread);
-        }
-        threads.forEach(Thread::start);
+        for (Agent agent : agents.reversed()) {
+threads.addFirst(new AgentThread(agent, threads, () -> stopping, bug -> {
+if (toldOfBug.compareAndSet(false, true)) {
+onBug.accept(bug);
+}
+}, ended));
+}
+threads.forEach(Thread::start);
     }
 
-    private void run(Agent agent, Consumer<Throwable> onBug) {
-        try {
-            while (!stopping) {
-                if (agent.poll() == 0) {
-                    agent.wakeup().await(() -> stopping ? 0 : Math.min(agent.idleNanos(), Agent.MAX_SLEEP_NANOS));
-                }
-            }
-        } catch (Throwable bug) {
-            if (toldOfBug.compareAndSet(false, true)) {
-                onBug.accept(bug);
-            }
-        } finally {
-            ended.countDown();
-        }
-    }
+    
 
     /**
      * Stops the threads, then the engine.
