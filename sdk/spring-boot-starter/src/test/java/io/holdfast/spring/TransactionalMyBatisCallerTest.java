@@ -1,5 +1,8 @@
 package io.holdfast.spring;
 
+import org.apache.ibatis.executor.BatchResult;
+import org.apache.ibatis.annotations.Flush;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,6 +29,9 @@ class TransactionalMyBatisCallerTest {
 
         @Select("select count(*) from orders")
         int count();
+
+@Flush
+List<BatchResult> flush();
     }
 
     @Test
@@ -63,6 +69,13 @@ class TransactionalMyBatisCallerTest {
                     assertThat(new JdbcTemplate(database).queryForList("select id from orders", Integer.class))
                             .containsExactly(0);
                     assertThat(Banks.account(database)).startsWith("70/");
+
+shop.order(() -> {
+batch.save(2);
+money.hold(1);
+assertThat(batch.flush()).singleElement().satisfies(result -> assertThat(result.getUpdateCounts()).containsExactly(1));
+assertThat(batch.flush()).isEmpty();
+});
                 });
     }
 }

@@ -1,5 +1,9 @@
 package io.holdfast.spring.internal.transaction;
 
+import java.util.List;
+import java.util.ArrayList;
+import org.apache.ibatis.session.SqlSession;
+import org.apache.ibatis.plugin.Plugin;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,7 +20,10 @@ import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.ResultHandler;
 import org.apache.ibatis.session.RowBounds;
 import org.jspecify.annotations.Nullable;
-/** Tells a database transaction that any MyBatis session queues statements in it, or has lost them in a failed flush. */
+/**
+ * Follows one MyBatis session. It tells the database transaction about queued and lost statements, clears the cache after a rollback to a
+ * savepoint, and keeps the results of Holdfast's flushes for the application's next one.
+ */
 @Intercepts({@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}),
         @Signature(type = Executor.class, method = "query", args = {MappedStatement.class, Object.class,
                 RowBounds.class, ResultHandler.class}),
@@ -28,10 +35,49 @@ import org.jspecify.annotations.Nullable;
         @Signature(type = Executor.class, method = "commit", args = boolean.class)})
 public final class BatchesOfCaller implements Interceptor {
 
-    @Override
+    private static final ThreadLocal<Boolean> IS_OWN_FLUSH = ThreadLocal.withInitial(() -> false);
+
+private final List<Object> retained = new ArrayList<>(0);
+private long savepointRollbacks = OrmState.rollbacksOfThread();
+
+static void flush(SqlSession session) {
+IS_OWN_FLUSH.set(true);
+try {
+session.flushStatements();
+} finally {
+IS_OWN_FLUSH.set(false);
+}
+}
+
+@Override
+public Object plugin(Object target) {
+return target instanceof Executor ? Plugin.wrap(target, new BatchesOfCaller()) : target;
+}
+
+private @Nullable Object proceed(Invocation invocation) throws InvocationTargetException, IllegalAccessException {
+if (savepointRollbacks != OrmState.rollbacksOfThread()) {
+savepointRollbacks = OrmState.rollbacksOfThread();
+((Executor) invocation.getTarget()).clearLocalCache();
+}
+Object result = invocation.proceed();
+String method = invocation.getMethod().getName();
+if (method.equals("flushStatements")) {
+retained.addAll((List<?>) result);
+if (IS_OWN_FLUSH.get()) {
+return result;
+}
+result = new ArrayList<>(retained);
+}
+if (method.equals("flushStatements") || method.equals("commit")) {
+retained.clear();
+}
+return result;
+}
+
+@Override
     public @Nullable Object intercept(Invocation invocation) throws Throwable {
         try {
-            Object result = invocation.proceed();
+Object result = proceed(invocation);
             if (Objects.equals(result, BatchExecutor.BATCH_UPDATE_RETURN_VALUE)) {
                 Optional.ofNullable(DatabaseTransaction.current()).ifPresent(transaction -> transaction.orm().wrote());
             }

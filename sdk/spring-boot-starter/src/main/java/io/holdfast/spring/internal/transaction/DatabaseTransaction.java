@@ -346,13 +346,14 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     }
 
     private void prepare() {
-        if (deciding != null) {
-            orm.verify();
-        }
+        
         if (!members.isEmpty()) {
             members.stream().filter(Member::preventsCommit).forEach(Member::verify);
             runQueued();
-            SpringTransactions.refuseRollbackOnly(status.isRollbackOnly(), "a caller");
+            if (deciding != null) {
+orm.verify();
+}
+SpringTransactions.refuseRollbackOnly(status.isRollbackOnly(), "a caller");
             connected();
             members.forEach(Member::verify);
             members.forEach(Member::prepare);

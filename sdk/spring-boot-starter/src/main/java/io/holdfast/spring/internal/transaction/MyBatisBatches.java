@@ -78,7 +78,7 @@ public final class MyBatisBatches implements TransactionSynchronization {
         }
 
         static void flush() {
-            batching().forEach(SqlSession::flushStatements);
+            batching().forEach(BatchesOfCaller::flush);
         }
     }
 
@@ -92,9 +92,7 @@ public final class MyBatisBatches implements TransactionSynchronization {
             if (Sessions.batching().isEmpty()) {
                 return result;
             }
-            if (isRegistered() && TransactionProgress.ofCurrentThread() != TransactionProgress.RUNNING) {
-                ((Executor) invocation.getTarget()).flushStatements();
-            } else if (CalledTransactions.isBetweenCalls()) {
+            if (isRegistered() && TransactionProgress.ofCurrentThread() != TransactionProgress.RUNNING || CalledTransactions.isBetweenCalls()) {
                 runQueued();
             }
             return result;

@@ -6,7 +6,9 @@ import org.jspecify.annotations.Nullable;
 /** Whether JPA and MyBatis still agree with the database. If not, their transaction cannot decide a global one. For its thread. */
 final class OrmState {
 
-    private boolean hasWritten;
+    private static final ThreadLocal<Long> ROLLBACKS = ThreadLocal.withInitial(() -> 0L);
+
+private boolean hasWritten;
     private boolean hasIgnoredSavepoint;
     private @Nullable Throwable failedBatch;
 
@@ -21,10 +23,13 @@ final class OrmState {
 
     void returnsToSavepoint() {
         hasIgnoredSavepoint |= hasWritten || Library.HIBERNATE.isPresent() && OpenSessions.haveEntities();
-        if (Library.MYBATIS_SPRING.isPresent()) {
-            MyBatisCaches.clearSessions();
-        }
-    }
+        ROLLBACKS.set(ROLLBACKS.get() + 1);
+}
+
+/** How often this thread has returned to a savepoint. */
+static long rollbacksOfThread() {
+return ROLLBACKS.get();
+}
 
     void verify() {
         if (failedBatch != null) {
