@@ -112,6 +112,11 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
             }
 
             @Override
+public void proposeSoon(Command command) {
+logAgent.proposeSoon(command);
+}
+
+@Override
             public void resolve(Transaction prepared, Command.Resolve decision) {
                 logAgent.propose(earlierRules.forActiveRules(decision, prepared));
             }
@@ -519,6 +524,19 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
         return finished;
     }
 
+@Override
+public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
+CompletableFuture<@Nullable Transaction> delivered = new CompletableFuture<>();
+dispatch.tell(() -> dispatcher.awaitConfirms(decided, () -> delivered.complete(decided)));
+run(delivered, () -> coreAgent.watch(decided.gid(), delivered));
+var unused = delivered.whenComplete((transaction, error) -> {
+if (error != null) {
+coreAgent.run(() -> coreAgent.unwatch(decided.gid(), delivered));
+}
+});
+return delivered;
+}
+
     /**
      * Takes a snapshot now. Once it is durable, {@code action} can read the store, on the store's thread, before
      * anything else is written there. All other users of the store wait meanwhile.
@@ -539,7 +557,8 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
 
     /** Queries the state. A node that is deposed meanwhile does not answer. */
     private void ask(CompletableFuture<?> answer, Runnable query) {
-        settle(answer, queries.offer(unlessFailed(answer, query), answer));
+        // A caller that was told of a delivery must not read an earlier state.
+logAgent.afterDeferred(() -> settle(answer, queries.offer(unlessFailed(answer, query), answer)));
     }
 
     /** Runs a task on the thread of the core agent. */

@@ -78,4 +78,9 @@ public abstract class ForwardingCoordinator implements Coordinator {
     public CompletableFuture<@Nullable Transaction> whenFinished(String gid) {
         return next.whenFinished(gid);
     }
+
+@Override
+public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
+return next.whenDelivered(decided);
+}
 }

@@ -17,11 +17,13 @@ final class Ingress {
     private final MpscAtomicArrayQueue<Pending> outside;
     /** Commands of the engine itself. They are never refused; the number of calls in flight bounds them. */
     private final Queue<Pending> inside = new MpscUnboundedAtomicArrayQueue<>(1_024);
-    private @Nullable Pending carriedOver;
+    private final DeferredCommands deferred;
+private @Nullable Pending carriedOver;
     private int lastBatch;
 
     /** @param log provides the size limit of an entry */
-    Ingress(EngineOptions options, ReplicatedLog log) {
+    Ingress(EngineOptions options, ReplicatedLog log, DeferredCommands deferred) {
+this.deferred = deferred;
         this.options = options;
         this.log = log;
         this.outside = new MpscAtomicArrayQueue<>(options.maxWaiting());
@@ -52,9 +54,9 @@ final class Ingress {
         return outside.size();
     }
 
-    /** Called by the agent. */
-    boolean isEmpty() {
-        return carriedOver == null && inside.isEmpty() && outside.isEmpty();
+    /** Whether no command needs an entry now. Called by the agent. */
+boolean isEmpty() {
+        return carriedOver == null && inside.isEmpty() && outside.isEmpty() && deferred.dueInNanos() > 0;
     }
 
     /** Takes the waiting commands that fit into one entry: few when idle, many under load. Called by the agent. */
@@ -81,7 +83,8 @@ final class Ingress {
     private @Nullable Pending next() {
         Pending next = carriedOver != null ? carriedOver : inside.poll();
         carriedOver = null;
-        return next != null ? next : outside.poll();
+next = next != null ? next : deferred.poll();
+return next != null ? next : outside.poll();
     }
 
     /**

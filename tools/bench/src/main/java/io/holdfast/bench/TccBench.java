@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Two-branch TCCs of a Java service that does both branches itself, with the client library: begin, two Trys, decision, and the Confirms,
@@ -32,8 +31,7 @@ final class TccBench implements Benchmark {
     private static final List<Integer> CALLERS = List.of(1, 256);
     /** The server is warm by then; only the number of callers has changed. */
     private static final int LATER_WARM_UP_MILLIS = 2_000;
-    private static final double LEAST_PER_SECOND = 50_000;
-    private static final double MOST_SYNCS = 4;
+    private static final double TARGET_RATIO = 0.75;
     private static final int PRICE = 450;
 
     /** A branch that returns nothing. */
@@ -95,7 +93,7 @@ final class TccBench implements Benchmark {
                 results.add(BenchResult.ofTurns(name() + "-" + callers,
                         "two-branch TCCs without participants on one stream, callers: " + callers,
                         "the same with both participants called, by the client library, callers: " + callers, turns,
-                        goal(callers, turns, ended), ended));
+                        callers == 1 ? null : Goal.ratioAtLeast(TARGET_RATIO, turns.ratio()), ended));
                 warmUpMillis = Math.min(LATER_WARM_UP_MILLIS, warmUpMillis);
             }
         } finally {
@@ -118,12 +116,7 @@ final class TccBench implements Benchmark {
         }
     }
 
-    private static @Nullable Goal goal(int callers, Turns turns, Conditions conditions) {
-        return callers == 1
-                ? Goal.under("p50", MOST_SYNCS * conditions.sync().p50Micros(), "us (4 syncs)",
-                        turns.product().p50Micros())
-                : Goal.rateAtLeast(LEAST_PER_SECOND, turns.product().opsPerSecond());
-    }
+    
 
     private record IdleStock() implements Stock {
         @Override

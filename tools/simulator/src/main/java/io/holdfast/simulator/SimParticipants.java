@@ -1,5 +1,8 @@
 package io.holdfast.simulator;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.core.Branch;
@@ -33,6 +36,7 @@ final class SimParticipants {
     private final Map<String, Participant> participants = new TreeMap<>();
     private final Door door = new Door();
     private long calls;
+private final Set<List<String>> confirmed = new HashSet<>();
 
     /** All branches with the same id belong to the same participant. */
     private static final class Participant {
@@ -53,7 +57,11 @@ final class SimParticipants {
         this.random = random;
     }
 
-    long calls() {
+    boolean hasConfirmed(String gid, String branchId) {
+return confirmed.contains(List.of(gid, branchId));
+}
+
+long calls() {
         return calls;
     }
 
@@ -202,6 +210,9 @@ final class SimParticipants {
         Participants.Result result = SimOwner.CALLBACK_IDS.contains(branchId)
                 ? Objects.requireNonNull(truth.owner(gid)).callback()
                 : branch(gid, branchId).deliver(operation);
+if (operation == Operation.CONFIRM && result instanceof Participants.Result.Success) {
+confirmed.add(List.of(gid, branchId));
+}
         say(gid, branchId, operation, result);
         if (faults.strikes(Fault.LOST_REPLY)) {
             answer.accept(

@@ -1,5 +1,6 @@
 package io.holdfast.engine.dispatch;
 
+import org.jspecify.annotations.Nullable;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Callback;
@@ -60,6 +61,8 @@ final class Task {
     boolean fresh = true;
     /** Whether the call under way is the probe of an open breaker. */
     boolean probe;
+/** Null unless the caller waits for this Confirm. */
+@Nullable ConfirmWait confirmWait;
 
     Task(Obligation obligation, Endpoint endpoint) {
         this.transaction = obligation.transaction();
@@ -82,7 +85,13 @@ final class Task {
         return isCallback() ? callback().url() : branch().url(operation);
     }
 
-    boolean isCallback() {
+    /** Whether it is the last action of a Saga whose submitter does not wait for the result. */
+boolean endsUnawaitedSaga() {
+return operation == Operation.ACTION && branchIndex == transaction.branches().size() - 1 && !transaction.terms().order().concurrent()
+&& transaction.terms().attributes().isOfDtm() && !transaction.terms().attributes().waitResult();
+}
+
+boolean isCallback() {
         return branchIndex == Obligation.OWNER;
     }
 

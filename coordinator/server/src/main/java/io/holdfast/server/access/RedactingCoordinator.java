@@ -45,6 +45,11 @@ final class RedactingCoordinator extends ForwardingCoordinator {
         return redacted;
     }
 
+@Override
+public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
+return whenFinished(decided.gid());
+}
+
     @Override
     public CompletableFuture<Page> list(ListQuery query) {
         return next.list(query).thenApply(page -> new Page(

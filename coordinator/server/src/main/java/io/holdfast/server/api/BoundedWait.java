@@ -1,39 +1,31 @@
 package io.holdfast.server.api;
 
-import io.holdfast.core.Transaction;
-import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.Coordinator.TransactionView;
-import io.holdfast.engine.operations.NativeOperations;
+import io.netty.util.HashedWheelTimer;
+import io.netty.util.Timeout;
+import io.netty.util.Timer;
 import io.holdfast.server.http.Lifecycle;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/** Waits for the end of a transaction, for a limited time, and not longer than the server runs. */
+/** Waits for a state of a transaction, for a limited time, and not longer than the server runs. */
 final class BoundedWait {
 
-    private final Coordinator coordinator;
-    private final String gid;
+/** Nearly all waits end in time. Unlike a scheduled executor, a wheel then wakes no thread. */
+private static final Timer TIMEOUTS = new HashedWheelTimer(Thread.ofPlatform().name("holdfast-waits").daemon().factory(), 20, TimeUnit.MILLISECONDS);
 
-    BoundedWait(Coordinator coordinator, String gid) {
-        this.coordinator = coordinator;
-        this.gid = gid;
-    }
+private BoundedWait() {
+}
 
-    /** Returns the state at the end, at the time limit, or when the server begins to stop. */
-    CompletableFuture<Transaction> within(long timeoutMillis, Lifecycle lifecycle) {
-        CompletableFuture<@Nullable Transaction> end = coordinator.whenFinished(gid);
-        CompletableFuture<Boolean> ended = end.thenApply(last -> true);
-        Lifecycle.Registration atStop = lifecycle.atDrain(() -> ended.complete(false));
-        return ended.completeOnTimeout(false, timeoutMillis, TimeUnit.MILLISECONDS)
-                .whenComplete((isOver, failure) -> atStop.cancel()).thenCompose(isOver -> {
-                    if (isOver) {
-                        return end.thenApply(last -> NativeOperations.known(gid, last));
-                    }
-                    // Lets the engine forget a watcher that is no longer needed.
-                    end.cancel(false);
-                    return coordinator.find(gid).thenApply(view -> NativeOperations.known(gid, view))
-                            .thenApply(TransactionView::transaction);
-                });
-    }
+/** Completes with whether the state was reached before the time limit, and before the server began to stop. If not, it is cancelled. */
+static CompletableFuture<Boolean> of(CompletableFuture<?> state, long timeoutMillis, Lifecycle lifecycle) {
+CompletableFuture<Boolean> reached = state.thenApply(last -> true);
+Lifecycle.Registration atStop = lifecycle.atDrain(() -> reached.complete(false));
+Timeout timeout = TIMEOUTS.newTimeout(expired -> reached.complete(false), timeoutMillis, TimeUnit.MILLISECONDS);
+return reached.whenComplete((isReached, failure) -> {
+atStop.cancel();
+timeout.cancel();
+// Lets the engine forget a watcher that is no longer needed.
+state.cancel(false);
+});
+}
 }

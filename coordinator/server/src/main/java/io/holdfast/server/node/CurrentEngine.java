@@ -113,4 +113,10 @@ final class CurrentEngine implements Coordinator {
         Coordinator now = engine;
         return now == null ? CompletableFuture.failedFuture(none()) : now.whenFinished(gid);
     }
+
+@Override
+public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
+Coordinator now = engine;
+return now == null ? CompletableFuture.failedFuture(none()) : now.whenDelivered(decided);
+}
 }

@@ -1,5 +1,6 @@
 package io.holdfast.server.api.grpc;
 
+import io.holdfast.api.internal.StreamFeatures;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.config.AccessToken;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class HelloReplies {
 
     private static final List<String> FEATURES = List.of("trace-context", "context-keys",
-            MessageLabels.AFTER_COMMIT_FEATURE);
+            MessageLabels.AFTER_COMMIT_FEATURE, StreamFeatures.TRY, StreamFeatures.WAIT_DECIDED);
 
     private final @Nullable AccessToken token;
     private final BooleanSupplier hasTenants;
@@ -31,9 +32,9 @@ public final class HelloReplies {
         node = self;
     }
 
-    HelloReply to(Principal caller) {
+    HelloReply to(Principal caller, boolean isForwarded) {
         String tenant = Objects.requireNonNullElse(caller.tenant(), "");
-        HelloReply.Builder reply = HelloReply.newBuilder().addAllFeatures(FEATURES).setTenant(tenant).setLeader(node);
+        HelloReply.Builder reply = HelloReply.newBuilder().addAllFeatures(FEATURES).setTenant(tenant).setLeader(node).setIsLeader(!node.isEmpty() && !isForwarded);
         if (hasTenants.getAsBoolean()) {
             reply.addFeatures("tenants");
         }

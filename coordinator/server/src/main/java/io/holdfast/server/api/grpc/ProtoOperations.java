@@ -36,7 +36,15 @@ final class ProtoOperations {
     private final NativeApi api;
     private final Tracing tracing;
 
-    ProtoOperations(NativeApi api, Tracing tracing) {
+    private final DecisionWait decisionWait;
+
+/** When the wait of a decision ends. */
+enum DecisionWait {
+FINISHED, DELIVERED
+}
+
+ProtoOperations(NativeApi api, Tracing tracing, DecisionWait decisionWait) {
+this.decisionWait = decisionWait;
         this.tracing = tracing;
         this.api = api;
     }
@@ -85,13 +93,15 @@ final class ProtoOperations {
     }
 
     private CompletableFuture<TransactionStatus> afterWait(Coordinator coordinator, Reply.Done done, int waitMillis) {
-        TransactionStatus decided = status(done);
-        return waitMillis == 0 || decided.getFinished()
-                ? CompletableFuture.completedFuture(decided)
-                : api.waitForEnd(coordinator, decided.getGid(), waitMillis)
-                        .thenApply(transaction -> ProtoViews.status(transaction, done.changed()))
-                        // The decision is durable, whatever happens to the wait.
-                        .exceptionally(failure -> decided);
+        if (waitMillis == 0 || done.transaction().state().isFinished()) {
+return CompletableFuture.completedFuture(status(done));
+}
+// The decision is durable, whatever happens to the wait.
+return (decisionWait == DecisionWait.DELIVERED
+? api.waitForDelivery(coordinator, done.transaction(), waitMillis).thenApply(delivered -> delivered == null ? status(done)
+: ProtoViews.status(delivered, done.changed()).toBuilder().setDelivered(!delivered.state().isFinished()).build())
+: api.waitForEnd(coordinator, done.transaction().gid(), waitMillis).thenApply(transaction -> ProtoViews.status(transaction, done.changed())))
+.exceptionally(failure -> status(done));
     }
 
     CompletableFuture<Transaction> get(Coordinator coordinator, GetRequest request, Executor executor) {
@@ -100,8 +110,9 @@ final class ProtoOperations {
     }
 
     CompletableFuture<TransactionStatus> waitForEnd(Coordinator coordinator, WaitRequest request) {
-        return api.waitForEnd(coordinator, ProtoRequests.known(request).getGid(),
-                request.hasTimeoutMillis() ? request.getTimeoutMillis() : Bounds.DEFAULT_WAIT_MILLIS)
+        String gid = ProtoRequests.known(request).getGid();
+long millis = request.hasTimeoutMillis() ? request.getTimeoutMillis() : Bounds.DEFAULT_WAIT_MILLIS;
+return (request.getUntilDecided() ? api.waitForDecision(coordinator, gid, millis) : api.waitForEnd(coordinator, gid, millis))
                 .thenApply(transaction -> ProtoViews.status(transaction, false));
     }
 

@@ -19,20 +19,22 @@ import java.util.function.Consumer;
 final class StreamRequests implements ConnectStream.Handler {
 
     private final ProtoOperations operations;
-    private final Lifecycle lifecycle;
+    private final TryCalls tries;
+private final Lifecycle lifecycle;
     private final Executor executor;
     private final TraceContext metadata;
     private Session session;
     private Coordinator coordinator;
 
     /** @param metadata of the stream. Only its trace applies, to begins without their own: baggage belongs to one transaction */
-    StreamRequests(ProtoOperations operations, Lifecycle lifecycle, Session session, Coordinator coordinator,
+    StreamRequests(ProtoOperations operations, TryCalls tries, Lifecycle lifecycle, Session session, Coordinator coordinator,
             Executor executor,
             TraceContext metadata) {
         this.metadata = metadata.traceparent().isEmpty() && metadata.requestId().isEmpty()
                 ? TraceContext.NONE
                 : new TraceContext(metadata.traceparentOrNew(), "", "", "");
         this.operations = operations;
+this.tries = tries;
         this.lifecycle = lifecycle;
         this.session = session;
         this.coordinator = coordinator;
@@ -77,7 +79,8 @@ final class StreamRequests implements ConnectStream.Handler {
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
             case REGISTER -> operations.register(coordinator, request.getRegister())
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
-            case BIND -> operations.bind(coordinator, request.getBind())
+            case TRY_BRANCH -> tries.call(session, coordinator, request.getTryBranch(), TraceContext.NONE).thenApply(tried -> StreamReply.newBuilder().setTried(tried));
+case BIND -> operations.bind(coordinator, request.getBind())
                     .thenApply(bound -> StreamReply.newBuilder().setBound(bound));
             case DECIDE -> operations.decide(coordinator, request.getDecide(), TraceContext.NONE)
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
@@ -94,7 +97,7 @@ final class StreamRequests implements ConnectStream.Handler {
             case PING -> CompletableFuture
                     .completedFuture(StreamReply.newBuilder().setPong(Ping.getDefaultInstance()));
             case REQUEST_NOT_SET -> throw ApiProblem.field("request", "missing",
-                    "begin, register, bind, decide, prepare, resolve, heartbeat, get, wait, ping");
+                    "begin, register, bind, decide, prepare, resolve, heartbeat, get, wait, ping, try_branch");
         };
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.remote;
 
+import java.util.concurrent.atomic.AtomicReference;
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -41,7 +42,8 @@ final class Handshake implements Identity {
     private volatile List<String> features = List.of();
     private volatile @Nullable Grant grant;
     private volatile boolean hasWaited;
-    private @Nullable Query latest;
+    private volatile @Nullable Query latest;
+private final AtomicReference<@Nullable Node> leader = new AtomicReference<>();
 
     Handshake(List<Node> nodes, @Nullable String token) {
         this.nodes = nodes;
@@ -55,7 +57,25 @@ final class Handshake implements Identity {
         return features.contains(feature);
     }
 
-    /** An older node has rejected a field. No optional feature is used until the next reply. */
+    /** As {@link #supports}, for an optimization: it never waits for the reply. */
+boolean isKnownToSupport(String feature) {
+keepCurrent();
+return features.contains(feature);
+}
+
+/** The node that has reported itself as the leader since the last call, if any. */
+@Nullable Node takeLeader() {
+keepCurrent();
+return leader.getAndSet(null);
+}
+
+private void keepCurrent() {
+if (latest == null) {
+query();
+}
+}
+
+/** An older node has rejected a field. No optional feature is used until the next reply. */
     void forgetFeatures() {
         features = List.of();
     }
@@ -153,12 +173,12 @@ final class Handshake implements Identity {
         // The deadline and cancellation of an application's gRPC call must not end a shared query.
         Context.ROOT.run(() -> nodes.forEach(node -> CoordinatorGrpc.newStub(node.channel())
                 .withDeadlineAfter(Link.ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-                .hello(HelloRequest.getDefaultInstance(), query)));
+                .hello(HelloRequest.getDefaultInstance(), query.replyOf(node))));
         return query;
     }
 
     /** Asks all nodes and uses the first reply, so that an unresponsive node causes no delay. */
-    private final class Query implements StreamObserver<HelloReply> {
+    private final class Query {
         private final long startedNanos = System.nanoTime();
         private final CountDownLatch done = new CountDownLatch(1);
         /** Null once a node has replied. */
@@ -177,15 +197,35 @@ final class Handshake implements Identity {
             }
         }
 
-        @Override
-        public void onNext(HelloReply reply) {
+        StreamObserver<HelloReply> replyOf(Node node) {
+return new StreamObserver<>() {
+@Override
+public void onNext(HelloReply reply) {
+if (reply.getIsLeader()) {
+leader.set(node);
+}
+replied(reply);
+}
+
+@Override
+public void onError(Throwable failure) {
+failed(failure);
+}
+
+@Override
+public void onCompleted() {
+// The reply has completed the query.
+}
+};
+}
+
+private void replied(HelloReply reply) {
             complete(List.copyOf(reply.getFeaturesList()),
                     new Grant(reply.getTenant(), new ContextKeys(reply.getTenant(),
                             reply.getContextKeysList().stream().map(ByteString::toByteArray).toList())));
         }
 
-        @Override
-        public synchronized void onError(Throwable failure) {
+        private synchronized void failed(Throwable failure) {
             StatusRuntimeException status = Status.fromThrowable(failure)
                     .asRuntimeException(Status.trailersFromThrowable(failure));
             // An older coordinator denies unknown methods to the clients of a trusted network.
@@ -203,10 +243,7 @@ final class Handshake implements Identity {
             return code == Status.Code.UNAUTHENTICATED || code == Status.Code.PERMISSION_DENIED;
         }
 
-        @Override
-        public void onCompleted() {
-            // The reply has completed the query.
-        }
+        
 
         private synchronized void complete(List<String> listed, Grant granted) {
             if (!isDone()) {

@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.remote;
 
+import io.holdfast.api.internal.StreamFeatures;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Metadata;
@@ -78,7 +79,8 @@ public final class RemoteLink implements Link {
     private static final int MAX_WAIT_MILLIS = 40_000;
     /** An incoming request waits for the verification of its header. */
     private static final Duration VERIFY_LIMIT = Duration.ofSeconds(3);
-    private static final int GID_BITS = 128;
+    private static final int MAX_STREAM_WAIT_MILLIS = 1_000;
+private static final int GID_BITS = 128;
     private static final int GID_RADIX = 32;
     private static final Metadata.Key<String> CODE = Metadata.Key.of("holdfast-code",
             Metadata.ASCII_STRING_MARSHALLER);
@@ -104,7 +106,9 @@ public final class RemoteLink implements Link {
         return thread;
     });
     private volatile @Nullable RequestStream requests;
-    private volatile long streamEndedNanos = System.nanoTime() - NEW_STREAM_NANOS;
+    /** The stream to a follower, until its requests are complete. */
+private @Nullable RequestStream retiring;
+private volatile long streamEndedNanos = System.nanoTime() - NEW_STREAM_NANOS;
     private volatile int preferred;
     private final Patience patience = new Patience(System::nanoTime);
 
@@ -115,6 +119,9 @@ public final class RemoteLink implements Link {
         this.traceSupport = new TraceSupport(handshake);
         eachSecond(handshake::refresh);
         eachSecond(this::check);
+if (nodes.size() > 1) {
+eachSecond(this::moveToLeader);
+}
         // On a thread of its own: it waits for answers.
         eachSecond(heartbeats::beat);
     }
@@ -135,7 +142,22 @@ public final class RemoteLink implements Link {
         }
     }
 
-    /** The stream for requests; null if the last one has just ended. */
+    /** A follower would relay every frame. */
+private synchronized void moveToLeader() {
+if (retiring != null && (retiring.isIdle() || !retiring.check())) {
+retiring.close("the client has moved to the leader");
+retiring = null;
+}
+RequestStream open = requests;
+Node leader = open == null ? null : handshake.takeLeader();
+if (open != null && leader != null && !leader.equals(open.node()) && retiring == null) {
+preferred = nodes.indexOf(leader);
+retiring = open;
+requests = new RequestStream(leader);
+}
+}
+
+/** The stream for requests; null if the last one has just ended. */
     private @Nullable RequestStream stream() {
         RequestStream open = requests;
         if (open != null && !open.hasEnded()) {
@@ -171,10 +193,11 @@ public final class RemoteLink implements Link {
     private <T> T exchange(Duration limit, StreamRequest.Builder request, Function<StreamReply, T> response,
             Function<CoordinatorBlockingStub, T> single) {
         long beganNanos = System.nanoTime();
+boolean isRepeatable = !request.hasTryBranch() || request.getTryBranch().getIsRetry();
         boolean mayHaveArrived = false;
         RequestStream stream = stream();
-        if (stream != null) {
-            StreamReply reply;
+        if (stream != null && !((request.hasTryBranch() || request.hasWait()) && stream.isCrowded())) {
+StreamReply reply;
             try {
                 reply = stream.ask(request, limit);
             } catch (InterruptedException e) {
@@ -188,9 +211,9 @@ public final class RemoteLink implements Link {
             RefusedException refused = reply == null ? null : refused(reply.getError());
             if (refused != null) {
                 if (refused.code() == ErrorCode.INVALID && TraceSupport.isUnknownField(refused.getMessage())
-                        && (request.hasBegin() || request.hasDecide())) {
-                    // The single call falls back to a request without trace fields.
-                    return ask(limit.minusNanos(System.nanoTime() - beganNanos), single);
+                        && (request.hasBegin() || request.hasDecide() || request.hasTryBranch() || request.hasWait())) {
+// The single call falls back to what an older node accepts.
+return ask(limit.minusNanos(System.nanoTime() - beganNanos), isRepeatable, false, single);
                 }
                 throw refused;
             }
@@ -198,7 +221,10 @@ public final class RemoteLink implements Link {
                     ? stream.mayHaveSent()
                     : !PASSING.contains(reply.getError().getCode());
         }
-        return ask(limit.minusNanos(System.nanoTime() - beganNanos), true, mayHaveArrived, single);
+        if (mayHaveArrived && !isRepeatable) {
+throw new NoAnswerException(true, "the coordinator did not respond", null);
+}
+return ask(limit.minusNanos(System.nanoTime() - beganNanos), isRepeatable, mayHaveArrived, single);
     }
 
     /** Null if the request has to be sent again, perhaps to another node. */
@@ -371,7 +397,7 @@ public final class RemoteLink implements Link {
 
     private static TransactionStatus status(io.holdfast.rpc.v1.TransactionStatus wire) {
         return new TransactionStatus(wire.getGid(), state(wire.getState()), wire.getReason(),
-                decision(wire.getDecision()), wire.getChanged(), wire.getPrepared());
+                decision(wire.getDecision()), wire.getChanged(), wire.getPrepared(), wire.getDelivered() || state(wire.getState()).isFinished());
     }
 
     private static @Nullable Decision decision(io.holdfast.rpc.v1.Decision wire) {
@@ -551,12 +577,30 @@ public final class RemoteLink implements Link {
 
     @Override
     public TransactionStatus await(String gid, Until until, Duration atMost) {
-        if (until == Until.FINISHED) {
-            int millis = (int) Math.min(MAX_WAIT_MILLIS, atMost.toMillis());
-            return status(ask(atMost.plus(ANSWER_LIMIT), stub -> stub.wait(
-                    WaitRequest.newBuilder().setGid(gid).setTimeoutMillis(millis).build())));
-        }
-        int usual = preferred;
+        int millis = (int) Math.min(MAX_WAIT_MILLIS, atMost.toMillis());
+WaitRequest.Builder wait = WaitRequest.newBuilder().setGid(gid).setTimeoutMillis(millis);
+if (until == Until.FINISHED) {
+return status(atMost.plus(ANSWER_LIMIT), StreamRequest.newBuilder().setWait(wait), stub -> stub.wait(wait.build()));
+}
+long beganNanos = System.nanoTime();
+if (handshake.isKnownToSupport(StreamFeatures.WAIT_DECIDED)) {
+// A long wait would occupy one of the stream's limited places.
+wait.setTimeoutMillis(Math.min(millis, MAX_STREAM_WAIT_MILLIS)).setUntilDecided(true);
+try {
+TransactionStatus now = status(ANSWER_LIMIT, StreamRequest.newBuilder().setWait(wait),
+stub -> stub.wait(wait.clearUntilDecided().setTimeoutMillis(0).build()));
+if (!now.state().isUndecided() || System.nanoTime() - beganNanos >= atMost.toNanos()) {
+return now;
+}
+} catch (NoAnswerException e) {
+// Another node may respond in the remaining time.
+}
+}
+return watch(gid, atMost.minusNanos(System.nanoTime() - beganNanos));
+}
+
+private TransactionStatus watch(String gid, Duration atMost) {
+int usual = preferred;
         try {
             return ask(atMost, stub -> {
                 Iterator<TransactionSummary> states = stub.watch(WatchRequest.newBuilder().setGid(gid).build());
@@ -620,8 +664,10 @@ public final class RemoteLink implements Link {
                 ? request.toBuilder().setTraceparent(trace.traceparent()).setTracestate(trace.tracestate())
                         .setBaggage(trace.baggage()).setXTraceId(trace.xTraceId()).build()
                 : request;
-        return ask(timeout.plusSeconds(1), request.getIsRetry(), false,
-                stub -> traceSupport.send(traced, request, stub::try_));
+        Function<CoordinatorBlockingStub, TryReply> single = stub -> traceSupport.send(traced, request, stub::try_);
+return handshake.isKnownToSupport(StreamFeatures.TRY)
+? exchange(timeout.plusSeconds(1), StreamRequest.newBuilder().setTryBranch(traced), StreamReply::getTried, single)
+: ask(timeout.plusSeconds(1), request.getIsRetry(), false, single);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.holdfast.client.internal.remote;
 
+import io.grpc.stub.MetadataUtils;
+import io.grpc.Metadata;
+import io.holdfast.api.internal.StreamFeatures;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -30,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class RequestStream {
 
     private static final int MOST_PER_FRAME = 1_000;
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int CROWDED = 2_048;
+private static final int MOST_BYTES = 1 << 20;
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final Node node;
@@ -45,11 +49,22 @@ final class RequestStream {
 
     RequestStream(Node node) {
         this.node = node;
+Metadata headers = new Metadata();
+headers.put(Metadata.Key.of(StreamFeatures.WAIT_HEADER, Metadata.ASCII_STRING_MARSHALLER), StreamFeatures.UNTIL_DELIVERED);
         // Answers only wake threads, so the thread of the connection can do it.
-        CoordinatorGrpc.newStub(node.channel()).withExecutor(Runnable::run).connect(answers);
+        CoordinatorGrpc.newStub(node.channel()).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)).withExecutor(Runnable::run).connect(answers);
     }
 
-    boolean hasEnded() {
+    /** Whether slow requests could soon keep the node from reading the decisions that they wait for. */
+boolean isCrowded() {
+return waiting.size() >= CROWDED;
+}
+
+boolean isIdle() {
+return waiting.isEmpty();
+}
+
+boolean hasEnded() {
         return end != null;
     }
 
