@@ -473,7 +473,7 @@ public final class ClientRuntime extends Client {
         Offer offer = new Offer(Contract.of(contract), participant, advice, fence,
                 access(nameOf(contract), fence),
                 watchers.of(nameOf(contract), link.deliveries()), link, tracing,
-                settings.timeouts().of(Contract.of(contract)));
+                settings.timeouts().of(Contract.of(contract)), settings.confirmBatches().of(nameOf(contract)));
         Offer before = offers.putIfAbsent(offer.branch(), offer);
         if (before != null) {
             throw new IllegalArgumentException("branch " + offer.branch() + " has two participants: "

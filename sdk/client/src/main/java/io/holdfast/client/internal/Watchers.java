@@ -87,6 +87,11 @@ public final class Watchers {
             }
 
             @Override
+            public void committedInBatch(BranchRequest confirm, Duration took) {
+                all.forEach(watcher -> watcher.answered(branch, confirm.operation(), Watcher.Answer.DONE, took));
+            }
+
+            @Override
             public @Nullable Object run(BranchRequest request, Callable<@Nullable Object> method) throws Exception {
                 return deliveries.run(request, method);
             }

@@ -34,7 +34,7 @@ public abstract sealed class FenceTable implements BranchRows
     private static final String ID_GID = "''";
     private static final String ID_BRANCH = "'id'";
     /** From this value on, {@code met} says that the fence intent has begun a method. Earlier releases only compare it with 0. */
-    private static final int MET_OF_INTENT = 1_000_000_000;
+    static final int MET_OF_INTENT = 1_000_000_000;
 
     private final String table;
     private final String confirmSql;

@@ -132,6 +132,7 @@ public final class GuardedConnection implements InvocationHandler {
     private void check(Object @Nullable [] arguments) {
         if (arguments != null && arguments[0] instanceof String sql) {
             beforeStatement.accept(sql);
+            BatchFence.beforeStatement(sql);
             RouteSwitchCheck route = RouteSwitchCheck.current();
             if (route != null) {
                 route.beforeStatement(sql);

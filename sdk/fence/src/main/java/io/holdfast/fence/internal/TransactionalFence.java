@@ -120,6 +120,10 @@ public final class TransactionalFence extends InDatabase<BranchRows> implements 
                 && (routes == null || !routes.isSelectable() || routes.routeOf(open).equals(routes.current()));
     }
 
+    Transactions transactions() {
+        return transactions;
+    }
+
     /** Whether a framework opens its transactions, and not code of the application. */
     public boolean isManaged() {
         return transactions instanceof ForwardingTransactions;

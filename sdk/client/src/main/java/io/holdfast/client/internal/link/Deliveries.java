@@ -1,5 +1,6 @@
 package io.holdfast.client.internal.link;
 
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
@@ -18,5 +19,9 @@ public interface Deliveries {
     /** @param method the method of the participant, behind its fence and before the commit */
     default @Nullable Object run(BranchRequest request, Callable<@Nullable Object> method) throws Exception {
         return method.call();
+    }
+
+    /** Reports a Confirm that has committed together with others, instead of {@link #deliver}. */
+    default void committedInBatch(BranchRequest confirm, Duration took) {
     }
 }

@@ -4,6 +4,7 @@ import io.holdfast.api.Operation;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A branch that this process does. Thread-safe. */
 public interface Participant {
@@ -34,6 +35,11 @@ public interface Participant {
     /** Whether a call usually takes less time than a change of threads. */
     default boolean isQuick() {
         return false;
+    }
+
+    /** Null if each Confirm has its own transaction. */
+    default @Nullable ConfirmBatches confirmBatches() {
+        return null;
     }
 
     /** Carries out one call. Blocks. */

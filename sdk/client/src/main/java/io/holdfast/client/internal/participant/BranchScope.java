@@ -56,6 +56,8 @@ public final class BranchScope extends Scope {
     /** What the derived gids are based on: the branch id, and for listeners also the gid of their transaction. */
     private final String origin;
     private @Nullable StepInputs stepInputs;
+    /** Of a Confirm in a batch: the scope that has opened the shared transaction. */
+    private volatile @Nullable BranchScope batch;
     private volatile boolean hasGivenKey;
     private volatile ListenerPhase listener = ListenerPhase.NONE;
     private volatile @Nullable DatabaseFault fault;
@@ -175,6 +177,26 @@ public final class BranchScope extends Scope {
         scope.writer = writer;
         scope.listener = ListenerPhase.AFTER_COMPLETION;
         return scope;
+    }
+
+    /** The scope of a Confirm that runs in the database transaction of this scope, and ends with it. */
+    BranchScope inBatch(BranchRequest confirm) {
+        BranchScope scope = new BranchScope(new BranchRequest(confirm.gid(), confirm.branchId(), confirm.operation(),
+                confirm.address(), confirm.payload(), remaining(), confirm.trace()), offer);
+        scope.writer = writer;
+        scope.batch = this;
+        return scope;
+    }
+
+    /** The scope that has opened the database transaction of this one. */
+    public BranchScope opener() {
+        return Objects.requireNonNullElse(batch, this);
+    }
+
+    @Override
+    public boolean isOver() {
+        BranchScope shared = batch;
+        return shared == null ? super.isOver() : shared.isOver();
     }
 
     private BranchScope ofStep(int number, Part stepPart) {

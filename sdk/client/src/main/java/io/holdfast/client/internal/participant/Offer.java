@@ -13,6 +13,7 @@ import io.holdfast.client.internal.caller.Lookups;
 import io.holdfast.client.internal.caller.Reasons;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.ConfirmBatches;
 import io.holdfast.client.internal.link.Deliveries;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.Participant;
@@ -64,11 +65,12 @@ public final class Offer implements Participant {
     private final ExpiredActions expiredActions;
     /** Null if the fence opens no transaction that a wait commits, or the participant may have effects outside it. */
     private final @Nullable EmptyWaits emptyWaits;
+    private final @Nullable ConfirmBatches confirmBatches;
     /** The mean time of the last Trys of callers in this process. */
     private volatile long usualNanos = Long.MAX_VALUE;
 
     public Offer(Contract contract, Object participant, ParticipantAdvice advice, Fence fence, FenceAccess access,
-            Deliveries deliveries, Link link, Tracing tracing, Duration timeout) {
+            Deliveries deliveries, Link link, Tracing tracing, Duration timeout, int confirmBatch) {
         if (contract.isXa() != fence.kind().equals(XA)) {
             throw new IllegalArgumentException(contract + " has the fence " + fence.kind() + "; allowed: "
                     + (contract.isXa()
@@ -88,6 +90,12 @@ public final class Offer implements Participant {
         this.emptyWaits = fence.skipsUndoOfFailure() && !contract.isXa() && !advice.mayUseOtherSystems()
                 ? new EmptyWaits(fence)
                 : null;
+        this.confirmBatches = confirmBatch > 1 ? new FencedBatches(this, advice, deliveries, confirmBatch) : null;
+    }
+
+    @Override
+    public @Nullable ConfirmBatches confirmBatches() {
+        return confirmBatches;
     }
 
     @Override
@@ -311,7 +319,7 @@ public final class Offer implements Participant {
                 new BranchCall(request.gid(), request.branchId(), request.operation()), request.timeout(),
                 undoing(request));
         FencedInvocation.Attempt attempt = (Callable<@Nullable Object> method) -> access.onRoute(request, scope,
-                () -> passFence(delivery, scope, () -> definite(scope, () -> runMethod(request, scope, method))));
+                () -> passFence(delivery, scope, () -> behindFence(request, scope, method)));
         return new FencedInvocation(branch(), request.operation(), attempt).run(gate -> invoke(request, gate));
     }
 
@@ -321,6 +329,11 @@ public final class Offer implements Participant {
         return waits == null || !scope.isForward() || CallerConnection.isUsedBy(fence)
                 ? fence.pass(delivery, method)
                 : EmptyWaits.deliver(() -> fence.pass(delivery, () -> waits.watch(scope, delivery.call(), method)));
+    }
+
+    @Nullable
+    Object behindFence(BranchRequest request, BranchScope scope, Callable<@Nullable Object> method) throws Exception {
+        return definite(scope, () -> runMethod(request, scope, method));
     }
 
     /** Runs within the fence, so a result that Confirm could not receive rolls the Try back. */
@@ -363,7 +376,8 @@ public final class Offer implements Participant {
     }
 
     @SuppressWarnings("NullAway") // it does not infer the type of the lambda
-    private @Nullable Object invoke(BranchRequest request, ParticipantAdvice.Gate gate) throws Exception {
+    @Nullable
+    Object invoke(BranchRequest request, ParticipantAdvice.Gate gate) throws Exception {
         Method method = contract.operations().get(request.operation());
         if (method == null) {
             // The database confirms and cancels an XA branch.

@@ -5,6 +5,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,5 +68,14 @@ public interface ParticipantAdvice {
     /** Whether this Try or action must leave its arguments unchanged. Existing programs may modify a single argument. */
     default boolean refusesArgumentChanges(Method operation) {
         return operation.getParameterCount() > 1;
+    }
+
+    /** Announces that this Confirm runs in batches. The framework refuses advice outside the fence, which would return before the commit. */
+    default void useInBatches(Method confirm) {
+    }
+
+    /** Called before each Confirm of a batch. The result tells afterwards whether another Confirm may use the same transaction. */
+    default BooleanSupplier watchTransaction() {
+        return () -> true;
     }
 }

@@ -17,7 +17,7 @@ public final class BranchTenant {
         return end <= 0 ? null : gid.substring(0, end);
     }
 
-    static @Nullable String of(String gid, String branchId) {
+    public static @Nullable String of(String gid, String branchId) {
         String switched = TenantNames.ofBranchId(branchId);
         return switched == null ? ofGid(gid) : switched;
     }

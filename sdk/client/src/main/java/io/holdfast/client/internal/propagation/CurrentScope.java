@@ -21,6 +21,11 @@ public final class CurrentScope {
         return scope instanceof OutsideScope ? null : scope;
     }
 
+    /** As {@link #get}, but the same for all Confirms of a batch. */
+    public static @Nullable Object opener() {
+        return Scope.bound() instanceof BranchScope branch ? branch.opener() : get();
+    }
+
     /** False on a thread that has never had a scope, or has lost it. */
     public static boolean isKnown() {
         return Scope.bound() != null;

@@ -10,6 +10,7 @@ import io.holdfast.api.internal.Lease;
 import io.holdfast.api.internal.Pings;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.link.ConfirmBatches;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.rpc.v1.InstanceReport;
@@ -30,6 +31,7 @@ import io.holdfast.rpc.v1.WorkerUnknown;
 import io.holdfast.rpc.v1.WorkersGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -38,6 +40,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -69,6 +72,8 @@ final class ParticipantStream {
     private final @Nullable StreamDiagnostics diagnostics;
     private final ExecutorService callers;
     private final ScheduledExecutorService loop;
+    /** Shared by the branches that batch their Confirms. */
+    private final Semaphore extraThreads;
     private final CountDownLatch ended = new CountDownLatch(1);
     private @Nullable Connection connection;
     private volatile boolean isOpen;
@@ -85,6 +90,7 @@ final class ParticipantStream {
         this.diagnostics = diagnostics;
         this.callers = callers;
         this.loop = loop;
+        this.extraThreads = new Semaphore(Math.max(1, settings.slots() / 2));
     }
 
     void start() {
@@ -133,8 +139,10 @@ final class ParticipantStream {
         WorkerHello.Builder hello = WorkerHello.newBuilder().setName(settings.name()).setService(settings.name())
                 .setSlots(settings.slots()).setClientVersion(ClientVersion.CURRENT);
         for (Participant participant : participants.values()) {
+            ConfirmBatches batches = participant.confirmBatches();
             hello.addBranches(OfferedBranch.newBuilder().setName(participant.branch()).setFence(participant.fence())
-                    .setImplementation(participant.implementation()));
+                    .setImplementation(participant.implementation())
+                    .setConfirmBatch(batches == null ? 0 : batches.size()));
         }
         Connection next = new Connection();
         connection = next;
@@ -177,6 +185,9 @@ final class ParticipantStream {
         List<WorkerCall> phaseTwo = new ArrayList<>();
         for (WorkerCall call : calls) {
             Participant participant = participant(call);
+            if (participant != null && from.queueForBatch(participant, call)) {
+                continue;
+            }
             if (participant == null || !participant.isQuick()) {
                 run(from, List.of(call));
                 continue;
@@ -185,6 +196,7 @@ final class ParticipantStream {
                     || call.getOperation() == io.holdfast.rpc.v1.Operation.OPERATION_ACTION;
             (isPhaseOne ? phaseOne : phaseTwo).add(call);
         }
+        from.confirms.values().forEach(ConfirmQueue::dispatch);
         runInBatches(from, phaseTwo);
         runInBatches(from, phaseOne);
     }
@@ -197,7 +209,7 @@ final class ParticipantStream {
 
     private void run(Connection from, List<WorkerCall> calls) {
         Lease lease = from.lease;
-        if (!leaving && lease.isValid(System.nanoTime())) {
+        if (from.mayBegin(lease)) {
             try {
                 callers.execute(() -> from.answer(results(calls, lease)));
                 return;
@@ -233,10 +245,14 @@ final class ParticipantStream {
         if (participant == null || operation == null) {
             return unknown("this service does not implement " + call.getOperation() + " of " + call.getUrl());
         }
-        return result(participant.call(new BranchRequest(call.getGid(), call.getBranchId(), operation, call.getUrl(),
+        return result(participant.call(request(call, operation)));
+    }
+
+    private static BranchRequest request(WorkerCall call, Operation operation) {
+        return new BranchRequest(call.getGid(), call.getBranchId(), operation, call.getUrl(),
                 call.getBody().toByteArray(), Duration.ofMillis(Math.max(1, call.getTimeoutMillis())),
                 TraceContext.of(call.getTraceparent(), name -> header(call, name)),
-                KindHeader.MESSAGE.equals(header(call, KindHeader.NAME)))));
+                KindHeader.MESSAGE.equals(header(call, KindHeader.NAME)));
     }
 
     private static @Nullable String header(WorkerCall call, String name) {
@@ -287,6 +303,20 @@ final class ParticipantStream {
         return unknown(((Answer.Failed) answer).why());
     }
 
+    private record QueuedConfirm(Connection from, long id, BranchRequest request,
+            Lease lease) implements ConfirmQueue.Call {
+
+        @Override
+        public boolean mayBegin() {
+            return from.mayBegin(lease);
+        }
+
+        @Override
+        public void end(@Nullable Answer answer) {
+            from.results.add((answer == null ? handedBack() : result(answer)).setCallId(id).build());
+        }
+    }
+
     /** One connection. */
     private final class Connection implements ClientResponseObserver<WorkerFrame, PoolFrame> {
         private final Pings pings = new Pings();
@@ -296,6 +326,8 @@ final class ParticipantStream {
         private volatile @Nullable ClientCallStreamObserver<WorkerFrame> to;
         /** Used only while a frame is received. Each call keeps the lease with which it arrived. */
         private Lease lease = Lease.NONE;
+        /** By branch. Used only while a frame is received. */
+        private final Map<String, ConfirmQueue> confirms = new HashMap<>();
         private int leaseMillis;
         private int pingMillis = DEFAULT_PING_MILLIS;
         private volatile long heardNanos = System.nanoTime();
@@ -332,6 +364,22 @@ final class ParticipantStream {
         @Override
         public void onCompleted() {
             onLoop(() -> lost(this, "the node closed the stream"));
+        }
+
+        private boolean mayBegin(Lease onArrival) {
+            return !leaving && onArrival.isValid(System.nanoTime());
+        }
+
+        /** Returns false unless the call is a Confirm of a branch that batches them. */
+        private boolean queueForBatch(Participant participant, WorkerCall call) {
+            ConfirmBatches batches = participant.confirmBatches();
+            if (batches == null || operation(call) != Operation.CONFIRM) {
+                return false;
+            }
+            confirms.computeIfAbsent(participant.branch(),
+                    branch -> new ConfirmQueue(participant, batches, extraThreads, callers, loop, this::flush))
+                    .add(new QueuedConfirm(this, call.getCallId(), request(call, Operation.CONFIRM), lease));
+            return true;
         }
 
         private void welcomed(PoolWelcome welcome) {

@@ -68,7 +68,7 @@ public final class UncommittedTables implements CallObserver, TransactionSynchro
     }
 
     private static @Nullable UncommittedTables hidden() {
-        Object scope = OF_SCOPE.isEmpty() ? null : CurrentScope.get();
+        Object scope = OF_SCOPE.isEmpty() ? null : CurrentScope.opener();
         UncommittedTables tables = scope == null ? null : OF_SCOPE.get(scope);
         return tables != null && (!tables.isOwner() || tables.isSuspended) ? tables : null;
     }

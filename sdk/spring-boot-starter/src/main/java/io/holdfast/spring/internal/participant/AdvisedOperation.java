@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.participant;
 
+import io.holdfast.client.internal.ConfirmBatchSizes;
 import io.holdfast.client.internal.participant.InvalidPayloadException;
 import io.holdfast.client.internal.participant.ParticipantAdvice.Gate;
 import io.holdfast.client.internal.propagation.CurrentScope;
@@ -52,6 +53,7 @@ final class AdvisedOperation {
     private final boolean isAction;
     private final boolean isTransactional;
     private final @Nullable DeclaredTransaction transaction;
+    private final @Nullable String adviceOutsideFence;
     private final Placement usual;
     /** For an aspect that turns out to retry: the fence is then passed once for each attempt. */
     private final Placement innermost;
@@ -80,9 +82,20 @@ final class AdvisedOperation {
         if (definition.style() == FenceStyle.TRANSACTION) {
             ReleasedLockCheck.verifyAdvice(definition, chain.target(), operation, inside);
         }
+        adviceOutsideFence = outside.stream().filter(link -> link.kind() != AdviceKind.EXPOSURE)
+                .map(link -> AdviceKind.implementation(link.advisor()).getName()).findFirst().orElse(null);
         usual = Placement.of(outside, inside);
         innermost = Placement.of(links.stream().filter(link -> !isTransaction(link)).toList(),
                 links.stream().filter(AdvisedOperation::isTransaction).toList());
+    }
+
+    /** @throws WrongSetupException if advice expects the transaction to have ended when the operation returns */
+    void requireBatchable() {
+        if (adviceOutsideFence != null) {
+            throw definition.refusal(chain.targetClass(), method,
+                    "has the advice " + adviceOutsideFence + " around its transaction, so it cannot run in a batch.",
+                    "Remove that advice from the Confirm, or remove " + ConfirmBatchSizes.key(definition.branch()) + ".");
+        }
     }
 
     private static boolean isTransaction(Link link) {

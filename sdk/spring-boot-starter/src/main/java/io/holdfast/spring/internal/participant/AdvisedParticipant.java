@@ -15,6 +15,7 @@ import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
+import io.holdfast.spring.internal.transaction.SharedTransaction;
 import io.holdfast.spring.internal.transaction.UnfinishedTransactions;
 import io.holdfast.spring.internal.transaction.VersionConflicts;
 import io.holdfast.spring.internal.workflow.DecidingReads;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
 import org.springframework.util.ReflectionUtils;
@@ -47,6 +49,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final List<Method> withEntityPayload;
     private final List<Method> withReadOnlyArguments;
     private volatile @Nullable Instance instance;
+    private volatile @Nullable Method batched;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
     private volatile UndoReads undoReads = UndoReads.NONE;
     private volatile DecidingReads decidingReads = DecidingReads.NONE;
@@ -118,6 +121,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
         for (Method operation : definition.operations()) {
             operations.put(operation, new AdvisedOperation(definition, chain, operation, selectors));
         }
+        verifyBatched(operations);
         if (known == null) {
             new SelfCallCheck(definition, chain.targetClass()).verifyAnnotatedMethods();
             CollaboratorCheck.verify(definition, chain.target());
@@ -174,6 +178,26 @@ final class AdvisedParticipant implements ParticipantAdvice {
     @Override
     public boolean refusesArgumentChanges(Method operation) {
         return withReadOnlyArguments.contains(operation);
+    }
+
+    @Override
+    public void useInBatches(Method confirm) {
+        batched = confirm;
+        Instance known = instance;
+        if (known != null) {
+            verifyBatched(known.operations());
+        }
+    }
+
+    private void verifyBatched(Map<Method, AdvisedOperation> operations) {
+        if (batched != null) {
+            Objects.requireNonNull(operations.get(batched)).requireBatchable();
+        }
+    }
+
+    @Override
+    public BooleanSupplier watchTransaction() {
+        return Library.JDBC.isPresent() ? SharedTransaction.watch() : () -> true;
     }
 
     @Override

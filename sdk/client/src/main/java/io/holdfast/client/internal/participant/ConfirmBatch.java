@@ -1,0 +1,110 @@
+package io.holdfast.client.internal.participant;
+
+import io.holdfast.api.Operation;
+import io.holdfast.client.internal.link.BranchRequest;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.trace.TraceScope;
+import io.holdfast.client.internal.trace.Tracing;
+import io.holdfast.fence.BranchCall;
+import io.holdfast.fence.FenceResult;
+import io.holdfast.fence.Passage;
+import io.holdfast.fence.internal.BatchFence;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Confirms that share a database transaction, each in its own scope. One that leaves anything but rows in the transaction is the last, so no
+ * Confirm sees the session of another. Its scope and trace stay current until the transaction has ended, because all callbacks are its own.
+ * For one thread.
+ */
+final class ConfirmBatch {
+
+    /** No further Confirm starts when the locks of the first one have been held for this long. */
+    private static final long MAX_HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final Offer offer;
+    private final ParticipantAdvice advice;
+    private final BatchFence fence;
+    private final List<BranchRequest> confirms;
+    /** The one with the shortest timeout. */
+    private final BranchRequest opener;
+    private final BranchScope shared;
+    private @Nullable TraceScope trace;
+    private long firstEndedNanos;
+    private int committed;
+
+    ConfirmBatch(Offer offer, ParticipantAdvice advice, BatchFence fence, List<BranchRequest> confirms) {
+        this.offer = offer;
+        this.advice = advice;
+        this.fence = fence;
+        this.confirms = confirms;
+        opener = Collections.min(confirms, Comparator.comparing(BranchRequest::timeout));
+        shared = new BranchScope(opener, offer);
+    }
+
+    /** Returns how many have committed. */
+    int run() throws Exception {
+        FenceAccess access = offer.access();
+        // The advice supplies the attributes of the transaction. This invocation never reaches the method.
+        access.inScope(shared, () -> invokeOnce(opener, method -> access.onRoute(opener, shared, this::passFence)));
+        return committed;
+    }
+
+    private Passage passFence() throws Exception {
+        List<BranchCall> calls = confirms.stream()
+                .map(confirm -> new BranchCall(confirm.gid(), confirm.branchId(), Operation.CONFIRM)).toList();
+        try {
+            committed = fence.confirm(calls, opener.timeout(), this::runConfirm);
+            return new Passage(FenceResult.RAN, null);
+        } catch (Throwable e) {
+            if (trace != null) {
+                trace.threw(e);
+            }
+            throw e;
+        } finally {
+            closeTrace();
+        }
+    }
+
+    private boolean runConfirm(int index) throws Exception {
+        BranchRequest confirm = confirms.get(index);
+        closeTrace();
+        trace = offer.tracing().delivery(Tracing.Type.TCC, offer.branch(), confirm);
+        BranchScope scope = shared.inBatch(confirm);
+        CurrentScope.set(scope);
+        String tenant = offer.access().tenants().ofApplication();
+        BooleanSupplier isShareable = advice.watchTransaction();
+        invokeOnce(confirm, method -> new Passage(FenceResult.RAN, offer.behindFence(confirm, scope, method)));
+        long now = System.nanoTime();
+        if (index == 0) {
+            firstEndedNanos = now;
+        }
+        return now - firstEndedNanos < MAX_HOLD_NANOS && isShareable.getAsBoolean()
+                && !scope.sagas().hasStartedOrSent() && !scope.attempts().hasAny()
+                && Objects.equals(tenant, offer.access().tenants().ofApplication());
+    }
+
+    /** A retry by advice expects that the writes of its first attempt were rolled back. */
+    private Passage invokeOnce(BranchRequest confirm, FencedInvocation.Attempt attempt) throws Exception {
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        return new FencedInvocation(offer.branch(), Operation.CONFIRM, method -> {
+            if (hasBegun.getAndSet(true)) {
+                throw new IllegalStateException("a Confirm has to be retried in a transaction of its own");
+            }
+            return attempt.with(method);
+        }).run(gate -> offer.invoke(confirm, gate));
+    }
+
+    private void closeTrace() {
+        if (trace != null) {
+            trace.close();
+            trace = null;
+        }
+    }
+}

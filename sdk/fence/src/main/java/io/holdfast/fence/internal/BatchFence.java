@@ -1,0 +1,121 @@
+package io.holdfast.fence.internal;
+
+import io.holdfast.fence.BranchCall;
+import io.holdfast.fence.Fence;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the local fence for several Confirms in one transaction. All rows are {@code running} while the methods run, as described in
+ * {@link CommitVerification}. Thread-safe.
+ */
+public final class BatchFence {
+
+    /** A statement that may change a setting of the transaction, or call a procedure that may end it. */
+    private static final Pattern AFFECTS_TRANSACTION = Pattern
+            .compile("(?is)(?:^|;)(?:[\\s{?=]++|(?:--|#)[^\\n]*+\\n|/\\*.*?\\*/)*+(?:set|call|do|begin|execute)\\b"
+                    + "|\\bset_config\\b");
+    private static final ThreadLocal<@Nullable Statements> STATEMENTS = new ThreadLocal<>();
+
+    /** The Confirm methods of a batch. */
+    public interface Methods {
+
+        /** Runs one of them. Returns whether another one may follow in the same transaction. */
+        boolean run(int index) throws Exception;
+    }
+
+    private static final class Statements {
+        final Set<String> seen = new HashSet<>();
+        boolean affectTransaction;
+    }
+
+    private final TransactionalFence fence;
+
+    private BatchFence(TransactionalFence fence) {
+        this.fence = fence;
+    }
+
+    /** Null unless it is the local fence. */
+    public static @Nullable BatchFence of(Fence fence) {
+        return fence instanceof TransactionalFence local && local.kind().equals("local") ? new BatchFence(local) : null;
+    }
+
+    /** Whether no framework can attach sessions or callbacks to its transactions. */
+    public boolean usesPlainJdbc() {
+        return fence.transactions() instanceof OwnTransactions;
+    }
+
+    /** See {@link TransactionalFence#isManaged}. */
+    public boolean isManaged() {
+        return fence.isManaged();
+    }
+
+    /** Called for each statement of a business method. */
+    static void beforeStatement(String sql) {
+        Statements statements = STATEMENTS.get();
+        if (statements != null && statements.seen.add(sql) && AFFECTS_TRANSACTION.matcher(sql).find()) {
+            statements.affectTransaction = true;
+        }
+    }
+
+    /**
+     * Returns how many of the calls, from the first one on, have committed. The others are unchanged.
+     *
+     * @throws Exception if a branch is not in the state tried, or anything fails. Only single deliveries can then tell what has committed
+     */
+    public int confirm(List<BranchCall> calls, Duration timeout, Methods methods) throws Exception {
+        FenceTable table = (FenceTable) fence.database.rows();
+        return Attempts.run(fence.transactions(), timeout, () -> true, (connection, met) -> {
+            if (table instanceof H2FenceTable || ShardedConnections.isSharded(connection)) {
+                throw new SQLFeatureNotSupportedException("batches are not supported on H2 and ShardingSphere");
+            }
+            if (table instanceof MariaDbFenceTable) {
+                avoidSharedSnapshot(connection);
+            }
+            BatchRows rows = new BatchRows(table, connection);
+            rows.change(calls, BranchState.TRIED, BranchState.RUNNING);
+            int ran = run(methods, calls.size());
+            fence.transactions().beforeCommit(() -> {
+                rows.change(calls.subList(ran, calls.size()), BranchState.RUNNING, BranchState.TRIED);
+                rows.change(calls.subList(0, ran), BranchState.RUNNING, BranchState.CONFIRMED);
+            });
+            return ran;
+        });
+    }
+
+    /**
+     * A Confirm that takes a lock and then reads expects current rows, but InnoDB would show it the snapshot of an earlier Confirm. At
+     * SERIALIZABLE all reads are current. The level applies only to the transaction that the next statement begins. On PostgreSQL the
+     * snapshot of a single Confirm precedes its locks too.
+     */
+    private static void avoidSharedSnapshot(Connection connection) throws SQLException {
+        if (connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("set transaction isolation level serializable");
+            }
+        }
+    }
+
+    private static int run(Methods methods, int count) throws Exception {
+        Statements statements = new Statements();
+        STATEMENTS.set(statements);
+        try {
+            for (int index = 0; index < count; index++) {
+                if (!methods.run(index) || statements.affectTransaction) {
+                    return index + 1;
+                }
+            }
+            return count;
+        } finally {
+            STATEMENTS.remove();
+        }
+    }
+}

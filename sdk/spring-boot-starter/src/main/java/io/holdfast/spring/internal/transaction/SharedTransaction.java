@@ -1,0 +1,60 @@
+package io.holdfast.spring.internal.transaction;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.ResourceHolder;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Finds out whether a Confirm has left anything in the transaction of its batch that the next one must not share. Belongs to one transaction. */
+public final class SharedTransaction implements TransactionSynchronization {
+
+    private boolean hasEarlierWrites;
+    private boolean wasSuspended;
+
+    private SharedTransaction() {
+    }
+
+    /** Called before a Confirm. The result is true if the transaction has no session, and has gained no callback or resource since. */
+    public static BooleanSupplier watch() {
+        if (!TransactionSynchronizationManager.isSynchronizationActive()) {
+            return () -> false;
+        }
+        List<TransactionSynchronization> callbacks = TransactionSynchronizationManager.getSynchronizations();
+        for (TransactionSynchronization callback : callbacks) {
+            if (callback instanceof SharedTransaction shared) {
+                shared.hasEarlierWrites = true;
+                return shared.unchanged(callbacks.size());
+            }
+        }
+        SharedTransaction shared = new SharedTransaction();
+        TransactionSynchronizationManager.registerSynchronization(shared);
+        return shared.unchanged(callbacks.size() + 1);
+    }
+
+    private BooleanSupplier unchanged(int callbacks) {
+        Map<Object, Object> resources = Map.copyOf(TransactionSynchronizationManager.getResourceMap());
+        return () -> !wasSuspended && TransactionSynchronizationManager.getSynchronizations().size() == callbacks
+                && TransactionSynchronizationManager.getResourceMap().equals(resources)
+                && resources.values().stream().noneMatch(SharedTransaction::isSession);
+    }
+
+    private static boolean isSession(Object resource) {
+        return resource instanceof ResourceHolder && !(resource instanceof ConnectionHolder);
+    }
+
+    @Override
+    public void suspend() {
+        wasSuspended = true;
+    }
+
+    @Override
+    public void beforeCommit(boolean isReadOnly) {
+        if (wasSuspended && hasEarlierWrites) {
+            throw new IllegalStateException(
+                    "a Confirm has used another connection, which cannot see the writes of the Confirms before it");
+        }
+    }
+}
