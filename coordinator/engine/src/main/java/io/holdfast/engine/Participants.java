@@ -65,6 +65,11 @@ public interface Participants {
         return Map.of();
     }
 
+    /** The total slots of the connected instances that may receive this call; 0 if unknown, as for a URL. */
+    default int slots(Transaction transaction, String url) {
+        return 0;
+    }
+
     /**
      * One attempt at an obligation.
      *

@@ -6,7 +6,8 @@ import io.holdfast.core.Check;
  * Bounds of the dispatcher.
  *
  * @param maxInFlight            calls under way to all targets together
- * @param maxInFlightPerEndpoint calls under way to one path of a target (host and port); twice as many to all its paths
+ * @param maxInFlightPerEndpoint calls under way to one path of a target (host and port); twice as many to all its paths.
+ *                               A branch of connected services gets more if they have more slots
  * @param rampStart              the initial bound for a new target; it grows by one with each answer
  * @param rampAfterOutage        the initial bound for a target that is reachable again
  * @param floorPerEndpoint       timeouts never lower the bound of one path below this
@@ -34,5 +35,11 @@ public record DispatchOptions(int maxInFlight, int maxInFlightPerEndpoint, int r
                 "breaker settings: %s %s %s", breakerFailures, probeMinMillis, probeMaxMillis);
         Check.that(attentionAttempts > 0 && errorNoteMillis >= 0, "attention settings: %s %s", attentionAttempts,
                 errorNoteMillis);
+    }
+
+    public DispatchOptions withMaxInFlight(int total, int perEndpoint) {
+        return new DispatchOptions(total, perEndpoint, Math.min(rampStart, perEndpoint),
+                Math.min(rampAfterOutage, perEndpoint), floorPerEndpoint, breakerFailures, probeMinMillis,
+                probeMaxMillis, attentionAttempts, errorNoteMillis);
     }
 }

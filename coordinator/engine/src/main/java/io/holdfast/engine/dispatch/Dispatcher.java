@@ -92,6 +92,8 @@ propose(command);
     private final Set<Target> crowded = new LinkedHashSet<>();
     private final ArrayDeque<Target> round = new ArrayDeque<>();
     private final PriorityQueue<Due> due = new PriorityQueue<>((a, b) -> Long.signum(a.atNanos - b.atNanos));
+    private final IdleTargets idleTargets = new IdleTargets();
+    private final ActiveTargets activeTargets;
     private final Schedule schedule;
     private final CallRecorder recorder;
     private final Map<String, ConcurrencyLimit> limits = new HashMap<>();
@@ -112,6 +114,7 @@ propose(command);
         this.clock = clock;
         this.random = random;
         this.options = options;
+        this.activeTargets = new ActiveTargets(participants, clock.nanos());
         this.schedule = new Schedule(clock, outbox::logicalNowMillis);
         this.recorder = new CallRecorder(clock, this::storesSummaries);
     }
@@ -141,7 +144,7 @@ ConfirmWait.attach(decided, byGid.getOrDefault(decided.gid(), List.of()), delive
 private Task newTask(Obligation obligation) {
         String url = obligation.url();
         Target target = targets.computeIfAbsent(targetName(obligation.transaction(), url),
-                name -> limited(new Target(name, url, options)));
+                name -> limited(idleTargets.resume(new Target(name, url, options), clock.nanos())));
         Task task = new Task(obligation, target.endpoint(Address.path(url)));
         task.endpoint.owed();
         return task;
@@ -373,6 +376,7 @@ private Task newTask(Obligation obligation) {
         }
         int started = 0;
         long now = clock.nanos();
+        activeTargets.sampleIfDue(targets, now);
         for (int rounds = round.size(); rounds > 0 && hasRoom(); rounds--) {
             Target target = round.remove();
             target.inRound = false;
@@ -645,6 +649,7 @@ private Task newTask(Obligation obligation) {
 
     private void answer(Task task, boolean success, boolean alreadyDone, String detail) {
         task.phase = Task.Phase.ANSWERED;
+        activeTargets.completed(task, clock.nanos());
         Command answered = new Command.Answered(task.gid(), task.branchIndex, task.operation, success, alreadyDone, detail,
 storesSummaries() ? new CallSummary(task.attempts, task.firstStartedWallMillis, task.tookMillis) : null);
 if (task.confirmWait != null) {
@@ -753,6 +758,7 @@ outbox.propose(answered);
         target.forgetIfUnused(task.endpoint);
         if (target.isUnused() && !target.isOpen()) {
             targets.remove(target.name, target);
+            idleTargets.add(target);
             if (target.isCrowded) {
                 crowded.remove(target);
             }

@@ -77,7 +77,7 @@ final class Endpoint {
     }
 
     void answered() {
-        ceiling = ceiling < options.maxInFlightPerEndpoint() ? ceiling + 1 : Integer.MAX_VALUE;
+        ceiling = ceiling < target.maxLimit() ? ceiling + 1 : Integer.MAX_VALUE;
     }
 
     /** @param limit the limit of the target */

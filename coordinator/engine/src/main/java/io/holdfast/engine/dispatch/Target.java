@@ -30,6 +30,8 @@ final class Target {
     static final long PATIENCE_NANOS = 250_000_000;
 
     private static final String ALL_OTHERS = "*";
+    /** However many slots a service has, its hanging calls must leave most of the total to others. */
+    private static final int SHARE_OF_TOTAL = 4;
 
     /** Unique among targets: the authority, followed by the partition if there is one. */
     final String name;
@@ -46,6 +48,7 @@ final class Target {
     final Set<Task> waiting = new LinkedHashSet<>();
     private int inFlight;
     private int limit;
+    private int maxLimit;
     private int connectFailures;
     private boolean open;
     private long openedAtNanos;
@@ -65,6 +68,7 @@ final class Target {
         this.url = url;
         this.options = options;
         this.limit = options.rampStart();
+        this.maxLimit = options.maxInFlightPerEndpoint();
         this.probeWaitMillis = options.probeMinMillis();
     }
 
@@ -85,6 +89,25 @@ final class Target {
         if (configured != null) {
             configured.started(inFlight);
         }
+    }
+
+    /** Lets the limit grow to the slots of the connected instances. */
+    void fitTo(int slots) {
+        maxLimit = Math.max(options.maxInFlightPerEndpoint(), Math.min(slots, options.maxInFlight() / SHARE_OF_TOTAL));
+    }
+
+    int maxLimit() {
+        return maxLimit;
+    }
+
+    /** Continues the ramp of a target of the same name that became idle. */
+    void continueFrom(Target idle) {
+        maxLimit = idle.maxLimit;
+        limit = Math.max(limit, idle.limit);
+    }
+
+    long nanosSinceLastCall(long nowNanos) {
+        return nowNanos - movedAtNanos;
     }
 
     private int allowedCalls() {
@@ -167,7 +190,7 @@ final class Target {
 
     /** Whether tasks wait that could start with more places. */
     boolean needsPlaces() {
-        if (open || allowedCalls() == 0 || limit >= options.maxInFlightPerEndpoint()) {
+        if (open || allowedCalls() == 0 || limit >= maxLimit) {
             return false;
         }
         for (Endpoint endpoint : round) {
@@ -191,7 +214,7 @@ final class Target {
     void morePlaces(long nowNanos, int spare) {
         movedAtNanos = nowNanos;
         if (spare > inFlight) {
-            limit = Math.min(options.maxInFlightPerEndpoint(), limit + Math.max(1, limit / 4));
+            limit = Math.min(maxLimit, limit + Math.max(1, limit / 4));
         }
     }
 
@@ -224,7 +247,7 @@ final class Target {
             limit = options.rampAfterOutage();
             return true;
         }
-        limit = Math.min(options.maxInFlightPerEndpoint(), limit + 1);
+        limit = Math.min(maxLimit, limit + 1);
         endpoint.answered();
         return false;
     }

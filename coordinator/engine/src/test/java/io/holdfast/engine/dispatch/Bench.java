@@ -77,6 +77,7 @@ final class Bench {
     final Dispatcher dispatcher;
     /** How many more calls the participants' side takes. */
     int room = Integer.MAX_VALUE;
+    int slots;
     /** By default answers carry no times, so that tests can compare them. */
     int rulesVersion = CallSummary.SINCE_VERSION - 1;
     Map<String, Integer> limits = Map.of();
@@ -106,6 +107,11 @@ final class Bench {
             @Override
             public Map<String, Integer> concurrencyLimits() {
                 return limits;
+            }
+
+            @Override
+            public int slots(Transaction transaction, String url) {
+                return slots;
             }
 
             @Override

@@ -7,6 +7,7 @@ import io.holdfast.core.Limits;
 import io.holdfast.discovery.DiscoveryConfig;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.Retention;
+import io.holdfast.engine.dispatch.DispatchOptions;
 import io.holdfast.etcd.EtcdAddress;
 import io.holdfast.files.TextFile;
 import io.holdfast.protocol.dtm.CallOrder;
@@ -86,7 +87,12 @@ public final class ConfigLoader {
                 workers(), flag(Setting.MUST_EXIST), discovery(), (int) number(Setting.DTM_GRPC_PORT),
                 new DtmCalls((int) number(Setting.DTM_XA_REPEAT_MILLIS),
                         flag(Setting.DTM_SEQUENTIAL_CALLS) ? CallOrder.SEQUENTIAL : CallOrder.PARALLEL),
-                trusted(), settingsSource(), console());
+                trusted(), settingsSource(), console(), dispatch());
+    }
+
+    private DispatchOptions dispatch() {
+        return DispatchOptions.DEFAULT.withMaxInFlight((int) number(Setting.MAX_CALLS),
+                (int) number(Setting.MAX_CALLS_PER_ENDPOINT));
     }
 
     private ConsoleConfig console() {

@@ -7,6 +7,7 @@ import io.holdfast.config.TrustedNetworks;
 import io.holdfast.core.Limits;
 import io.holdfast.discovery.DiscoveryConfig;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
+import io.holdfast.engine.dispatch.DispatchOptions;
 import io.holdfast.engine.operations.Bounds;
 import io.holdfast.server.participant.AllowList;
 import io.holdfast.server.settings.SettingsSource;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param trusted         the networks that may run transactions without the token
  * @param settings        the source of the run-time settings; null for none
  * @param console         the web console
+ * @param dispatch        limits of the calls to participants
  */
 public record ServerConfig(Path data, String listen, int port, List<String> allow, @Nullable AccessToken token,
         @Nullable Tls tls, boolean insecure, Limits limits, SnapshotOptions snapshots, int maxRequestBytes,
@@ -47,7 +49,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist,
         @Nullable DiscoveryConfig discovery,
         int dtmGrpcPort, DtmCalls dtmCalls, TrustedNetworks trusted, @Nullable SettingsSource settings,
-        ConsoleConfig console) {
+        ConsoleConfig console, DispatchOptions dispatch) {
 
     public static final int DEFAULT_PORT = 36_789;
     public static final int DEFAULT_MAX_REQUEST_BYTES = Bounds.DEFAULT_MAX_REQUEST_BYTES;
@@ -86,7 +88,8 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
             @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers) {
         this(data, listen, port, allow, token, tls, insecure, limits, snapshots, maxRequestBytes, drainMillis, backups,
                 cluster,
-                workers, false, null, 0, DtmCalls.DEFAULT, TrustedNetworks.NONE, null, ConsoleConfig.DEFAULT);
+                workers, false, null, 0, DtmCalls.DEFAULT, TrustedNetworks.NONE, null, ConsoleConfig.DEFAULT,
+                DispatchOptions.DEFAULT);
     }
 
     private static void requireFit(ClusterConfig cluster, String listen, int port, @Nullable Tls tls,
@@ -128,7 +131,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
                         other.limits, other.snapshots, other.maxRequestBytes, other.drainMillis, other.backups,
                         other.cluster, other.workers, other.mustExist, other.discovery, other.dtmGrpcPort,
                         other.dtmCalls,
-                        other.trusted, other.settings, other.console)
+                        other.trusted, other.settings, other.console, other.dispatch)
                         .equals(this);
     }
 

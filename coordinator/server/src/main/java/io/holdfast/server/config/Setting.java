@@ -5,6 +5,7 @@ import io.holdfast.config.ConfigKey;
 import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
 import io.holdfast.engine.Retention;
+import io.holdfast.engine.dispatch.DispatchOptions;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -81,6 +82,12 @@ public enum Setting implements ConfigKey {
                     + " are rejected. The default is capped at half of the heap."),
     MAX_BRANCHES("limits.maxBranches", Form.count(Limits.DEFAULT.maxBranches(), 1, 100_000),
             "Maximum number of branches per transaction."),
+    MAX_CALLS("limits.maxCalls", Form.count(DispatchOptions.DEFAULT.maxInFlight(), 16, 1_000_000),
+            "Maximum number of concurrent calls to all participants, not counting Trys. Without workers, at most 4,096 of them go to URLs."),
+    MAX_CALLS_PER_ENDPOINT("limits.maxCallsPerEndpoint",
+            Form.count(DispatchOptions.DEFAULT.maxInFlightPerEndpoint(), 1, 1_000_000),
+            "Maximum number of concurrent calls to one URL path or Java branch. A branch whose instances have more slots can use"
+                    + " them, up to a quarter of `limits.maxCalls`."),
     /** With fewer, a begin under load could rarely check the archive in time. */
     MAX_FINISHED("limits.maxFinished", Form.count(Limits.DEFAULT.maxFinished(), 10_000, 100_000_000),
             "Maximum number of finished transactions cached in memory for queries and retried requests."),

@@ -308,7 +308,7 @@ public final class ClusterNode implements RunningEngine {
             }
         });
         Engine engine = new Engine(new TimedGroupLog(log, appends), store, participants, Clock.SYSTEM, random,
-                EngineOptions.DEFAULT.withLimits(config.limits())
+                EngineOptions.DEFAULT.withLimits(config.limits()).withDispatch(config.dispatch())
                         .withSnapshots(config.snapshots().withSnapshotEntries(SNAPSHOT_ENTRIES)),
                 failure::completeExceptionally);
         engine.watchServing(leaders::serving);

@@ -40,6 +40,11 @@ public abstract class ForwardingParticipants implements Participants {
     }
 
     @Override
+    public int slots(Transaction transaction, String url) {
+        return next.slots(transaction, url);
+    }
+
+    @Override
     public void whenReachable(BiConsumer<String, String> listener) {
         next.whenReachable(listener);
     }

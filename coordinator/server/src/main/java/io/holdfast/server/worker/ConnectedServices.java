@@ -461,6 +461,16 @@ final class ConnectedServices {
         return new HashMap<>(waitingByBranch);
     }
 
+    int slots(Transaction transaction, String url) {
+        BranchAddress address = BranchAddress.tryParse(url);
+        if (address == null) {
+            return 0;
+        }
+        BranchOffers all = offers(address.name(), transaction.gid(), StreamPolicy.deliveryAttributes(transaction));
+        return (address.fence().isEmpty() ? all : all.with(address.fence())).instances().stream()
+                .mapToInt(ServiceInstance::slots).sum();
+    }
+
     Map<String, Integer> slotsByBranch() {
         Map<String, Integer> counts = new HashMap<>();
         instances.forEach(

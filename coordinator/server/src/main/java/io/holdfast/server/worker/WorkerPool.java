@@ -91,6 +91,11 @@ public final class WorkerPool implements Participants {
     }
 
     @Override
+    public int slots(Transaction transaction, String url) {
+        return services.slots(transaction, url);
+    }
+
+    @Override
     public String partition(Transaction transaction, String url) {
         return services.partition(transaction, url);
     }
