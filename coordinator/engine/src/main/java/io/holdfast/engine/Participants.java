@@ -5,6 +5,7 @@ import io.holdfast.api.Operation;
 import io.holdfast.core.Attributes.Header;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Transaction;
+import io.holdfast.engine.dispatch.CallQueue;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -68,6 +69,10 @@ public interface Participants {
     /** The total slots of the connected instances that may receive this call; 0 if unknown, as for a URL. */
     default int slots(Transaction transaction, String url) {
         return 0;
+    }
+
+    /** Receives the queues of the participants that complete calls, by {@link CallQueue#name}, 20 times a second under load. Must not block. */
+    default void queuesSampled(Map<String, CallQueue> queues) {
     }
 
     /**

@@ -39,6 +39,7 @@ import io.holdfast.server.dtm.DtmWorkflowRefusals;
 import io.holdfast.server.dtm.MigrationEndpoints;
 import io.holdfast.server.flow.FlowClock;
 import io.holdfast.server.flow.FlowControl;
+import io.holdfast.server.flow.OverloadControl;
 import io.holdfast.server.health.HealthReporter;
 import io.holdfast.server.http.AccessFilter;
 import io.holdfast.server.http.AuditFilter;
@@ -187,7 +188,10 @@ public final class HttpServer implements AutoCloseable {
         tenants = new Tenants(settings, metrics.registry());
         flow = new FlowControl(settings, tenants.unfinished(), metrics.registry(), FlowClock.SYSTEM,
                 config.token() != null);
-        CoordinatorStack stack = new CoordinatorStack(settings.isConfigured(), tenants, flow, workers);
+        OverloadControl overload = new OverloadControl(config.queueDelayMillis(), workers::queueName,
+                metrics.registry(), FlowClock.SYSTEM);
+        workers.reportQueuesTo(overload::sample);
+        CoordinatorStack stack = new CoordinatorStack(settings.isConfigured(), tenants, flow, overload, workers);
         Entrance entrance = new Entrance(lifecycle, traffic, bodies, metrics, errors,
                 new DirectEndpoints(), tracing);
         DtmCallOrder callOrder = new DtmCallOrder(config.dtmCalls().order());

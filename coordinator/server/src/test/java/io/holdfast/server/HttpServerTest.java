@@ -11,6 +11,7 @@ import io.holdfast.config.TrustedNetworks;
 import io.holdfast.config.tls.Trust;
 import io.holdfast.core.Limits;
 import io.holdfast.engine.EngineOptions.SnapshotOptions;
+import io.holdfast.engine.dispatch.DispatchOptions;
 import io.holdfast.server.config.ConsoleConfig;
 import io.holdfast.server.config.DtmCalls;
 import io.holdfast.server.config.ServerConfig;
@@ -60,7 +61,7 @@ class HttpServerTest {
         int second = FreePort.choose();
         ServerConfig config = new ServerConfig(Path.of("unused"), "127.0.0.1", 0, AllowList.LOOPBACK, null, null, false,
                 Limits.DEFAULT, SnapshotOptions.DEFAULT, 1 << 20, 0, null, null, WorkersConfig.NONE, false, null,
-                second, DtmCalls.DEFAULT, TrustedNetworks.NONE, null, ConsoleConfig.DEFAULT);
+                second, DtmCalls.DEFAULT, TrustedNetworks.NONE, null, ConsoleConfig.DEFAULT, DispatchOptions.DEFAULT, 0);
         try (ServerMetrics metrics = new ServerMetrics();
                 AddressGuard guard = new AddressGuard(AllowList.parse(AllowList.LOOPBACK), NameResolver.SYSTEM);
                 HttpServer server = new HttpServer(config, metrics, guard, NO_WORKERS);

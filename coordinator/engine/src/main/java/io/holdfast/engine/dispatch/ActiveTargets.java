@@ -12,6 +12,7 @@ final class ActiveTargets {
 
     private final Participants participants;
     private final Map<String, Activity> byName = new HashMap<>();
+    private final Map<String, Integer> completed = new HashMap<>();
     private long sampledAtNanos;
 
     private record Activity(Task last, long atNanos) {}
@@ -23,6 +24,7 @@ final class ActiveTargets {
 
     void completed(Task task, long nowNanos) {
         byName.put(task.target.name, new Activity(task, nowNanos));
+        completed.merge(task.target.name, 1, Integer::sum);
     }
 
     /** @param pending the targets that have pending calls, by name */
@@ -32,9 +34,14 @@ final class ActiveTargets {
         }
         sampledAtNanos = nowNanos;
         byName.values().removeIf(activity -> nowNanos - activity.atNanos > SILENCE_NANOS);
+        Map<String, CallQueue> queues = new HashMap<>();
         byName.forEach((name, activity) -> {
             Target target = pending.getOrDefault(name, activity.last.target);
             target.fitTo(participants.slots(activity.last.transaction, target.url));
+            queues.merge(CallQueue.name(target.url, target.partition()), target.sample(completed.getOrDefault(name, 0)),
+                    CallQueue::plus);
         });
+        completed.clear();
+        participants.queuesSampled(queues);
     }
 }

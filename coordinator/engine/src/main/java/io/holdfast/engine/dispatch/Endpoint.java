@@ -1,7 +1,6 @@
 package io.holdfast.engine.dispatch;
 
 import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One path of a target, with its queues and the number of its calls under way. Timeouts halve its bound, down to a
@@ -17,6 +16,7 @@ final class Endpoint {
     private final ArrayDeque<Task> repeated = new ArrayDeque<>(2);
     private int turn;
     private int tasks;
+    private int queuedBackground;
     private int inFlight;
     /** After timeouts, an additional bound below the limit of the target. */
     private int ceiling = Integer.MAX_VALUE;
@@ -32,6 +32,7 @@ final class Endpoint {
     void enqueue(Task task) {
         task.phase = Task.Phase.QUEUED;
         (task.fresh ? fresh : repeated).add(task);
+        queuedBackground += task.isBackground ? 1 : 0;
     }
 
     boolean hasWork() {
@@ -40,15 +41,24 @@ final class Endpoint {
         return !fresh.isEmpty() || !repeated.isEmpty();
     }
 
+    int queuedBackground() {
+        return queuedBackground;
+    }
+
     int queued() {
         return fresh.size() + repeated.size();
     }
 
     /** The next task to start. Call only if it {@linkplain #hasWork() has work}. */
-    @Nullable
     Task next() {
         boolean takeFresh = repeated.isEmpty() || !fresh.isEmpty() && turn++ % 4 != 3;
-        return takeFresh ? fresh.poll() : repeated.poll();
+        return take(takeFresh ? fresh : repeated);
+    }
+
+    private Task take(ArrayDeque<Task> queue) {
+        Task task = queue.remove();
+        queuedBackground -= task.isBackground ? 1 : 0;
+        return task;
     }
 
     /** Whether it may start one more call while its target has {@code free} places; the first call may need none. */
@@ -91,9 +101,9 @@ final class Endpoint {
         return tasks == 0 && inFlight == 0;
     }
 
-    private static void dropWithdrawn(ArrayDeque<Task> queue) {
+    private void dropWithdrawn(ArrayDeque<Task> queue) {
         while (!queue.isEmpty() && queue.peek().phase == Task.Phase.WITHDRAWN) {
-            queue.remove();
+            take(queue);
         }
     }
 }

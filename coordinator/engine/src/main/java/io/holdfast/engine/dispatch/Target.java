@@ -123,6 +123,19 @@ final class Target {
         return backlog;
     }
 
+    /** Calls behind an open breaker do not wait for capacity. */
+    CallQueue sample(int completed) {
+        int queued = 0;
+        int background = 0;
+        if (!open) {
+            for (Endpoint endpoint : round) {
+                queued += endpoint.queued();
+                background += endpoint.queuedBackground();
+            }
+        }
+        return new CallQueue(queued, background, completed);
+    }
+
     Endpoint endpoint(String path) {
         Endpoint known = endpoints.get(path);
         if (known != null) {

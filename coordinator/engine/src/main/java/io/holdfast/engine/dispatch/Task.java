@@ -36,6 +36,7 @@ final class Task {
     final Endpoint endpoint;
     final Target target;
     final Lane lane;
+    final boolean isBackground;
     Phase phase = Phase.QUEUED;
     /** Failed attempts since the last answer "ongoing". */
     int failures;
@@ -70,6 +71,7 @@ final class Task {
         this.operation = obligation.operation();
         this.endpoint = endpoint;
         this.target = endpoint.target;
+        this.isBackground = !CallQueue.isInteractive(transaction.kind());
         this.lane = Lane.of(transaction, branchIndex, url());
     }
 

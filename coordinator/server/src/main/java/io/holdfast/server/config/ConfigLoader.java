@@ -87,7 +87,7 @@ public final class ConfigLoader {
                 workers(), flag(Setting.MUST_EXIST), discovery(), (int) number(Setting.DTM_GRPC_PORT),
                 new DtmCalls((int) number(Setting.DTM_XA_REPEAT_MILLIS),
                         flag(Setting.DTM_SEQUENTIAL_CALLS) ? CallOrder.SEQUENTIAL : CallOrder.PARALLEL),
-                trusted(), settingsSource(), console(), dispatch());
+                trusted(), settingsSource(), console(), dispatch(), (int) number(Setting.QUEUE_DELAY_MILLIS));
     }
 
     private DispatchOptions dispatch() {

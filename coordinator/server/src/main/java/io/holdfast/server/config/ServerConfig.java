@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings        the source of the run-time settings; null for none
  * @param console         the web console
  * @param dispatch        limits of the calls to participants
+ * @param queueDelayMillis the target of overload control; 0 disables it
  */
 public record ServerConfig(Path data, String listen, int port, List<String> allow, @Nullable AccessToken token,
         @Nullable Tls tls, boolean insecure, Limits limits, SnapshotOptions snapshots, int maxRequestBytes,
@@ -49,11 +50,12 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist,
         @Nullable DiscoveryConfig discovery,
         int dtmGrpcPort, DtmCalls dtmCalls, TrustedNetworks trusted, @Nullable SettingsSource settings,
-        ConsoleConfig console, DispatchOptions dispatch) {
+        ConsoleConfig console, DispatchOptions dispatch, int queueDelayMillis) {
 
     public static final int DEFAULT_PORT = 36_789;
     public static final int DEFAULT_MAX_REQUEST_BYTES = Bounds.DEFAULT_MAX_REQUEST_BYTES;
     public static final int DEFAULT_DRAIN_MILLIS = 10_000;
+    public static final int DEFAULT_QUEUE_DELAY_MILLIS = 100;
 
     public ServerConfig {
         allow = List.copyOf(allow);
@@ -89,7 +91,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         this(data, listen, port, allow, token, tls, insecure, limits, snapshots, maxRequestBytes, drainMillis, backups,
                 cluster,
                 workers, false, null, 0, DtmCalls.DEFAULT, TrustedNetworks.NONE, null, ConsoleConfig.DEFAULT,
-                DispatchOptions.DEFAULT);
+                DispatchOptions.DEFAULT, DEFAULT_QUEUE_DELAY_MILLIS);
     }
 
     private static void requireFit(ClusterConfig cluster, String listen, int port, @Nullable Tls tls,
@@ -131,7 +133,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
                         other.limits, other.snapshots, other.maxRequestBytes, other.drainMillis, other.backups,
                         other.cluster, other.workers, other.mustExist, other.discovery, other.dtmGrpcPort,
                         other.dtmCalls,
-                        other.trusted, other.settings, other.console, other.dispatch)
+                        other.trusted, other.settings, other.console, other.dispatch, other.queueDelayMillis)
                         .equals(this);
     }
 

@@ -88,6 +88,9 @@ public enum Setting implements ConfigKey {
             Form.count(DispatchOptions.DEFAULT.maxInFlightPerEndpoint(), 1, 1_000_000),
             "Maximum number of concurrent calls to one URL path or Java branch. A branch whose instances have more slots can use"
                     + " them, up to a quarter of `limits.maxCalls`."),
+    QUEUE_DELAY_MILLIS("limits.queueDelayMillis", Form.millis(ServerConfig.DEFAULT_QUEUE_DELAY_MILLIS, 0, 60_000),
+            "Acceptable queue delay. If a queue keeps growing beyond it, [overload control](../operations/overload.md) rejects the"
+                    + " excess of new TCC and XA transactions. 0 disables it."),
     /** With fewer, a begin under load could rarely check the archive in time. */
     MAX_FINISHED("limits.maxFinished", Form.count(Limits.DEFAULT.maxFinished(), 10_000, 100_000_000),
             "Maximum number of finished transactions cached in memory for queries and retried requests."),

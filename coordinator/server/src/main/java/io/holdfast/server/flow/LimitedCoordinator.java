@@ -30,6 +30,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
 
     private final FlowControl control;
     private final PendingBegins pending;
+    private final KnownBegins known;
     private final List<String> resources;
     private final AfterCommitWork afterCommit;
 
@@ -37,6 +38,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
         super(next);
         this.control = control;
         this.pending = pending;
+        this.known = new KnownBegins(next, pending);
         this.resources = resources;
         this.afterCommit = new AfterCommitWork(next);
     }
@@ -88,7 +90,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
             return start(begin, admitted);
         }
         return tenantsOfParents(begin.attributes())
-                .thenCompose(exempt -> either(completedFuture(limits(begin, exempt).isEmpty()), () -> isKnown(begin))
+                .thenCompose(exempt -> either(completedFuture(limits(begin, exempt).isEmpty()), () -> known.isKnown(begin))
                         .thenCompose(isExempt -> admitOrRefuse(begin, isExempt ? List.of() : limits(begin, exempt))));
     }
 
@@ -152,7 +154,7 @@ final class LimitedCoordinator extends ForwardingCoordinator {
     private CompletableFuture<Reply> leaveQueue(Command.Begin begin) {
         for (Limit limit : limits(begin, Set.of())) {
             if (limit.rule().count() == 0) {
-                return isStored(begin)
+                return known.isStored(begin)
                         .thenCompose(isExempt -> isExempt
                                 ? next.submit(begin)
                                 : refuse(new Verdict.Refused(limit, Limiter.UNKNOWN_DELAY_NANOS, false)));
@@ -164,22 +166,6 @@ final class LimitedCoordinator extends ForwardingCoordinator {
     private static CompletableFuture<Reply> refuse(Verdict.Refused refused) {
         refused.limit().meters().refused().increment();
         return CompletableFuture.failedFuture(refused.problem());
-    }
-
-    private CompletableFuture<Boolean> isKnown(Command.Begin begin) {
-        return pending.earlierAttempts(begin).thenCompose(replied -> isStored(begin));
-    }
-
-    private CompletableFuture<Boolean> isStored(Command.Begin begin) {
-        return either(next.find(begin.gid()).thenApply(view -> view != null),
-                () -> isKnownKey(begin.attributes().businessKey()));
-    }
-
-    private CompletableFuture<Boolean> isKnownKey(String businessKey) {
-        return businessKey.isEmpty()
-                ? completedFuture(false)
-                : next.list(new ListQuery(List.of(), null, businessKey, 0, 0, "", 1))
-                        .thenApply(page -> !page.transactions().isEmpty());
     }
 
     private CompletableFuture<Set<String>> tenantsOfParents(Attributes child) {

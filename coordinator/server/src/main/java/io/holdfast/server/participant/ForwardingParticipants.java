@@ -2,6 +2,7 @@ package io.holdfast.server.participant;
 
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
+import io.holdfast.engine.dispatch.CallQueue;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -42,6 +43,11 @@ public abstract class ForwardingParticipants implements Participants {
     @Override
     public int slots(Transaction transaction, String url) {
         return next.slots(transaction, url);
+    }
+
+    @Override
+    public void queuesSampled(Map<String, CallQueue> queues) {
+        next.queuesSampled(queues);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.server.worker;
 
+import io.holdfast.api.Mode;
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Attributes;
@@ -10,6 +11,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
+import io.holdfast.engine.dispatch.CallQueue;
 import io.holdfast.rpc.v1.WorkerResult;
 import io.holdfast.server.settings.Settings;
 import java.util.Comparator;
@@ -43,6 +45,7 @@ final class ConnectedServices {
     private final WaitingCalls waiting = new WaitingCalls(
             () -> instances.forEach(instance -> instance.phaseTwoWaits(false)));
     private final Map<String, Integer> waitingByBranch = new ConcurrentHashMap<>();
+    private final Map<String, CallQueue> waitingByQueue = new ConcurrentHashMap<>();
     private volatile @Nullable Coordinator coordinator;
     private volatile StreamPolicy policy = StreamPolicy.UNCONFIGURED;
     private volatile Map<String, BranchLimit> limits = Map.of();
@@ -72,6 +75,8 @@ final class ConnectedServices {
         /** The limit against which the call in flight counts. */
         @Nullable
         BranchLimit permit;
+        /** The {@link CallQueue#name} under which it is counted while it waits. */
+        String queue = "";
         /** When it was last examined. */
         long examinedNanos;
         /** The policy under which it was queued. */
@@ -111,11 +116,10 @@ final class ConnectedServices {
 
         @Override
         public boolean resume() {
-            String branch = address.name();
             examinedNanos = System.nanoTime();
             boolean isGiven = give(this, offers(this));
             if (isGiven) {
-                countWaiting(branch, -1);
+                countWaiting(this, -1);
             }
             return isGiven;
         }
@@ -199,13 +203,26 @@ final class ConnectedServices {
      * that use a shared service stay together: with a queue each, they could fill the dispatcher with calls to one slow service.
      */
     String partition(Transaction transaction, String url) {
+        return policy.restrictsDelivery()
+                ? partition(transaction.gid(), StreamPolicy.deliveryAttributes(transaction), url)
+                : "";
+    }
+
+    String queueName(String gid, Attributes attributes, String url) {
+        return CallQueue.name(url, partition(gid, attributes, url));
+    }
+
+    CallQueue waitingIn(String queue) {
+        return waitingByQueue.getOrDefault(queue, new CallQueue(0, 0, 0));
+    }
+
+    private String partition(String gid, Attributes attributes, String url) {
         StreamPolicy current = policy;
         BranchAddress address = current.restrictsDelivery() ? BranchAddress.tryParse(url) : null;
         if (address == null) {
             return "";
         }
-        Audience audience = current.audience(address.name(), transaction.gid(),
-                StreamPolicy.deliveryAttributes(transaction));
+        Audience audience = current.audience(address.name(), gid, attributes);
         if (audience.sender() != null) {
             return "token " + audience.sender();
         }
@@ -253,13 +270,18 @@ final class ConnectedServices {
         return fences.size() == 1 && offers.hasLiveInstance() ? fences.getFirst() : "";
     }
 
-    private void countWaiting(String branch, int change) {
-        waitingByBranch.merge(branch, change, (before, added) -> before + added == 0 ? null : before + added);
+    private void countWaiting(Delivery one, int change) {
+        waitingByQueue.merge(one.queue, new CallQueue(change, one.call.mode() == Mode.TCC ? 0 : change, 0),
+                (before, added) -> before.waiting() + change == 0 ? null : before.plus(added));
+        waitingByBranch.merge(one.address.name(), change, (before, added) -> before + added == 0 ? null : before + added);
     }
 
     private void deliver(Delivery one) {
         if (!give(one, offers(one))) {
-            countWaiting(one.address.name(), 1);
+            if (one.queue.isEmpty()) {
+                one.queue = queueName(one.call.gid(), one.attributes, one.call.url());
+            }
+            countWaiting(one, 1);
             waiting.add(one);
         }
     }

@@ -6,8 +6,10 @@ import io.holdfast.core.Attributes;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants;
+import io.holdfast.engine.dispatch.CallQueue;
 import io.holdfast.rpc.v1.WorkerResult;
 import io.holdfast.server.settings.LiveSettings;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -41,6 +43,8 @@ public final class WorkerPool implements Participants {
     };
     private volatile Supplier<String> group = () -> "";
     private volatile Map<String, Integer> concurrencyLimits = Map.of();
+    private volatile Consumer<Map<String, CallQueue>> queueListener = queues -> {
+    };
     private volatile boolean isPaused;
 
     /**
@@ -93,6 +97,23 @@ public final class WorkerPool implements Participants {
     @Override
     public int slots(Transaction transaction, String url) {
         return services.slots(transaction, url);
+    }
+
+    @Override
+    public void queuesSampled(Map<String, CallQueue> queues) {
+        Map<String, CallQueue> all = new HashMap<>(queues);
+        all.replaceAll((name, queue) -> queue.plus(services.waitingIn(name)));
+        queueListener.accept(all);
+    }
+
+    /** Reports the dispatcher's samples, including the calls that wait here for a slot. */
+    public void reportQueuesTo(Consumer<Map<String, CallQueue>> listener) {
+        queueListener = listener;
+    }
+
+    /** The {@link CallQueue#name} for a call of this transaction. */
+    public String queueName(String gid, Attributes attributes, String url) {
+        return services.queueName(gid, attributes, url);
     }
 
     @Override
