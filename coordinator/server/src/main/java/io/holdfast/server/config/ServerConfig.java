@@ -55,6 +55,8 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
     public static final int DEFAULT_PORT = 36_789;
     public static final int DEFAULT_MAX_REQUEST_BYTES = Bounds.DEFAULT_MAX_REQUEST_BYTES;
     public static final int DEFAULT_DRAIN_MILLIS = 10_000;
+    /** A few seconds of peak load. The archive answers for older transactions. */
+    static final int DEFAULT_MAX_FINISHED = 50_000;
     public static final int DEFAULT_QUEUE_DELAY_MILLIS = 100;
 
     public ServerConfig {

@@ -92,7 +92,7 @@ public enum Setting implements ConfigKey {
             "Acceptable queue delay. If a queue keeps growing beyond it, [overload control](../operations/overload.md) rejects the"
                     + " excess of new TCC and XA transactions. 0 disables it."),
     /** With fewer, a begin under load could rarely check the archive in time. */
-    MAX_FINISHED("limits.maxFinished", Form.count(Limits.DEFAULT.maxFinished(), 10_000, 100_000_000),
+    MAX_FINISHED("limits.maxFinished", Form.count(ServerConfig.DEFAULT_MAX_FINISHED, 10_000, 100_000_000),
             "Maximum number of finished transactions cached in memory for queries and retried requests."),
     /**
      * The smallest value still fits one payload of the promised size. The largest one is bounded because a request is held in memory as a

@@ -72,7 +72,7 @@ class ConfigLoaderTest {
 
         assertThat(config).isEqualTo(new ServerConfig(Path.of("./data"), "127.0.0.1", 36_789,
                 List.of("127.0.0.0/8", "::1/128"), null, null, false,
-                new Limits(1_000_000, Math.min(4L << 30, Runtime.getRuntime().maxMemory() / 2), 1_000, 200_000),
+                new Limits(1_000_000, Math.min(4L << 30, Runtime.getRuntime().maxMemory() / 2), 1_000, 50_000),
                 SnapshotOptions.DEFAULT, 8 << 20, 10_000, null, null, WorkersConfig.NONE));
     }
 
@@ -254,7 +254,7 @@ class ConfigLoaderTest {
     @Test
     void aSectionMayBeEmptyOrWrittenWithDots() throws IOException {
         assertThat(load("limits:\n#  maxFinished: 1\ncluster: {}\n---\n", Map.of()).limits().maxFinished())
-                .isEqualTo(200_000);
+                .isEqualTo(50_000);
         ServerConfig config = load("limits.maxBranches: 7\nlimits:\n  maxFinished: 20_000", Map.of());
         assertThat(config.limits().maxBranches()).isEqualTo(7);
         assertThat(config.limits().maxFinished()).isEqualTo(20_000);

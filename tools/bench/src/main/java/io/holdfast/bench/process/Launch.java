@@ -29,6 +29,12 @@ final class Launch {
                 flags().stream().filter(flag -> !flag.startsWith("-X") || flag.startsWith("-XX:TieredStopAtLevel"))).toList();
     }
 
+    /** The flags that the launcher adds for a server. */
+    static List<String> serverFlags() {
+        String flags = System.getenv("HOLDFAST_BENCH_SERVER_OPTS");
+        return flags == null || flags.isBlank() ? List.of() : List.of(flags.strip().split("\\s+"));
+    }
+
     static ProcessBuilder java(String mainClass, List<String> arguments, Path output) {
         return java(flags(), mainClass, arguments, output);
     }

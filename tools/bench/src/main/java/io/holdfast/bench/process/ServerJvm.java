@@ -67,6 +67,8 @@ public final class ServerJvm implements AutoCloseable {
         ProcessBuilder builder = Launch.java(start.mainClass, arguments, output)
                 .redirectOutput(Redirect.appendTo(output.toFile()))
                 .redirectInput(Redirect.from(Path.of("/dev/null").toFile()));
+        // First, so that the options of the user override them.
+        builder.command().addAll(1, Launch.serverFlags());
         builder.environment().putAll(start.environment);
         this.startedWallMillis = System.currentTimeMillis();
         this.startedNanos = System.nanoTime();
