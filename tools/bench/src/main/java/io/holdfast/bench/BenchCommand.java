@@ -35,13 +35,14 @@ public final class BenchCommand implements Callable<Integer> {
     private static final List<Benchmark> USUAL = List.of(new OrdersBench(), new OrderVariantsBench(), new CommandsBench(), new GroupBench(),
             new SagaBench(), new SlowParticipantBench(10), new DtmSagaBench(DtmSagaBench.CALLERS),
             new TccBench(), new PlatformBench(), new ConsoleBench(), new CallsBench(),
-            new RandomIdsBench(), new RestartBench(RestartBench.TURNS, true), new HeapBench(), new TimerBench());
+            new RandomIdsBench(), new RestartBench(RestartBench.TURNS, true), new HeapBench(), new TimerBench(),
+            new ClusterBench(ClusterBench.CALLERS), new OverloadBench(OverloadBench.SLOTS));
 
     private static final int HTTP_PORT = 80;
 
     private final String serverMain;
 
-    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: orders, orders-variants, commands, group, saga, slow-participant, dtm-saga, tcc, platform, console, calls, random-ids, restart, heap, timer.")
+    @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Runs only these benchmarks: orders, orders-variants, commands, group, saga, slow-participant, dtm-saga, tcc, platform, console, calls, random-ids, restart, heap, timer, cluster, overload.")
     private List<String> only = List.of();
 
     @Option(names = "--seconds", defaultValue = "15", paramLabel = "N", description = "Measurement time in seconds for each side of a throughput benchmark, baseline and Holdfast; the order benchmarks use two thirds of it per row"

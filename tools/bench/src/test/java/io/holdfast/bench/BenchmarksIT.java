@@ -90,6 +90,22 @@ class BenchmarksIT {
         assertThat(row.product().value()).isPositive();
     }
 
+    @Test
+    void cluster() throws Exception {
+        BenchResult row = only(run(new ClusterBench(4)));
+        for (String key : List.of("leader_cpu_us", "leader_thread_us", "leader_sent_bytes", "follower2_received_bytes",
+                "client_sent_bytes", "stock_cpu_us")) {
+            assertThat(number(row, key)).as(key).isPositive();
+        }
+    }
+
+    @Test
+    void overload() throws Exception {
+        BenchResult row = only(run(new OverloadBench(2)));
+        assertThat(row.floor().value()).isPositive();
+        assertThat(row.details()).containsKeys("refusal_p99_us", "useful_per_s", "rss_mib");
+    }
+
     /** Holdfast itself stands for the other server. */
     @Test
     @Tag("nightly")

@@ -1,7 +1,7 @@
 package io.holdfast.bench;
 
 import io.holdfast.server.ServerCommand;
-import io.holdfast.server.node.SingleNode;
+import io.holdfast.server.node.Nodes;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -14,7 +14,7 @@ public final class PackagedServer {
 
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new PackagedServer())
-                .addSubcommand(new ServerCommand(SingleNode::start, PackagedServer.class))
+                .addSubcommand(new ServerCommand(Nodes::start, PackagedServer.class))
                 .addSubcommand(new BenchCommand(PackagedServer.class.getName())).execute(arguments));
     }
 }

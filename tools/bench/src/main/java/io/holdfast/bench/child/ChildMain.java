@@ -14,6 +14,7 @@ public final class ChildMain {
     public static final String ENGINE_GROUP = "engine-group";
     public static final String PARTICIPANT = "participant";
     public static final String ORDERS = "orders";
+    public static final String SLOW_SERVICE = "slow-service";
     public static final String RELAY = "relay";
     public static final String PREPARE = "prepare";
     public static final String ORDER_HISTORY = "order-history";
@@ -34,6 +35,7 @@ public final class ChildMain {
                 case ENGINE_GROUP -> GroupTurns.ofEngines(parent, rest);
                 case PARTICIPANT -> YesParticipant.serve(parent);
                 case ORDERS -> OrderApplication.serve(parent);
+                case SLOW_SERVICE -> SlowService.serve(parent, rest);
                 case RELAY -> BareRelay.serve(parent);
                 case PREPARE -> Prepare.run(parent, rest);
                 case ORDER_HISTORY -> OrderHistory.run(parent, rest);

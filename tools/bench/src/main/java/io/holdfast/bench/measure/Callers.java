@@ -94,7 +94,7 @@ public final class Callers {
                 all.getValueAtPercentile(99.9), cpuNanos / 1_000.0 / Math.max(1, calls));
     }
 
-    private static void parkUntil(long nanoTime) {
+    static void parkUntil(long nanoTime) {
         for (long left = nanoTime - System.nanoTime(); left > 0; left = nanoTime - System.nanoTime()) {
             LockSupport.parkNanos(left);
         }

@@ -53,9 +53,9 @@ public final class ServerJvm implements AutoCloseable {
         }
     }
 
-    private ServerJvm(Workplace workplace, Start start) throws IOException {
+    private ServerJvm(Workplace workplace, Start start, int port) throws IOException {
         this.workplace = workplace;
-        this.port = freePort();
+        this.port = port;
         this.output = workplace.newFile("server");
         List<String> arguments = new ArrayList<>(
                 List.of("server", "--data", start.data.toString(), "--port", Integer.toString(port)));
@@ -77,7 +77,16 @@ public final class ServerJvm implements AutoCloseable {
 
     /** Starts a server without waiting for it. */
     public static ServerJvm start(Workplace workplace, Start start) throws IOException {
-        return new ServerJvm(workplace, start);
+        return start(workplace, start, freePort());
+    }
+
+    /** The same on a given port. */
+    public static ServerJvm start(Workplace workplace, Start start, int port) throws IOException {
+        return new ServerJvm(workplace, start, port);
+    }
+
+    public String url() {
+        return "http://" + address().getAddress().getHostAddress() + ":" + port;
     }
 
     /** A port that no process uses now. */

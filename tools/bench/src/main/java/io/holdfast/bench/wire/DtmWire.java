@@ -64,6 +64,11 @@ public final class DtmWire implements Closeable {
         return require(connection.get(PATH + "query?gid=" + gid), "transaction");
     }
 
+    /** The node's view of its cluster, as JSON. */
+    public String cluster() throws IOException {
+        return require(connection.get("/api/v1/cluster"), "leader");
+    }
+
     /** The metrics for Prometheus. */
     public String metrics() throws IOException {
         return require(connection.get("/metrics"), "holdfast");
