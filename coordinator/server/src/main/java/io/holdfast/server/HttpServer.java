@@ -105,8 +105,8 @@ public final class HttpServer implements AutoCloseable {
     private static final int MAX_HEADER_BYTES = 64 << 10;
     /** More than one per connection. Each takes some kilobytes until it is answered, which may take half a minute. */
     private static final int MAX_UNDER_WAY = 20_000;
-    /** Limits the HTTP/2 streams of one connection; without it the client would choose the number. */
-    private static final int MAX_STREAMS = 128;
+    /** Limits the HTTP/2 streams of one connection; a unary Try or a watch holds one while its participant works. */
+    private static final int MAX_STREAMS = 1_024;
     /** A slow line transfers a megabyte in less; a slower client must not hold memory any longer. */
     private static final long BODY_MILLIS = 20_000;
     /** Each may parse a large body into a tree of objects. */

@@ -99,7 +99,7 @@ class HttpServerTest {
                     streams = value;
                 }
             }
-            assertThat(streams).isEqualTo(128);
+            assertThat(streams).isEqualTo(1_024);
         }
     }
 
