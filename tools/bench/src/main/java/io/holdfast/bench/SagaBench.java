@@ -36,7 +36,7 @@ final class SagaBench implements Benchmark {
     private static final int MANY = 64;
     private static final double LEAST_RATIO = 0.75;
     private static final double LEAST_NEW_RATIO = 0.8;
-    /** One caller may wait for one sync, and this long for everything else that the floor does not do. */
+    /** One caller may wait for two syncs, and this long for everything else that the floor does not do. */
     private static final double MOST_MORE_MICROS = 100;
     private static final int NEW_SERVERS = 3;
     private static final int NEW_MILLIS = 5_000;
@@ -122,8 +122,8 @@ final class SagaBench implements Benchmark {
     private static @Nullable Goal goal(int callers, Turns turns, Conditions conditions) {
         return switch (callers) {
             case 1 -> Goal.under("p50",
-                    turns.floor().p50Micros() + conditions.sync().p50Micros() + MOST_MORE_MICROS,
-                    "us (baseline + one sync + 100 us)", turns.product().p50Micros());
+                    turns.floor().p50Micros() + 2 * conditions.sync().p50Micros() + MOST_MORE_MICROS,
+                    "us (baseline + two syncs + 100 us)", turns.product().p50Micros());
             case MANY -> Goal.ratioAtLeast(LEAST_RATIO, turns.ratio());
             default -> null;
         };

@@ -17,40 +17,42 @@ class HelloRepliesTest {
 
     @Test
     void onlyTokensThatBeginTransactionsReceiveKeys() {
-        assertThat(Role.values()).filteredOn(role -> replies.to(Principal.of("x", role)).getContextKeysCount() > 0)
+        assertThat(Role.values()).filteredOn(role -> replies.to(Principal.of("x", role), false).getContextKeysCount() > 0)
                 .containsExactly(Role.SERVICE, Role.OPERATOR, Role.ADMIN);
-        assertThat(replies.to(Principal.TRUSTED_NETWORK).getContextKeysList()).isEmpty();
-        assertThat(replies.to(Principal.person("ann", Role.OPERATOR, null)).getContextKeysList()).isEmpty();
-        assertThat(new HelloReplies(null, () -> false).to(Principal.ROOT).getContextKeysList()).isEmpty();
+        assertThat(replies.to(Principal.TRUSTED_NETWORK, false).getContextKeysList()).isEmpty();
+        assertThat(replies.to(Principal.person("ann", Role.OPERATOR, null), false).getContextKeysList()).isEmpty();
+        assertThat(new HelloReplies(null, () -> false).to(Principal.ROOT, false).getContextKeysList()).isEmpty();
     }
 
     @Test
     void tenantReceivesItsNameAndNoRootKey() {
-        HelloReply reply = replies.to(new Principal("shop", Role.SERVICE, "acme", Set.of(), null, List.of(), null));
+        HelloReply reply = replies.to(new Principal("shop", Role.SERVICE, "acme", Set.of(), null, List.of(), null), false);
 
         assertThat(reply.getTenant()).isEqualTo("acme");
         assertThat(reply.getContextKeysList()).hasSize(2)
-                .doesNotContainAnyElementsOf(replies.to(Principal.ROOT).getContextKeysList());
+                .doesNotContainAnyElementsOf(replies.to(Principal.ROOT, false).getContextKeysList());
     }
 
     @Test
     void keysFollowAReloadOfTheToken() {
-        HelloReply before = replies.to(Principal.ROOT);
+        HelloReply before = replies.to(Principal.ROOT, false);
         token.renew(new AccessToken("the-new-token-0123456789"));
 
-        assertThat(replies.to(Principal.ROOT).getContextKeysList()).containsExactly(before.getContextKeys(1));
+        assertThat(replies.to(Principal.ROOT, false).getContextKeysList()).containsExactly(before.getContextKeys(1));
     }
 
     @Test
     void onlyAClusterHasALeader() {
-        assertThat(replies.to(Principal.ROOT).getLeader()).isEmpty();
+        assertThat(replies.to(Principal.ROOT, false).getLeader()).isEmpty();
         replies.joinedClusterAs("n2");
-        assertThat(replies.to(Principal.ROOT).getLeader()).isEqualTo("n2");
+        assertThat(replies.to(Principal.ROOT, false).getLeader()).isEqualTo("n2");
+assertThat(replies.to(Principal.ROOT, false).getIsLeader()).isTrue();
+assertThat(replies.to(Principal.ROOT, true).getIsLeader()).isFalse();
     }
 
     @Test
     void declaredTenantsAreAnnounced() {
-        assertThat(replies.to(Principal.ROOT).getFeaturesList()).contains("tenants");
-        assertThat(new HelloReplies(token, () -> false).to(Principal.ROOT).getFeaturesList()).doesNotContain("tenants");
+        assertThat(replies.to(Principal.ROOT, false).getFeaturesList()).contains("tenants");
+        assertThat(new HelloReplies(token, () -> false).to(Principal.ROOT, false).getFeaturesList()).doesNotContain("tenants");
     }
 }
