@@ -76,9 +76,9 @@ class TraceSupportTest {
     }
 
     @Test
-    void untracedClientSendsNoHello() throws IOException {
-        run(TraceContext.NONE);
-        assertThat(hellos).hasValue(0);
+    void untracedClientSendsNoTraceFields() throws IOException {
+run(TraceContext.NONE);
+assertThat(accepted).containsExactly("begin", "try", "decide");
     }
 
     private void run(TraceContext trace) throws IOException {

@@ -178,7 +178,11 @@ public final class TransactionGuard implements BeanPostProcessor {
         }
     }
 
-    private static String nameOf(TransactionExecution transaction) {
+    static boolean isOnlyListenerOf(ConfigurableTransactionManager manager) {
+return manager.getTransactionExecutionListeners().stream().allMatch(Listener.class::isInstance);
+}
+
+private static String nameOf(TransactionExecution transaction) {
         return transaction.getTransactionName().isEmpty()
                 ? "a programmatic transaction"
                 : transaction.getTransactionName();
