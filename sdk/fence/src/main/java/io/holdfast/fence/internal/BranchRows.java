@@ -101,12 +101,7 @@ public interface BranchRows extends OwnTable {
         Transition first = Transition.of(call.operation(), null);
         BranchState found = enter(connection, call,
                 first.result() == FenceResult.RAN ? BranchState.RUNNING : first.next(), met, nowMillis);
-        return proceed(connection, call, found, nowMillis);
-    }
-
-    /** The rest of {@link #begin}, after {@link #enter} has found a state or none. */
-    default Transition proceed(Connection connection, BranchCall call, @Nullable BranchState found, long nowMillis)
-            throws SQLException {
+        
         Transition transition = Transition.of(call.operation(), found);
         if (found != null && transition.result() == FenceResult.RAN) {
             if (found.isUnfinished() || call.operation() == Operation.CONFIRM) {

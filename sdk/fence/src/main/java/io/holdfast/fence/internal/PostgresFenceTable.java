@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class PostgresFenceTable extends FenceTable {
     private final String createSql;
     private final String upsertSql;
+private final String insertIfAbsentSql;
     private final Map<BranchState, String> completeSql = new EnumMap<>(BranchState.class);
 
     PostgresFenceTable(String table) {
@@ -34,7 +35,8 @@ final class PostgresFenceTable extends FenceTable {
                     + " changed_at_millis = excluded.changed_at_millis where f.state = excluded.state returning state, "
                     + SynchronousCommit.EXPRESSION);
         }
-        createSql = createSql(table);
+        insertIfAbsentSql = insertSql + " on conflict (gid, branch_id) do nothing";
+createSql = createSql(table);
     }
 
     /**
@@ -105,4 +107,12 @@ final class PostgresFenceTable extends FenceTable {
             }
         }
     }
+
+/** Cheaper than the upsert, but it neither locks an existing row nor applies {@link SynchronousCommit}. */
+boolean insertIfAbsent(Connection connection, BranchCall call, BranchState state, long nowMillis) throws SQLException {
+try (PreparedStatement insert = connection.prepareStatement(insertIfAbsentSql)) {
+bindRow(insert, call, state, nowMillis);
+return insert.executeUpdate() == 1;
+}
+}
 }

@@ -47,11 +47,10 @@ final class WatchedTransaction {
         isAvailable = false;
         Transition transition;
         if (call.operation() == Operation.TRY || call.operation() == Operation.ACTION) {
-            BranchState found = table.enter(connection, call, true, nowMillis);
-            transition = table.proceed(connection, call, found, nowMillis);
-            if (found != null) {
-                return transition;
-            }
+            transition = Transition.of(call.operation(), null);
+if (!table.insertIfAbsent(connection, call, Objects.requireNonNull(transition.next()), nowMillis)) {
+return table.begin(connection, call, true, nowMillis);
+}
         } else if (call.operation() == Operation.CONFIRM && table.confirm(connection, call, nowMillis)) {
             transition = Transition.of(Operation.CONFIRM, BranchState.TRIED);
         } else {
