@@ -21,8 +21,8 @@ public interface Agent {
     /** Signalled by other threads when there may be work. */
     Wakeup wakeup();
 
-/** Whether a poll may wait for a write to the disk. If not, the thread of another agent may poll it. Polls never overlap. */
-default boolean writesToDisk() {
-return true;
-}
+    /** Whether a poll may wait for a write to the disk. If not, the thread of another agent may poll it. Polls never overlap. */
+    default boolean writesToDisk() {
+        return true;
+    }
 }

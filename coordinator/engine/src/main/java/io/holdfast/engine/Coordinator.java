@@ -95,15 +95,15 @@ public interface Coordinator {
     /** Completes with the transaction when it is finished; null at once if it is unknown. Callers bound their wait. */
     CompletableFuture<@Nullable Transaction> whenFinished(String gid);
 
-/**
- * Completes with a confirming TCC when all its participants have confirmed, which may be before their responses are durable. Otherwise
- * it acts like {@link #whenFinished}.
- *
- * @param decided the reply to a command of this caller, so no other node has to confirm the leadership
- */
-default CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
-return whenFinished(decided.gid());
-}
+    /**
+     * Completes with a confirming TCC when all its participants have confirmed, which may be before their responses are durable. Otherwise
+     * it acts like {@link #whenFinished}.
+     *
+     * @param decided the reply to a command of this caller, so no other node has to confirm the leadership
+     */
+    default CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
+        return whenFinished(decided.gid());
+    }
 
     /**
      * @param transaction the durable state

@@ -213,11 +213,11 @@ final class CoreAgent implements Agent {
     }
 
     @Override
-public boolean writesToDisk() {
-return false;
-}
+    public boolean writesToDisk() {
+        return false;
+    }
 
-@Override
+    @Override
     public Wakeup wakeup() {
         return wakeup;
     }

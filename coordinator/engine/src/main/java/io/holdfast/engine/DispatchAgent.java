@@ -114,11 +114,11 @@ final class DispatchAgent implements Agent {
     }
 
     @Override
-public boolean writesToDisk() {
-return false;
-}
+    public boolean writesToDisk() {
+        return false;
+    }
 
-@Override
+    @Override
     public Wakeup wakeup() {
         return wakeup;
     }

@@ -112,11 +112,11 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
             }
 
             @Override
-public void proposeSoon(Command command) {
-logAgent.proposeSoon(command);
-}
+            public void proposeSoon(Command command) {
+                logAgent.proposeSoon(command);
+            }
 
-@Override
+            @Override
             public void resolve(Transaction prepared, Command.Resolve decision) {
                 logAgent.propose(earlierRules.forActiveRules(decision, prepared));
             }
@@ -524,18 +524,18 @@ logAgent.proposeSoon(command);
         return finished;
     }
 
-@Override
-public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
-CompletableFuture<@Nullable Transaction> delivered = new CompletableFuture<>();
-dispatch.tell(() -> dispatcher.awaitConfirms(decided, () -> delivered.complete(decided)));
-run(delivered, () -> coreAgent.watch(decided.gid(), delivered));
-var unused = delivered.whenComplete((transaction, error) -> {
-if (error != null) {
-coreAgent.run(() -> coreAgent.unwatch(decided.gid(), delivered));
-}
-});
-return delivered;
-}
+    @Override
+    public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
+        CompletableFuture<@Nullable Transaction> delivered = new CompletableFuture<>();
+        dispatch.tell(() -> dispatcher.awaitConfirms(decided, () -> delivered.complete(decided)));
+        run(delivered, () -> coreAgent.watch(decided.gid(), delivered));
+        var unused = delivered.whenComplete((transaction, error) -> {
+            if (error != null) {
+                coreAgent.run(() -> coreAgent.unwatch(decided.gid(), delivered));
+            }
+        });
+        return delivered;
+    }
 
     /**
      * Takes a snapshot now. Once it is durable, {@code action} can read the store, on the store's thread, before
@@ -558,7 +558,7 @@ return delivered;
     /** Queries the state. A node that is deposed meanwhile does not answer. */
     private void ask(CompletableFuture<?> answer, Runnable query) {
         // A caller that was told of a delivery must not read an earlier state.
-logAgent.afterDeferred(() -> settle(answer, queries.offer(unlessFailed(answer, query), answer)));
+        logAgent.afterDeferred(() -> settle(answer, queries.offer(unlessFailed(answer, query), answer)));
     }
 
     /** Runs a task on the thread of the core agent. */

@@ -79,8 +79,8 @@ public abstract class ForwardingCoordinator implements Coordinator {
         return next.whenFinished(gid);
     }
 
-@Override
-public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
-return next.whenDelivered(decided);
-}
+    @Override
+    public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
+        return next.whenDelivered(decided);
+    }
 }

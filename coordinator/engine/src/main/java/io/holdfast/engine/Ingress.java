@@ -18,12 +18,12 @@ final class Ingress {
     /** Commands of the engine itself. They are never refused; the number of calls in flight bounds them. */
     private final Queue<Pending> inside = new MpscUnboundedAtomicArrayQueue<>(1_024);
     private final DeferredCommands deferred;
-private @Nullable Pending carriedOver;
+    private @Nullable Pending carriedOver;
     private int lastBatch;
 
     /** @param log provides the size limit of an entry */
     Ingress(EngineOptions options, ReplicatedLog log, DeferredCommands deferred) {
-this.deferred = deferred;
+        this.deferred = deferred;
         this.options = options;
         this.log = log;
         this.outside = new MpscAtomicArrayQueue<>(options.maxWaiting());
@@ -55,7 +55,7 @@ this.deferred = deferred;
     }
 
     /** Whether no command needs an entry now. Called by the agent. */
-boolean isEmpty() {
+    boolean isEmpty() {
         return carriedOver == null && inside.isEmpty() && outside.isEmpty() && deferred.dueInNanos() > 0;
     }
 
@@ -83,8 +83,8 @@ boolean isEmpty() {
     private @Nullable Pending next() {
         Pending next = carriedOver != null ? carriedOver : inside.poll();
         carriedOver = null;
-next = next != null ? next : deferred.poll();
-return next != null ? next : outside.poll();
+        next = next != null ? next : deferred.poll();
+        return next != null ? next : outside.poll();
     }
 
     /**

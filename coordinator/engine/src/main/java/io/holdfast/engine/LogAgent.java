@@ -39,7 +39,7 @@ final class LogAgent implements Agent {
     private final EntryWriter writer = new EntryWriter();
     private final EntryReader reader = new EntryReader();
     private final Ingress ingress;
-private final DeferredCommands deferred;
+    private final DeferredCommands deferred;
     private final SpscAtomicArrayQueue<FromLog> durable = new SpscAtomicArrayQueue<>(MAX_DURABLE);
     private final AtomicInteger durableWaiting = new AtomicInteger();
     private final Wakeup coreWakeup;
@@ -92,7 +92,7 @@ private final DeferredCommands deferred;
         this.storeTight = storeTight;
         this.onFailure = onFailure;
         this.deferred = new DeferredCommands(clock);
-this.ingress = new Ingress(options, log, deferred);
+        this.ingress = new Ingress(options, log, deferred);
         this.logicalClock = new LogicalClock(0, clock.nanos());
     }
 
@@ -180,23 +180,23 @@ this.ingress = new Ingress(options, log, deferred);
     }
 
     /** See {@link DeferredCommands}. Called by the dispatcher. */
-void proposeSoon(Command command) {
-deferred.add(command);
-wakeup.signal();
-}
+    void proposeSoon(Command command) {
+        deferred.add(command);
+        wakeup.signal();
+    }
 
-/** Runs an action once the commands of {@link #proposeSoon} are applied or abandoned. Thread-safe. */
-void afterDeferred(Runnable action) {
-CompletableFuture<?> applied = deferred.expedite();
-if (applied.isDone() || failed) {
-action.run();
-} else {
-var unused = applied.whenComplete((reply, abandoned) -> action.run());
-wakeup.signal();
-}
-}
+    /** Runs an action once the commands of {@link #proposeSoon} are applied or abandoned. Thread-safe. */
+    void afterDeferred(Runnable action) {
+        CompletableFuture<?> applied = deferred.expedite();
+        if (applied.isDone() || failed) {
+            action.run();
+        } else {
+            var unused = applied.whenComplete((reply, abandoned) -> action.run());
+            wakeup.signal();
+        }
+    }
 
-/** The next event for the core; null if there is none. Called by the core agent alone. */
+    /** The next event for the core; null if there is none. Called by the core agent alone. */
     @Nullable
     FromLog takeDurable() {
         FromLog told = durable.poll();
@@ -368,9 +368,9 @@ wakeup.signal();
             return 0;
         }
         // On a busy machine the threads that are about to add commands run first, and share the sync. An idle one loses nothing.
-Thread.yield();
-List<Pending> pending = ingress.drain();
-proposeEntry(pending);
+        Thread.yield();
+        List<Pending> pending = ingress.drain();
+        proposeEntry(pending);
         takeEvents();
         return pending.size() + 1;
     }
@@ -439,9 +439,9 @@ proposeEntry(pending);
         }
         long wakeAt = nextWakeAtMillis;
         if (leadership == 0 || appliedSequence != sequence || wakeAt == Long.MAX_VALUE) {
-return deferred.dueInNanos();
-}
-return Math.min(deferred.dueInNanos(), logicalClock.nanosUntil(wakeAt, clock.nanos()));
+            return deferred.dueInNanos();
+        }
+        return Math.min(deferred.dueInNanos(), logicalClock.nanosUntil(wakeAt, clock.nanos()));
     }
 
     /** Another part has failed: accepts nothing more. The agent's thread answers the waiting callers. Thread-safe. */

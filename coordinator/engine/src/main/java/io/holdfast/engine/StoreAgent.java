@@ -25,7 +25,7 @@ final class StoreAgent implements Agent {
     /** Finished transactions removed in one turn: other messages wait meanwhile. */
     private static final int EXPIRE_AT_ONCE = 4_096;
     private static final int MAX_PER_POLL = 64;
-private static final int ARCHIVE_AT_ONCE = 256;
+    private static final int ARCHIVE_AT_ONCE = 256;
 
     private final Store store;
     private final PayloadStore bodies;
@@ -123,7 +123,7 @@ private static final int ARCHIVE_AT_ONCE = 256;
     /** Archives finished transactions, in their order. Called by the core agent. */
     void archive(List<Finished> finished) {
         int waiting = backlog.addAndGet(finished.size());
-inbox.add(new Message(to -> {
+        inbox.add(new Message(to -> {
             // Adds the payloads that an earlier snapshot has stored, before the next one drops them.
             to.archive(PayloadsAtEnd.added(finished, (gid, index) -> to.body(gid, index, PayloadKind.PAYLOAD)));
             finished.forEach(audit::add);
@@ -131,12 +131,12 @@ inbox.add(new Message(to -> {
             backlog.addAndGet(-finished.size());
             if (wasBehind && !isBehind()) {
                 coreWakeup.signal();
-}
-}, Message.NO_LISTENER));
-// The next query, snapshot or housekeeping archives them first.
-if (waiting >= Math.min(ARCHIVE_AT_ONCE, options.maxBacklog())) {
-wakeup.signal();
-}
+            }
+        }, Message.NO_LISTENER));
+        // The next query, snapshot or housekeeping archives them first.
+        if (waiting >= Math.min(ARCHIVE_AT_ONCE, options.maxBacklog())) {
+            wakeup.signal();
+        }
     }
 
     /** Stores a snapshot with its payloads from the heap. Called by the core agent, one at a time. */
@@ -209,8 +209,6 @@ wakeup.signal();
         }, why -> answer.completeExceptionally(new Coordinator.EngineUnavailable(why))));
         return answer;
     }
-
-    
 
     private void tell(Message message) {
         inbox.add(message);

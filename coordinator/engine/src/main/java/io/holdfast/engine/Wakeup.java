@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 public final class Wakeup {
 
     /** A thread that may do the work of a sleeping agent itself. */
-public interface Substitute {
+    public interface Substitute {
 
-/** If it returns true, this thread will either do that work or call {@link Wakeup#unpark}. */
-boolean takesOver(Wakeup sleeping);
-}
+        /** If it returns true, this thread will either do that work or call {@link Wakeup#unpark}. */
+        boolean takesOver(Wakeup sleeping);
+    }
 
-private volatile boolean asleep;
+    private volatile boolean asleep;
     private volatile @Nullable Thread sleeper;
 
     /** Wakes the sleeper, if there is one. Any thread. */
@@ -27,15 +27,15 @@ private volatile boolean asleep;
         // which a later read may overtake; each thread would then rely on the other one.
         VarHandle.fullFence();
         if (asleep && !(Thread.currentThread() instanceof Substitute substitute && substitute.takesOver(this))) {
-unpark();
-}
-}
+            unpark();
+        }
+    }
 
-/** As {@link #signal}, without a {@link Substitute}. */
-public void unpark() {
-asleep = false;
-LockSupport.unpark(sleeper);
-}
+    /** As {@link #signal}, without a {@link Substitute}. */
+    public void unpark() {
+        asleep = false;
+        LockSupport.unpark(sleeper);
+    }
 
     /**
      * Sleeps until a signal, at most as long as {@code idleNanos} says; may return early. For one thread only.

@@ -81,33 +81,34 @@ class EngineTest {
     }
 
     @Test
-void aDeliveryIsReportedWithoutAWriteAndQueriesStillSeeIt() throws StorageException {
-Rig rig = new Rig();
-rig.begin("g", TCC, branch("a"), branch("b"));
-CompletableFuture<?> delivered = confirmAndAwaitDelivery(rig);
+    void aDeliveryIsReportedWithoutAWriteAndQueriesStillSeeIt() throws StorageException {
+        Rig rig = new Rig();
+        rig.begin("g", TCC, branch("a"), branch("b"));
+        CompletableFuture<?> delivered = confirmAndAwaitDelivery(rig);
 
-assertThat(delivered).isCompleted();
-assertThat(Objects.requireNonNull(rig.engine.core().find("g")).state()).isEqualTo(State.CONFIRMING);
-assertThat(stateOf(rig, "g")).isEqualTo(State.CONFIRMED);
-}
+        assertThat(delivered).isCompleted();
+        assertThat(Objects.requireNonNull(rig.engine.core().find("g")).state()).isEqualTo(State.CONFIRMING);
+        assertThat(stateOf(rig, "g")).isEqualTo(State.CONFIRMED);
+    }
 
-@Test
-void aFailingConfirmIsNoDelivery() throws StorageException {
-Rig rig = new Rig();
-rig.script = call -> call.branchId().equals("b") ? new Result.Failure("no") : OK;
-rig.begin("g", TCC, branch("a"), branch("b"));
+    @Test
+    void aFailingConfirmIsNoDelivery() throws StorageException {
+        Rig rig = new Rig();
+        rig.script = call -> call.branchId().equals("b") ? new Result.Failure("no") : OK;
+        rig.begin("g", TCC, branch("a"), branch("b"));
 
-assertThat(confirmAndAwaitDelivery(rig)).isNotDone();
-assertThat(rig.made()).contains("a confirm", "b confirm");
-}
+        assertThat(confirmAndAwaitDelivery(rig)).isNotDone();
+        assertThat(rig.made()).contains("a confirm", "b confirm");
+    }
 
-private static CompletableFuture<?> confirmAndAwaitDelivery(Rig rig) {
-CompletableFuture<?> delivered = rig.engine.submit(decision("g", CONFIRM)).thenCompose(reply -> rig.engine.whenDelivered(((Reply.Done) reply).transaction()));
-rig.settle();
-return delivered;
-}
+    private static CompletableFuture<?> confirmAndAwaitDelivery(Rig rig) {
+        CompletableFuture<?> delivered = rig.engine.submit(decision("g", CONFIRM))
+                .thenCompose(reply -> rig.engine.whenDelivered(((Reply.Done) reply).transaction()));
+        rig.settle();
+        return delivered;
+    }
 
-@Test
+    @Test
     void aCancelIsCalledWithThePayloads() throws StorageException {
         Rig rig = new Rig();
         rig.begin("g", TCC, branch("a"));

@@ -49,16 +49,17 @@ class SingleWriteIT {
     static void createTables() throws SQLException {
         try (Connection connection = DATABASE.open()) {
             Variant.execute(connection, JdbcFence.on(Dialect.POSTGRESQL, TABLE).createTableSql().get(0));
-            Variant.execute(connection, """
-                    create table row_writes (id serial, gid text, state text, setting text);
-                    create table sales (id serial, gid text, code text unique initially deferred);
-                    create function record_write() returns trigger as $$ begin
-                      insert into row_writes values (default, new.gid, new.state, current_setting('synchronous_commit'));
-                      return null;
-                    end $$ language plpgsql;
-                    create constraint trigger at_commit after insert or update on watched_fence
-                      initially deferred for each row execute function record_write();
-                    create function relax() returns void as 'set local synchronous_commit = off' language sql""");
+            Variant.execute(connection,
+                    """
+                            create table row_writes (id serial, gid text, state text, setting text);
+                            create table sales (id serial, gid text, code text unique initially deferred);
+                            create function record_write() returns trigger as $$ begin
+                              insert into row_writes values (default, new.gid, new.state, current_setting('synchronous_commit'));
+                              return null;
+                            end $$ language plpgsql;
+                            create constraint trigger at_commit after insert or update on watched_fence
+                              initially deferred for each row execute function record_write();
+                            create function relax() returns void as 'set local synchronous_commit = off' language sql""");
         }
     }
 
@@ -94,7 +95,8 @@ class SingleWriteIT {
     private List<String> committed(String column, String table) throws SQLException {
         try (Connection connection = pool.getConnection();
                 ResultSet rows = connection.createStatement()
-                        .executeQuery("select " + column + " from " + table + " where gid = '" + gid + "' order by id")) {
+                        .executeQuery(
+                                "select " + column + " from " + table + " where gid = '" + gid + "' order by id")) {
             List<String> values = new ArrayList<>();
             while (rows.next()) {
                 values.add(rows.getString(1));

@@ -102,7 +102,8 @@ class BatchedConfirmsIT {
     void onMariaDb() throws Exception {
         MariaDbServer.require();
         try (MariaDbServer server = MariaDbServer.start()) {
-            verify(server.url("shop"), batches -> batches.expect(2, inSecond(() -> batches.jdbc.execute("set @n = 1"))));
+            verify(server.url("shop"),
+                    batches -> batches.expect(2, inSecond(() -> batches.jdbc.execute("set @n = 1"))));
         }
     }
 
@@ -207,7 +208,8 @@ class BatchedConfirmsIT {
     }
 
     private static BranchRequest request(String gid, String item, Operation operation) {
-        return new BranchRequest(gid, "stock.1", operation, "branch:stock", Payloads.write(item), Duration.ofSeconds(30));
+        return new BranchRequest(gid, "stock.1", operation, "branch:stock", Payloads.write(item),
+                Duration.ofSeconds(30));
     }
 
     private record Batches(JdbcTemplate jdbc, Participant stock) {

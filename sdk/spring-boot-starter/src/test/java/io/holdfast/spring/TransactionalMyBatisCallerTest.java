@@ -1,15 +1,15 @@
 package io.holdfast.spring;
 
-import org.apache.ibatis.executor.BatchResult;
-import org.apache.ibatis.annotations.Flush;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import java.util.List;
 import javax.sql.DataSource;
+import org.apache.ibatis.annotations.Flush;
 import org.apache.ibatis.annotations.Insert;
 import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.executor.BatchResult;
 import org.apache.ibatis.mapping.Environment;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.ExecutorType;
@@ -30,8 +30,8 @@ class TransactionalMyBatisCallerTest {
         @Select("select count(*) from orders")
         int count();
 
-@Flush
-List<BatchResult> flush();
+        @Flush
+        List<BatchResult> flush();
     }
 
     @Test
@@ -70,12 +70,13 @@ List<BatchResult> flush();
                             .containsExactly(0);
                     assertThat(Banks.account(database)).startsWith("70/");
 
-shop.order(() -> {
-batch.save(2);
-money.hold(1);
-assertThat(batch.flush()).singleElement().satisfies(result -> assertThat(result.getUpdateCounts()).containsExactly(1));
-assertThat(batch.flush()).isEmpty();
-});
+                    shop.order(() -> {
+                        batch.save(2);
+                        money.hold(1);
+                        assertThat(batch.flush()).singleElement()
+                                .satisfies(result -> assertThat(result.getUpdateCounts()).containsExactly(1));
+                        assertThat(batch.flush()).isEmpty();
+                    });
                 });
     }
 }

@@ -21,18 +21,19 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine;
 
 /** {@code holdfast bench}: measures this machine, and compares each figure with a floor from the same run. */
 @Command(name = "bench", description = "Runs benchmarks and compares each result with a baseline measured in the same run.", mixinStandardHelpOptions = true, sortOptions = false, subcommands = SoakCommand.class)
 public final class BenchCommand implements Callable<Integer> {
 
-    private static final List<Benchmark> USUAL = List.of(new OrdersBench(), new OrderVariantsBench(), new CommandsBench(), new GroupBench(),
+    private static final List<Benchmark> USUAL = List.of(new OrdersBench(), new OrderVariantsBench(),
+            new CommandsBench(), new GroupBench(),
             new SagaBench(), new SlowParticipantBench(10), new DtmSagaBench(DtmSagaBench.CALLERS),
             new TccBench(), new PlatformBench(), new ConsoleBench(), new CallsBench(),
             new RandomIdsBench(), new RestartBench(RestartBench.TURNS, true), new HeapBench(), new TimerBench(),
@@ -104,8 +105,8 @@ public final class BenchCommand implements Callable<Integer> {
             describe(workplace, out);
             for (Benchmark benchmark : chosen) {
                 try {
-                results.addAll(benchmark.run(new Run(workplace, serverMain, seconds, transactions, archived,
-                        beside, progress(benchmark.name(), out))));
+                    results.addAll(benchmark.run(new Run(workplace, serverMain, seconds, transactions, archived,
+                            beside, progress(benchmark.name(), out))));
                 } catch (MissingProgramException e) {
                     if (!only.isEmpty()) {
                         throw e;

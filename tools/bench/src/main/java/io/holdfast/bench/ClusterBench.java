@@ -57,11 +57,13 @@ final class ClusterBench implements Benchmark {
             RemoteOrders.Round round = orders.closedLoop(callers, 2 * run.seconds());
             Map<String, ProcessUsage> used = ProcessUsage.of(pids);
             if (round.useful() == 0 || !roles.equals(nodes.pids())) {
-                throw new IOException("the leader changed or no order succeeded: repeat the benchmark on an idle machine");
+                throw new IOException(
+                        "the leader changed or no order succeeded: repeat the benchmark on an idle machine");
             }
             used.replaceAll((process, after) -> after.since(Objects.requireNonNull(before.get(process))));
             if (used.values().stream().anyMatch(usage -> usage.sentBytes() < 0 || usage.receivedBytes() < 0)) {
-                throw new IOException("a connection closed and its traffic is unknown: repeat the benchmark on an idle machine");
+                throw new IOException(
+                        "a connection closed and its traffic is unknown: repeat the benchmark on an idle machine");
             }
             BenchResult row = row(round, used, conditions.ended());
             for (Map.Entry<String, Long> node : roles.entrySet()) {
@@ -78,7 +80,8 @@ final class ClusterBench implements Benchmark {
         BenchResult row = BenchResult.ofFigures(name(),
                 new Figure(callers * 1_000.0 / (2 * SlowService.CALL_MILLIS), "/s",
                         "calculated: the callers wait only for one Try and one Confirm"),
-                new Figure(round.usefulPerSecond(), "/s", "orders on three nodes, callers: " + callers), null, conditions)
+                new Figure(round.usefulPerSecond(), "/s", "orders on three nodes, callers: " + callers), null,
+                conditions)
                 .with("p50_us", round.measured().p50Micros()).with("p99_us", round.measured().p99Micros())
                 .with("cpu_us", used.values().stream().mapToLong(ProcessUsage::cpuNanos).sum() / 1e3 / orders)
                 .with("orders", round.useful()).with("late_or_failed", round.others());

@@ -33,7 +33,8 @@ final class OrderVariantsBench implements Benchmark {
         try (OrderDatabase database = OrderDatabase.postgres(run.workplace());
                 ServerJvm server = run.server(data).awaitListening();
                 OrderJvm application = run.orderApplication()) {
-            BenchResult warm = rounds.compare("orders-local", application.connect(Role.LOCAL, database, server), OrderLoad.SPREAD);
+            BenchResult warm = rounds.compare("orders-local", application.connect(Role.LOCAL, database, server),
+                    OrderLoad.SPREAD);
             List<BenchResult> rows = new ArrayList<>(List.of(warm));
             application.disconnect();
             try (OrderJvm second = run.orderApplication()) {
@@ -50,7 +51,8 @@ final class OrderVariantsBench implements Benchmark {
             }
             // Last, because a second JDBC driver changes the application's compiled code.
             try (OrderDatabase mariaDb = OrderDatabase.mariaDb(run.workplace())) {
-                rows.add(rounds.compare("orders-mariadb", application.connect(Role.LOCAL, mariaDb, server), OrderLoad.SPREAD));
+                rows.add(rounds.compare("orders-mariadb", application.connect(Role.LOCAL, mariaDb, server),
+                        OrderLoad.SPREAD));
                 application.disconnect();
             } catch (MissingProgramException e) {
                 run.progress().say("skipped orders-mariadb, because " + e.getMessage());
@@ -61,7 +63,8 @@ final class OrderVariantsBench implements Benchmark {
         }
     }
 
-    private Round onNewServer(Run run, OrderRounds rounds, OrderJvm application, OrderDatabase database) throws Exception {
+    private Round onNewServer(Run run, OrderRounds rounds, OrderJvm application, OrderDatabase database)
+            throws Exception {
         Path data = run.workplace().newDirectory(name());
         try (ServerJvm server = run.server(data).awaitListening()) {
             Round early = rounds.early(application.connect(Role.LOCAL, database, server));

@@ -58,16 +58,20 @@ final class OrdersBench implements Benchmark {
 
             BenchResult started = OrderRounds.earlyRow("orders-new", "a new server and a new client", early, spread)
                     .withGoal(ratio -> Goal.ratioAtLeast(MIN_EARLY_RATIO, ratio));
-            return List.of(spread, spreadBatched, hot, hotUnbatched, single, started, memory(server, idleMebibytes, hot.conditions()));
+            return List.of(spread, spreadBatched, hot, hotUnbatched, single, started,
+                    memory(server, idleMebibytes, hot.conditions()));
         } finally {
             run.workplace().discard(data);
         }
     }
 
-    private static BenchResult memory(ServerJvm server, double idleMebibytes, Conditions conditions) throws IOException {
+    private static BenchResult memory(ServerJvm server, double idleMebibytes, Conditions conditions)
+            throws IOException {
         double peak = ProcessUsage.peakResidentMebibytes(server.pid());
-        return BenchResult.ofFigures("orders-memory", new Figure(idleMebibytes, "MiB", "the server's peak RSS before the first order"),
-                new Figure(peak, "MiB", "the server's peak RSS after all rows"), Goal.under("RSS", MAX_RESIDENT_MEBIBYTES, "MiB", peak),
+        return BenchResult.ofFigures("orders-memory",
+                new Figure(idleMebibytes, "MiB", "the server's peak RSS before the first order"),
+                new Figure(peak, "MiB", "the server's peak RSS after all rows"),
+                Goal.under("RSS", MAX_RESIDENT_MEBIBYTES, "MiB", peak),
                 conditions);
     }
 }

@@ -55,9 +55,11 @@ final class OverloadBench implements Benchmark {
                 if (seconds % Math.ceilDiv(run.seconds(), SAMPLES) == 0 || seconds == run.seconds()) {
                     Sample sample = sample(samples, seconds, load.count(Result.USEFUL), server);
                     samples.add(sample);
-                    run.progress().say(String.format(Locale.ROOT, "%d s: %,d/s, %d MiB; in all %,d refused, %,d late or failed",
-                            seconds, sample.perSecond, sample.residentMib, load.count(Result.REFUSED),
-                            load.count(Result.FAILED)));
+                    run.progress()
+                            .say(String.format(Locale.ROOT,
+                                    "%d s: %,d/s, %d MiB; in all %,d refused, %,d late or failed",
+                                    seconds, sample.perSecond, sample.residentMib, load.count(Result.REFUSED),
+                                    load.count(Result.FAILED)));
                 }
             });
             return List.of(row(peak, load, samples, conditions.ended()));
@@ -70,7 +72,8 @@ final class OverloadBench implements Benchmark {
         double peak = 0;
         for (int round = 0; round < PEAK_ROUNDS; round++) {
             peak = Math.max(peak, orders
-                    .closedLoop(CALLERS_PER_SLOT * slots, Math.min(MAX_ROUND_SECONDS, run.seconds())).usefulPerSecond());
+                    .closedLoop(CALLERS_PER_SLOT * slots, Math.min(MAX_ROUND_SECONDS, run.seconds()))
+                    .usefulPerSecond());
             run.progress().say(String.format(Locale.ROOT, "peak so far: %,.0f/s", peak));
         }
         if (peak == 0) {
@@ -88,11 +91,13 @@ final class OverloadBench implements Benchmark {
 
     private BenchResult row(double peak, OpenLoop load, List<Sample> samples, Conditions conditions) {
         double useful = (double) samples.getLast().useful / samples.getLast().seconds;
-        return BenchResult.ofFigures(name(), new Figure(peak, "/s", "peak in a closed loop, slots per participant: " + slots),
-                new Figure(useful, "/s", "completed orders while twice the peak is offered"),
-                // Without a refusal, the peak was underestimated and the run proves nothing.
-                new Goal("ratio at least " + LEAST_RATIO + ", excess refused",
-                        useful / peak >= LEAST_RATIO && load.count(Result.REFUSED) > 0), conditions)
+        return BenchResult
+                .ofFigures(name(), new Figure(peak, "/s", "peak in a closed loop, slots per participant: " + slots),
+                        new Figure(useful, "/s", "completed orders while twice the peak is offered"),
+                        // Without a refusal, the peak was underestimated and the run proves nothing.
+                        new Goal("ratio at least " + LEAST_RATIO + ", excess refused",
+                                useful / peak >= LEAST_RATIO && load.count(Result.REFUSED) > 0),
+                        conditions)
                 .with("p50_us", load.percentileMicros(Result.USEFUL, 50))
                 .with("p99_us", load.percentileMicros(Result.USEFUL, 99))
                 .with("refused", load.count(Result.REFUSED))

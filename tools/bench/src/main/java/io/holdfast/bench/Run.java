@@ -41,7 +41,8 @@ record Run(Workplace workplace, String serverMain, int seconds, int transactions
     }
 
     OrderJvm orderApplication() throws IOException {
-        return new OrderJvm(ChildJvm.startApplication(workplace, ChildMain.class.getName(), List.of(ChildMain.ORDERS), progress));
+        return new OrderJvm(
+                ChildJvm.startApplication(workplace, ChildMain.class.getName(), List.of(ChildMain.ORDERS), progress));
     }
 
     /** Starts a server without waiting for it. */

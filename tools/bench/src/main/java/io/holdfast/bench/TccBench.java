@@ -116,8 +116,6 @@ final class TccBench implements Benchmark {
         }
     }
 
-    
-
     private record IdleStock() implements Stock {
         @Override
         public void reserve(String item) {

@@ -30,7 +30,8 @@ final class ThreeNodes implements AutoCloseable {
         }
         List<Integer> ports = List.copyOf(distinct);
         String members = IntStream.range(0, NODES)
-                .mapToObj(i -> "    - n" + i + " 127.0.0.1:" + ports.get(NODES + i) + " http://127.0.0.1:" + ports.get(i))
+                .mapToObj(
+                        i -> "    - n" + i + " 127.0.0.1:" + ports.get(NODES + i) + " http://127.0.0.1:" + ports.get(i))
                 .collect(Collectors.joining("\n"));
         for (int i = 0; i < NODES; i++) {
             nodes.add(ServerJvm.start(run.workplace(), new ServerJvm.Start(run.serverMain(), directory.resolve("n" + i),
@@ -52,7 +53,8 @@ final class ThreeNodes implements AutoCloseable {
         for (ServerJvm node : nodes) {
             try (DtmWire wire = new DtmWire(node.address())) {
                 JsonNode view = JSON.readTree(wire.cluster());
-                pids.put(view.path("leader").equals(view.path("node")) ? "leader" : "follower" + ++followers, node.pid());
+                pids.put(view.path("leader").equals(view.path("node")) ? "leader" : "follower" + ++followers,
+                        node.pid());
             }
         }
         return pids;

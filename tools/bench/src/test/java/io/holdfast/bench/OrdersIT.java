@@ -1,5 +1,7 @@
 package io.holdfast.bench;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.holdfast.bench.measure.BenchResult;
 import io.holdfast.bench.orders.InstalledPrograms;
 import io.holdfast.bench.process.Workplace;
@@ -11,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs the order benchmarks too briefly for meaningful results. */
 @Tag("extended")
@@ -22,7 +23,8 @@ class OrdersIT {
 
     @Test
     void ordersReportsEveryRow() throws Exception {
-        assertThat(run(new OrdersBench())).extracting(BenchResult::name).containsExactly("orders-32", "orders-32-batched", "orders-hot",
+        assertThat(run(new OrdersBench())).extracting(BenchResult::name).containsExactly("orders-32",
+                "orders-32-batched", "orders-hot",
                 "orders-hot-unbatched", "orders-1", "orders-new", "orders-memory");
     }
 
@@ -30,7 +32,8 @@ class OrdersIT {
     @Tag("nightly")
     void variantsReportEveryRow() throws Exception {
         InstalledPrograms.assume(MariaDbServer.programs());
-        assertThat(run(new OrderVariantsBench())).extracting(BenchResult::name).containsExactly("orders-local", "orders-new-client",
+        assertThat(run(new OrderVariantsBench())).extracting(BenchResult::name).containsExactly("orders-local",
+                "orders-new-client",
                 "orders-new-server", "orders-remote", "orders-joined", "orders-mariadb");
     }
 
@@ -38,7 +41,8 @@ class OrdersIT {
         InstalledPrograms.assume(PostgresServer.programs());
         List<ProcessHandle> before = ProcessHandle.current().children().toList();
         try (Workplace workplace = Workplace.create(directory)) {
-            List<BenchResult> rows = benchmark.run(new Run(workplace, PackagedServer.class.getName(), 0, 0, 0, null, System.out::println));
+            List<BenchResult> rows = benchmark
+                    .run(new Run(workplace, PackagedServer.class.getName(), 0, 0, 0, null, System.out::println));
             assertThat(rows).allSatisfy(row -> assertThat(row.ratio()).as(row.name()).isFinite().isNotNegative());
             for (String key : List.of("application_cpu_us", "server_cpu_us", "database_cpu_us", "jit_share")) {
                 assertThat((Double) rows.getFirst().details().get(key)).as(key).isPositive();

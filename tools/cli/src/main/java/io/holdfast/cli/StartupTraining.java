@@ -1,8 +1,8 @@
 package io.holdfast.cli;
 
-import java.io.File;
 import com.sun.net.httpserver.HttpServer;
 import io.holdfast.cli.cluster.NodeFiles;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -93,7 +93,7 @@ final class StartupTraining {
             transactions(url, life);
             if (life.equals("second")) {
                 load(url);
-loadOfJavaClients(url);
+                loadOfJavaClients(url);
             }
             stop(server);
         }
@@ -120,25 +120,27 @@ loadOfJavaClients(url);
     }
 
     /** The client library is in lib/tools, which an installation may omit. */
-private void loadOfJavaClients(String url) throws IOException, InterruptedException {
-String classPath = System.getProperty("java.class.path");
-Path tools = Path.of(classPath.split(File.pathSeparator, -1)[0]).resolveSibling("tools");
-if (!load.isPositive() || !Files.isDirectory(tools)) {
-return;
-}
-Process clients = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-"-XX:+UseSerialGC", "-cp", classPath + File.pathSeparator + tools.resolve("*"), "io.holdfast.bench.ClientTraining", url,
-Long.toString(load.toMillis())).inheritIO().start();
-try {
-if (!clients.waitFor(LIMIT.plus(load)) || clients.exitValue() != 0) {
-throw new IllegalStateException("the load of Java clients failed");
-}
-} finally {
-clients.destroyForcibly();
-}
-}
+    private void loadOfJavaClients(String url) throws IOException, InterruptedException {
+        String classPath = System.getProperty("java.class.path");
+        Path tools = Path.of(classPath.split(File.pathSeparator, -1)[0]).resolveSibling("tools");
+        if (!load.isPositive() || !Files.isDirectory(tools)) {
+            return;
+        }
+        Process clients = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC", "-cp", classPath + File.pathSeparator + tools.resolve("*"),
+                "io.holdfast.bench.ClientTraining", url,
+                Long.toString(load.toMillis())).inheritIO().start();
+        try {
+            if (!clients.waitFor(LIMIT.plus(load)) || clients.exitValue() != 0) {
+                throw new IllegalStateException("the load of Java clients failed");
+            }
+        } finally {
+            clients.destroyForcibly();
+        }
+    }
 
-private void saga(String url, String gid) throws IOException, InterruptedException {
+    private void saga(String url, String gid) throws IOException, InterruptedException {
         String step = "{\"action\":\"" + participant + "/action\",\"compensate\":\"" + participant + "/compensate\"}";
         post(url + "/api/dtmsvr/submit", "{\"gid\":\"" + gid + "\",\"trans_type\":\"saga\",\"wait_result\":true,"
                 + "\"steps\":[" + step + "," + step + "],\"payloads\":[\"{}\",\"{}\"]}");

@@ -57,7 +57,8 @@ public final class PostgresServer {
         List<String> all = new ArrayList<>(List.of("-D", data.toString()));
         all.addAll(List.of(options));
         SiteProcess.start(site, SERVER, command(SERVER, all)).awaitAnswer(() -> {
-            if (Files.readAllLines(data.resolve("postmaster.pid")).stream().noneMatch(line -> line.startsWith("ready"))) {
+            if (Files.readAllLines(data.resolve("postmaster.pid")).stream()
+                    .noneMatch(line -> line.startsWith("ready"))) {
                 throw new IOException("it does not accept connections yet");
             }
         });

@@ -1,7 +1,7 @@
 package io.holdfast.simulator;
 
-import io.holdfast.api.Operation;
 import io.holdfast.api.Decision;
+import io.holdfast.api.Operation;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Command;
 import io.holdfast.core.Payload;
@@ -43,10 +43,11 @@ final class Requests {
             Consumer<Reply> recorded = recorder.sent(command);
             answered(node.engine.submit(command), reply -> {
                 recorded.accept(reply);
-if (reply instanceof Reply.Done done && (command instanceof Command.Decide || command instanceof Command.Resolve)
-&& done.transaction().gid().hashCode() % 2 == 0) {
-answered(node.engine.whenDelivered(done.transaction()), this::checkDelivery);
-}
+                if (reply instanceof Reply.Done done
+                        && (command instanceof Command.Decide || command instanceof Command.Resolve)
+                        && done.transaction().gid().hashCode() % 2 == 0) {
+                    answered(node.engine.whenDelivered(done.transaction()), this::checkDelivery);
+                }
                 answer.accept(() -> then.accept(reply));
             });
         });
@@ -70,15 +71,17 @@ answered(node.engine.whenDelivered(done.transaction()), this::checkDelivery);
     }
 
     private void checkDelivery(@Nullable Transaction told) {
-if (told != null && !told.state().isFinished()) {
-for (Branch branch : told.branches()) {
-Violation.unless(branch.progress(Operation.CONFIRM) == Branch.Progress.DONE || world.participants.hasConfirmed(told.gid(), branch.branchId()),
-"G6 %s is reported as delivered before the Confirm of %s", told.gid(), branch.branchId());
-}
-}
-}
+        if (told != null && !told.state().isFinished()) {
+            for (Branch branch : told.branches()) {
+                Violation.unless(
+                        branch.progress(Operation.CONFIRM) == Branch.Progress.DONE
+                                || world.participants.hasConfirmed(told.gid(), branch.branchId()),
+                        "G6 %s is reported as delivered before the Confirm of %s", told.gid(), branch.branchId());
+            }
+        }
+    }
 
-/** A resumed workflow replays these payloads as the results of its steps. */
+    /** A resumed workflow replays these payloads as the results of its steps. */
     private static void checkPayloads(TransactionView view) {
         List<Branch> branches = view.transaction().branches();
         for (int i = 0; i < branches.size(); i++) {

@@ -1,8 +1,5 @@
 package io.holdfast.simulator;
 
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.core.Branch;
@@ -10,8 +7,11 @@ import io.holdfast.core.Callback;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -36,7 +36,7 @@ final class SimParticipants {
     private final Map<String, Participant> participants = new TreeMap<>();
     private final Door door = new Door();
     private long calls;
-private final Set<List<String>> confirmed = new HashSet<>();
+    private final Set<List<String>> confirmed = new HashSet<>();
 
     /** All branches with the same id belong to the same participant. */
     private static final class Participant {
@@ -58,10 +58,10 @@ private final Set<List<String>> confirmed = new HashSet<>();
     }
 
     boolean hasConfirmed(String gid, String branchId) {
-return confirmed.contains(List.of(gid, branchId));
-}
+        return confirmed.contains(List.of(gid, branchId));
+    }
 
-long calls() {
+    long calls() {
         return calls;
     }
 
@@ -210,9 +210,9 @@ long calls() {
         Participants.Result result = SimOwner.CALLBACK_IDS.contains(branchId)
                 ? Objects.requireNonNull(truth.owner(gid)).callback()
                 : branch(gid, branchId).deliver(operation);
-if (operation == Operation.CONFIRM && result instanceof Participants.Result.Success) {
-confirmed.add(List.of(gid, branchId));
-}
+        if (operation == Operation.CONFIRM && result instanceof Participants.Result.Success) {
+            confirmed.add(List.of(gid, branchId));
+        }
         say(gid, branchId, operation, result);
         if (faults.strikes(Fault.LOST_REPLY)) {
             answer.accept(

@@ -46,10 +46,10 @@ public final class Dispatcher {
         /** Logs an answer or a diagnosis. Never refused: calls in flight are bounded. */
         void propose(Command command);
 
-/** As {@link #propose}, for a response that nothing waits for. It may share a later write. */
-default void proposeSoon(Command command) {
-propose(command);
-}
+        /** As {@link #propose}, for a response that nothing waits for. It may share a later write. */
+        default void proposeSoon(Command command) {
+            propose(command);
+        }
 
         /** Logs the decision that a callback has returned. */
         void resolve(Transaction prepared, Command.Resolve decision);
@@ -137,11 +137,11 @@ propose(command);
     }
 
     /** See {@link ConfirmWait#attach}. */
-public void awaitConfirms(Transaction decided, Runnable delivered) {
-ConfirmWait.attach(decided, byGid.getOrDefault(decided.gid(), List.of()), delivered);
-}
+    public void awaitConfirms(Transaction decided, Runnable delivered) {
+        ConfirmWait.attach(decided, byGid.getOrDefault(decided.gid(), List.of()), delivered);
+    }
 
-private Task newTask(Obligation obligation) {
+    private Task newTask(Obligation obligation) {
         String url = obligation.url();
         Target target = targets.computeIfAbsent(targetName(obligation.transaction(), url),
                 name -> limited(idleTargets.resume(new Target(name, url, options), clock.nanos())));
@@ -650,16 +650,19 @@ private Task newTask(Obligation obligation) {
     private void answer(Task task, boolean success, boolean alreadyDone, String detail) {
         task.phase = Task.Phase.ANSWERED;
         activeTargets.completed(task, clock.nanos());
-        Command answered = new Command.Answered(task.gid(), task.branchIndex, task.operation, success, alreadyDone, detail,
-storesSummaries() ? new CallSummary(task.attempts, task.firstStartedWallMillis, task.tookMillis) : null);
-if (task.confirmWait != null) {
-outbox.proposeSoon(answered);
-task.confirmWait.confirmed();
-} else if (success && task.endsUnawaitedSaga()) {
-outbox.proposeSoon(answered);
-} else {
-outbox.propose(answered);
-}
+        Command answered = new Command.Answered(task.gid(), task.branchIndex, task.operation, success, alreadyDone,
+                detail,
+                storesSummaries()
+                        ? new CallSummary(task.attempts, task.firstStartedWallMillis, task.tookMillis)
+                        : null);
+        if (task.confirmWait != null) {
+            outbox.proposeSoon(answered);
+            task.confirmWait.confirmed();
+        } else if (success && task.endsUnawaitedSaga()) {
+            outbox.proposeSoon(answered);
+        } else {
+            outbox.propose(answered);
+        }
     }
 
     private void logPlannedWait(List<Task> tasks) {

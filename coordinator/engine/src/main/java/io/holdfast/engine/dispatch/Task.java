@@ -1,12 +1,12 @@
 package io.holdfast.engine.dispatch;
 
-import org.jspecify.annotations.Nullable;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Callback;
 import io.holdfast.core.Outcome.Obligation;
 import io.holdfast.core.Transaction;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** One owed call and its attempts so far. Owned by the dispatcher. */
 final class Task {
@@ -62,8 +62,9 @@ final class Task {
     boolean fresh = true;
     /** Whether the call under way is the probe of an open breaker. */
     boolean probe;
-/** Null unless the caller waits for this Confirm. */
-@Nullable ConfirmWait confirmWait;
+    /** Null unless the caller waits for this Confirm. */
+    @Nullable
+    ConfirmWait confirmWait;
 
     Task(Obligation obligation, Endpoint endpoint) {
         this.transaction = obligation.transaction();
@@ -88,12 +89,13 @@ final class Task {
     }
 
     /** Whether it is the last action of a Saga whose submitter does not wait for the result. */
-boolean endsUnawaitedSaga() {
-return operation == Operation.ACTION && branchIndex == transaction.branches().size() - 1 && !transaction.terms().order().concurrent()
-&& transaction.terms().attributes().isOfDtm() && !transaction.terms().attributes().waitResult();
-}
+    boolean endsUnawaitedSaga() {
+        return operation == Operation.ACTION && branchIndex == transaction.branches().size() - 1
+                && !transaction.terms().order().concurrent()
+                && transaction.terms().attributes().isOfDtm() && !transaction.terms().attributes().waitResult();
+    }
 
-boolean isCallback() {
+    boolean isCallback() {
         return branchIndex == Obligation.OWNER;
     }
 

@@ -32,16 +32,14 @@ public final class EngineThreads implements AutoCloseable {
         List<Agent> agents = engine.agents();
         this.ended = new CountDownLatch(agents.size());
         for (Agent agent : agents.reversed()) {
-threads.addFirst(new AgentThread(agent, threads, () -> stopping, bug -> {
-if (toldOfBug.compareAndSet(false, true)) {
-onBug.accept(bug);
-}
-}, ended));
-}
-threads.forEach(Thread::start);
+            threads.addFirst(new AgentThread(agent, threads, () -> stopping, bug -> {
+                if (toldOfBug.compareAndSet(false, true)) {
+                    onBug.accept(bug);
+                }
+            }, ended));
+        }
+        threads.forEach(Thread::start);
     }
-
-    
 
     /**
      * Stops the threads, then the engine.

@@ -45,10 +45,10 @@ final class RedactingCoordinator extends ForwardingCoordinator {
         return redacted;
     }
 
-@Override
-public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
-return whenFinished(decided.gid());
-}
+    @Override
+    public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
+        return whenFinished(decided.gid());
+    }
 
     @Override
     public CompletableFuture<Page> list(ListQuery query) {

@@ -1,6 +1,5 @@
 package io.holdfast.server.api;
 
-import java.util.function.Supplier;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Reply;
@@ -16,6 +15,7 @@ import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.participant.AddressRejected;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,43 +51,48 @@ public final class NativeApi {
 
     /** Completes with the final state; at the time limit, or when the server stops, with the present state. */
     public CompletableFuture<Transaction> waitForEnd(Coordinator coordinator, String gid, long timeoutMillis) {
-return waitFor(coordinator, gid, timeoutMillis, () -> coordinator.whenFinished(gid));
-}
+        return waitFor(coordinator, gid, timeoutMillis, () -> coordinator.whenFinished(gid));
+    }
 
-/** As {@link #waitForEnd}, until the transaction is decided. */
-public CompletableFuture<Transaction> waitForDecision(Coordinator coordinator, String gid, long timeoutMillis) {
-return waitFor(coordinator, gid, timeoutMillis, () -> {
-CompletableFuture<@Nullable Transaction> decided = new CompletableFuture<>();
-var unused = operations.watch(coordinator, gid, now -> {
-if (!now.state().isUndecided()) {
-decided.complete(now);
-}
-}).whenComplete((watch, failure) -> {
-if (failure != null) {
-decided.completeExceptionally(failure);
-} else {
-var unusedToo = decided.whenComplete((state, cancelled) -> watch.end());
-}
-});
-return decided;
-});
-}
+    /** As {@link #waitForEnd}, until the transaction is decided. */
+    public CompletableFuture<Transaction> waitForDecision(Coordinator coordinator, String gid, long timeoutMillis) {
+        return waitFor(coordinator, gid, timeoutMillis, () -> {
+            CompletableFuture<@Nullable Transaction> decided = new CompletableFuture<>();
+            var unused = operations.watch(coordinator, gid, now -> {
+                if (!now.state().isUndecided()) {
+                    decided.complete(now);
+                }
+            }).whenComplete((watch, failure) -> {
+                if (failure != null) {
+                    decided.completeExceptionally(failure);
+                } else {
+                    var unusedToo = decided.whenComplete((state, cancelled) -> watch.end());
+                }
+            });
+            return decided;
+        });
+    }
 
-/** See {@link Coordinator#whenDelivered}. Completes with null at the time limit, or when the server stops. */
-public CompletableFuture<@Nullable Transaction> waitForDelivery(Coordinator coordinator, Transaction decided, long timeoutMillis) {
-CompletableFuture<@Nullable Transaction> delivered = coordinator.whenDelivered(decided);
-return BoundedWait.of(delivered, timeoutMillis, lifecycle).thenApply(isReached -> isReached ? delivered.join() : null);
-}
+    /** See {@link Coordinator#whenDelivered}. Completes with null at the time limit, or when the server stops. */
+    public CompletableFuture<@Nullable Transaction> waitForDelivery(Coordinator coordinator, Transaction decided,
+            long timeoutMillis) {
+        CompletableFuture<@Nullable Transaction> delivered = coordinator.whenDelivered(decided);
+        return BoundedWait.of(delivered, timeoutMillis, lifecycle)
+                .thenApply(isReached -> isReached ? delivered.join() : null);
+    }
 
-private CompletableFuture<Transaction> waitFor(Coordinator coordinator, String gid, long timeoutMillis, Supplier<CompletableFuture<@Nullable Transaction>> wait) {
+    private CompletableFuture<Transaction> waitFor(Coordinator coordinator, String gid, long timeoutMillis,
+            Supplier<CompletableFuture<@Nullable Transaction>> wait) {
         Bounds.knownGid("gid", gid);
         Bounds.number("timeoutMillis", timeoutMillis, 0, Bounds.MAX_WAIT_MILLIS);
         if (timeoutMillis == 0) {
             return operations.find(coordinator, gid).thenApply(TransactionView::transaction);
         }
         CompletableFuture<@Nullable Transaction> state = wait.get();
-return BoundedWait.of(state, timeoutMillis, lifecycle).thenCompose(isReached -> isReached ? state.thenApply(last -> NativeOperations.known(gid, last))
-: operations.find(coordinator, gid).thenApply(TransactionView::transaction));
+        return BoundedWait.of(state, timeoutMillis, lifecycle)
+                .thenCompose(isReached -> isReached
+                        ? state.thenApply(last -> NativeOperations.known(gid, last))
+                        : operations.find(coordinator, gid).thenApply(TransactionView::transaction));
     }
 
     /** Executes and logs {@link NativeOperations#operate}. An unsafe cancel is refused unless it is forced. */

@@ -90,7 +90,8 @@ final class LimitedCoordinator extends ForwardingCoordinator {
             return start(begin, admitted);
         }
         return tenantsOfParents(begin.attributes())
-                .thenCompose(exempt -> either(completedFuture(limits(begin, exempt).isEmpty()), () -> known.isKnown(begin))
+                .thenCompose(exempt -> either(completedFuture(limits(begin, exempt).isEmpty()),
+                        () -> known.isKnown(begin))
                         .thenCompose(isExempt -> admitOrRefuse(begin, isExempt ? List.of() : limits(begin, exempt))));
     }
 

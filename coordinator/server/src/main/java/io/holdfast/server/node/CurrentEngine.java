@@ -114,9 +114,9 @@ final class CurrentEngine implements Coordinator {
         return now == null ? CompletableFuture.failedFuture(none()) : now.whenFinished(gid);
     }
 
-@Override
-public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
-Coordinator now = engine;
-return now == null ? CompletableFuture.failedFuture(none()) : now.whenDelivered(decided);
-}
+    @Override
+    public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
+        Coordinator now = engine;
+        return now == null ? CompletableFuture.failedFuture(none()) : now.whenDelivered(decided);
+    }
 }

@@ -66,7 +66,8 @@ public final class SingleNode implements RunningEngine {
         RocksStore store = new RocksStore(new DataDirectory(config.data()).store(), StoreOptions.DEFAULT);
         TimedLog timed = new TimedLog(log);
         Engine engine = new Engine(timed, store, participants, Clock.SYSTEM, random,
-                EngineOptions.DEFAULT.withLimits(config.limits()).withDispatch(config.dispatch()).withSnapshots(config.snapshots()),
+                EngineOptions.DEFAULT.withLimits(config.limits()).withDispatch(config.dispatch())
+                        .withSnapshots(config.snapshots()),
                 failure::completeExceptionally);
         long began = System.nanoTime();
         try {

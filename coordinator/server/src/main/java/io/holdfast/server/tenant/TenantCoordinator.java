@@ -146,10 +146,10 @@ final class TenantCoordinator implements Coordinator {
         return owns(gid) ? next.whenFinished(gid) : completedFuture(null);
     }
 
-@Override
-public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
-return owns(decided.gid()) ? next.whenDelivered(decided) : completedFuture(null);
-}
+    @Override
+    public CompletableFuture<@Nullable Transaction> whenDelivered(Transaction decided) {
+        return owns(decided.gid()) ? next.whenDelivered(decided) : completedFuture(null);
+    }
 
     @Override
     public CompletableFuture<Page> list(ListQuery query) {

@@ -273,7 +273,8 @@ final class ConnectedServices {
     private void countWaiting(Delivery one, int change) {
         waitingByQueue.merge(one.queue, new CallQueue(change, one.call.mode() == Mode.TCC ? 0 : change, 0),
                 (before, added) -> before.waiting() + change == 0 ? null : before.plus(added));
-        waitingByBranch.merge(one.address.name(), change, (before, added) -> before + added == 0 ? null : before + added);
+        waitingByBranch.merge(one.address.name(), change,
+                (before, added) -> before + added == 0 ? null : before + added);
     }
 
     private void deliver(Delivery one) {

@@ -101,7 +101,7 @@ public interface BranchRows extends OwnTable {
         Transition first = Transition.of(call.operation(), null);
         BranchState found = enter(connection, call,
                 first.result() == FenceResult.RAN ? BranchState.RUNNING : first.next(), met, nowMillis);
-        
+
         Transition transition = Transition.of(call.operation(), found);
         if (found != null && transition.result() == FenceResult.RAN) {
             if (found.isUnfinished() || call.operation() == Operation.CONFIRM) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class PostgresFenceTable extends FenceTable {
     private final String createSql;
     private final String upsertSql;
-private final String insertIfAbsentSql;
+    private final String insertIfAbsentSql;
     private final Map<BranchState, String> completeSql = new EnumMap<>(BranchState.class);
 
     PostgresFenceTable(String table) {
@@ -36,7 +36,7 @@ private final String insertIfAbsentSql;
                     + SynchronousCommit.EXPRESSION);
         }
         insertIfAbsentSql = insertSql + " on conflict (gid, branch_id) do nothing";
-createSql = createSql(table);
+        createSql = createSql(table);
     }
 
     /**
@@ -108,11 +108,12 @@ createSql = createSql(table);
         }
     }
 
-/** Cheaper than the upsert, but it neither locks an existing row nor applies {@link SynchronousCommit}. */
-boolean insertIfAbsent(Connection connection, BranchCall call, BranchState state, long nowMillis) throws SQLException {
-try (PreparedStatement insert = connection.prepareStatement(insertIfAbsentSql)) {
-bindRow(insert, call, state, nowMillis);
-return insert.executeUpdate() == 1;
-}
-}
+    /** Cheaper than the upsert, but it neither locks an existing row nor applies {@link SynchronousCommit}. */
+    boolean insertIfAbsent(Connection connection, BranchCall call, BranchState state, long nowMillis)
+            throws SQLException {
+        try (PreparedStatement insert = connection.prepareStatement(insertIfAbsentSql)) {
+            bindRow(insert, call, state, nowMillis);
+            return insert.executeUpdate() == 1;
+        }
+    }
 }

@@ -45,9 +45,10 @@ public final class WatchedConnection implements InvocationHandler {
 
     /** Null for any other object, including a wrapper of a watched connection. */
     static @Nullable WatchedConnection of(@Nullable Object connection) {
-        return connection instanceof Proxy && Proxy.getInvocationHandler(connection) instanceof WatchedConnection watched
-                ? watched
-                : null;
+        return connection instanceof Proxy
+                && Proxy.getInvocationHandler(connection) instanceof WatchedConnection watched
+                        ? watched
+                        : null;
     }
 
     WatchedTransaction transaction() {

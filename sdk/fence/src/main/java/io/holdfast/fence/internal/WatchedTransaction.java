@@ -48,9 +48,9 @@ final class WatchedTransaction {
         Transition transition;
         if (call.operation() == Operation.TRY || call.operation() == Operation.ACTION) {
             transition = Transition.of(call.operation(), null);
-if (!table.insertIfAbsent(connection, call, Objects.requireNonNull(transition.next()), nowMillis)) {
-return table.begin(connection, call, true, nowMillis);
-}
+            if (!table.insertIfAbsent(connection, call, Objects.requireNonNull(transition.next()), nowMillis)) {
+                return table.begin(connection, call, true, nowMillis);
+            }
         } else if (call.operation() == Operation.CONFIRM && table.confirm(connection, call, nowMillis)) {
             transition = Transition.of(Operation.CONFIRM, BranchState.TRIED);
         } else {

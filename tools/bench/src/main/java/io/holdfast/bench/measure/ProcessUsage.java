@@ -42,8 +42,9 @@ public record ProcessUsage(long cpuNanos, long diskBytes, long sentBytes, long r
                     .collect(Collectors.joining("\n"));
             Duration cpu = ProcessHandle.of(pid).flatMap(handle -> handle.info().totalCpuDuration())
                     .orElseThrow(() -> new IOException(process.getKey() + " is no longer running"));
-            usage.put(process.getKey(), new ProcessUsage(cpu.toNanos(), sum(WRITTEN, Files.readString(proc.resolve("io"))),
-                    sum(SENT, own), sum(RECEIVED, own), threads(proc)));
+            usage.put(process.getKey(),
+                    new ProcessUsage(cpu.toNanos(), sum(WRITTEN, Files.readString(proc.resolve("io"))),
+                            sum(SENT, own), sum(RECEIVED, own), threads(proc)));
         }
         return usage;
     }
@@ -70,8 +71,9 @@ public record ProcessUsage(long cpuNanos, long diskBytes, long sentBytes, long r
         try (Stream<Path> tasks = Files.list(proc.resolve("task"))) {
             for (Path task : tasks.toList()) {
                 try {
-                    threads.put(task.getFileName().toString(), new ThreadTime(Files.readString(task.resolve("comm")).strip(),
-                            sum(RUN_TIME, Files.readString(task.resolve("schedstat")))));
+                    threads.put(task.getFileName().toString(),
+                            new ThreadTime(Files.readString(task.resolve("comm")).strip(),
+                                    sum(RUN_TIME, Files.readString(task.resolve("schedstat")))));
                 } catch (IOException e) {
                     // The thread has just ended.
                 }

@@ -17,14 +17,16 @@ public record Deployment(Role role, OrderDatabase database, ServerJvm server, Li
     /** Allows for Confirms that are being retried. */
     private static final Duration BALANCE_LIMIT = Duration.ofSeconds(30);
 
-    private record Sample(long atNanos, long confirmed, long applicationNanos, long serverNanos, long databaseNanos, long compilerNanos) {}
+    private record Sample(long atNanos, long confirmed, long applicationNanos, long serverNanos, long databaseNanos,
+            long compilerNanos) {}
 
     OrderJvm caller() {
         return applications.getFirst();
     }
 
     /** Applies the load without a break, measures it after the lead time, and then verifies the tables. */
-    Round round(Side side, OrderLoad load, int leadMillis, int millis) throws IOException, InterruptedException, SQLException {
+    Round round(Side side, OrderLoad load, int leadMillis, int millis)
+            throws IOException, InterruptedException, SQLException {
         caller().startRound(side, load, leadMillis, millis);
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos((long) leadMillis + millis);
         Thread.sleep(leadMillis);
@@ -38,7 +40,8 @@ public record Deployment(Role role, OrderDatabase database, ServerJvm server, Li
         double toMicrosPerOrder = 1e-3 / Math.max(1, orders);
         double applicationNanos = to.applicationNanos - from.applicationNanos;
         double serverNanos = to.serverNanos - from.serverNanos;
-        return new Round(orders * 1e9 / (to.atNanos - from.atNanos), placed.measured(), applicationNanos * toMicrosPerOrder,
+        return new Round(orders * 1e9 / (to.atNanos - from.atNanos), placed.measured(),
+                applicationNanos * toMicrosPerOrder,
                 serverNanos * toMicrosPerOrder, (to.databaseNanos - from.databaseNanos) * toMicrosPerOrder,
                 Math.max(0, to.compilerNanos - from.compilerNanos) / Math.max(1, applicationNanos + serverNanos));
     }

@@ -32,7 +32,8 @@ final class JoinedService {
     static void reserve(KeepAlive service, Table table, int id) {
         try {
             TransactionContext.current().send(
-                    headers -> service.post("/" + table + "/" + id, headers.getOrDefault(OutgoingRequest.headerName(), "")),
+                    headers -> service.post("/" + table + "/" + id,
+                            headers.getOrDefault(OutgoingRequest.headerName(), "")),
                     KeepAlive.Answer::status);
         } catch (Exception e) {
             throw new IllegalStateException("the joined service did not reserve " + table.sqlName(), e);

@@ -33,13 +33,15 @@ public final class OrderApplication {
         }
     }
 
-    private static Placed run(Shop shop, Side side, int items, Callers.Plan plan) throws IOException, InterruptedException {
+    private static Placed run(Shop shop, Side side, int items, Callers.Plan plan)
+            throws IOException, InterruptedException {
         LongAdder orders = new LongAdder();
-        Measured measured = Callers.run(plan, Thread.ofPlatform().name("caller-", 0), CpuTime.ofThisProcess(), (caller, round) -> {
-            ThreadLocalRandom random = ThreadLocalRandom.current();
-            shop.order(side, caller, random.nextInt(items), random.nextInt(Table.ROWS));
-            orders.increment();
-        });
+        Measured measured = Callers.run(plan, Thread.ofPlatform().name("caller-", 0), CpuTime.ofThisProcess(),
+                (caller, round) -> {
+                    ThreadLocalRandom random = ThreadLocalRandom.current();
+                    shop.order(side, caller, random.nextInt(items), random.nextInt(Table.ROWS));
+                    orders.increment();
+                });
         return new Placed(orders.sum(), measured);
     }
 

@@ -63,14 +63,16 @@ public final class OrderDatabase implements AutoCloseable {
     private void require(String sql, String expected) throws SQLException {
         String actual = query(sql);
         if (!actual.equals(expected)) {
-            throw new IllegalStateException("commits are not durable: '" + sql + "' returned " + actual + ", required: " + expected);
+            throw new IllegalStateException(
+                    "commits are not durable: '" + sql + "' returned " + actual + ", required: " + expected);
         }
     }
 
     private void requireOnMeasuredDisk(String sql) throws SQLException, IOException {
         Path data = Path.of(query(sql)).toRealPath();
         if (!data.startsWith(site.directory())) {
-            throw new IllegalStateException("the database stores its data in " + data + ", required: " + site.directory());
+            throw new IllegalStateException(
+                    "the database stores its data in " + data + ", required: " + site.directory());
         }
     }
 
@@ -91,7 +93,8 @@ public final class OrderDatabase implements AutoCloseable {
     }
 
     String product() throws SQLException {
-        return connection.getMetaData().getDatabaseProductName() + " " + connection.getMetaData().getDatabaseMajorVersion();
+        return connection.getMetaData().getDatabaseProductName() + " "
+                + connection.getMetaData().getDatabaseMajorVersion();
     }
 
     long cpuNanos() {
@@ -116,8 +119,10 @@ public final class OrderDatabase implements AutoCloseable {
         for (Table table : Table.values()) {
             for (Totals actual = totals(table); !actual.equals(expected); actual = totals(table)) {
                 if (System.nanoTime() - deadline >= 0) {
-                    throw new IllegalStateException("table " + table.sqlName() + " does not balance: " + placed + " orders placed, "
-                            + actual.used() + " confirmed, " + actual.unbalancedRows() + " rows with held or missing units");
+                    throw new IllegalStateException(
+                            "table " + table.sqlName() + " does not balance: " + placed + " orders placed, "
+                                    + actual.used() + " confirmed, " + actual.unbalancedRows()
+                                    + " rows with held or missing units");
                 }
                 Thread.sleep(POLL_MILLIS);
             }
@@ -128,7 +133,8 @@ public final class OrderDatabase implements AutoCloseable {
 
     private Totals totals(Table table) throws SQLException {
         return new Totals(Long.parseLong(query("select sum(used) from " + table.sqlName())), Long.parseLong(
-                query("select count(*) from " + table.sqlName() + " where held <> 0 or free + used <> " + Table.UNITS_PER_ROW)));
+                query("select count(*) from " + table.sqlName() + " where held <> 0 or free + used <> "
+                        + Table.UNITS_PER_ROW)));
     }
 
     private String query(String sql) throws SQLException {

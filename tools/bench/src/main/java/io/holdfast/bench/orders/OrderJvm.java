@@ -20,7 +20,8 @@ public final class OrderJvm implements AutoCloseable {
     }
 
     /** Replaces the client and the pool. This application implements the branches itself. */
-    public Deployment connect(Role role, OrderDatabase database, ServerJvm server) throws IOException, InterruptedException {
+    public Deployment connect(Role role, OrderDatabase database, ServerJvm server)
+            throws IOException, InterruptedException {
         open(role, database, server, 0);
         return new Deployment(role, database, server, List.of(this));
     }
@@ -31,9 +32,11 @@ public final class OrderJvm implements AutoCloseable {
         return new Deployment(role, service.database(), service.server(), List.of(this, service.caller()));
     }
 
-    private void open(Role role, OrderDatabase database, ServerJvm server, int servicePort) throws IOException, InterruptedException {
+    private void open(Role role, OrderDatabase database, ServerJvm server, int servicePort)
+            throws IOException, InterruptedException {
         disconnect();
-        port = child.ask(request(role, database.url(), server.address().getPort(), servicePort), RESPONSE_LIMIT).asInt();
+        port = child.ask(request(role, database.url(), server.address().getPort(), servicePort), RESPONSE_LIMIT)
+                .asInt();
         isConnected = true;
     }
 

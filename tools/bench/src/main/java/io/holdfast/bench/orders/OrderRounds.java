@@ -61,13 +61,15 @@ public final class OrderRounds {
 
     /** Compares an {@link #early} round with Holdfast's rate in a row that was measured after the warm-up. */
     public static BenchResult earlyRow(String name, String what, Round early, BenchResult warm) {
-        return withCpu(BenchResult.ofFigures(name, new Figure(warm.product().value(), "/s", "a warm server and a warm client"),
-                new Figure(early.perSecond(), "/s", "seconds 5 to 10 of " + what), null, warm.conditions())
+        return withCpu(BenchResult
+                .ofFigures(name, new Figure(warm.product().value(), "/s", "a warm server and a warm client"),
+                        new Figure(early.perSecond(), "/s", "seconds 5 to 10 of " + what), null, warm.conditions())
                 .with("cpu_us", early.measured().cpuMicrosPerOp()), List.of(early));
     }
 
     /** Compares rates or, with one caller, median latencies. */
-    public BenchResult compare(String name, Deployment deployment, OrderLoad load) throws IOException, InterruptedException, SQLException {
+    public BenchResult compare(String name, Deployment deployment, OrderLoad load)
+            throws IOException, InterruptedException, SQLException {
         long reserveMillis = seconds * 1_000L;
         WarmUp warmUp = warmUp(name, deployment, Side.HOLDFAST, load, Math.max(reserveMillis, warmUpBudgetMillis));
         warmUpBudgetMillis -= warmUp.millis();
@@ -84,29 +86,38 @@ public final class OrderRounds {
         for (int round = 1; round <= count; round++) {
             baseline.add(measure(deployment, Side.BASELINE, load));
             holdfast.add(measure(deployment, Side.HOLDFAST, load));
-            progress.say(String.format(Locale.ROOT, "%s, round %d of %d: baseline %,.0f/s, holdfast %,.0f/s", name, round, count,
+            progress.say(String.format(Locale.ROOT, "%s, round %d of %d: baseline %,.0f/s, holdfast %,.0f/s", name,
+                    round, count,
                     baseline.getLast().perSecond(), holdfast.getLast().perSecond()));
         }
         if (!isCompiled(baseline)) {
             baselines.remove(code);
         }
-        Turns turns = Turns.of(baseline.stream().map(Round::measured).toList(), holdfast.stream().map(Round::measured).toList());
-        String workload = String.format(Locale.ROOT, "orders on %s, %s, callers: %d, items: %,d", deployment.database().product(),
+        Turns turns = Turns.of(baseline.stream().map(Round::measured).toList(),
+                holdfast.stream().map(Round::measured).toList());
+        String workload = String.format(Locale.ROOT, "orders on %s, %s, callers: %d, items: %,d",
+                deployment.database().product(),
                 deployment.role().description(), load.callers(), load.items());
-        BenchResult row = withCpu(BenchResult.ofTurns(name, "the same four statements as four commits, without coordinator and fence",
-                workload, turns, null, conditions.ended()), holdfast)
+        BenchResult row = withCpu(
+                BenchResult.ofTurns(name, "the same four statements as four commits, without coordinator and fence",
+                        workload, turns, null, conditions.ended()),
+                holdfast)
                 .with("floor_application_cpu_us", Median.of(baseline, Round::applicationMicros))
                 .with("floor_database_cpu_us", Median.of(baseline, Round::databaseMicros))
                 .with("floor_jit_share", Median.of(baseline, Round::compilerShare))
                 .with("warm_up_ms", warmUp.millis()).with("floor_warm_up_ms", baselineWarmUp.millis())
-                .with("plateau", warmUp.isPlateau() && baselineWarmUp.isPlateau() && isCompiled(holdfast) && isCompiled(baseline));
+                .with("plateau", warmUp.isPlateau() && baselineWarmUp.isPlateau() && isCompiled(holdfast)
+                        && isCompiled(baseline));
         if (load.callers() > 1) {
             return row;
         }
         double ratio = Median.of(IntStream.range(0, count)
-                .mapToObj(round -> holdfast.get(round).callers().p50Micros() / baseline.get(round).callers().p50Micros()).toList());
+                .mapToObj(
+                        round -> holdfast.get(round).callers().p50Micros() / baseline.get(round).callers().p50Micros())
+                .toList());
         return new BenchResult(name, new Figure(turns.floor().p50Micros(), "us", "p50 of " + row.floor().what()),
-                new Figure(turns.product().p50Micros(), "us", "p50 of " + workload), ratio, row.details(), null, row.conditions());
+                new Figure(turns.product().p50Micros(), "us", "p50 of " + workload), ratio, row.details(), null,
+                row.conditions());
     }
 
     /** Other load on the machine can slow a warm-up so much that the compilers look idle. */
@@ -114,7 +125,8 @@ public final class OrderRounds {
         return Median.of(rounds, Round::compilerShare) < Plateau.IDLE_COMPILER_SHARE;
     }
 
-    private static Round measure(Deployment deployment, Side side, OrderLoad load) throws IOException, InterruptedException, SQLException {
+    private static Round measure(Deployment deployment, Side side, OrderLoad load)
+            throws IOException, InterruptedException, SQLException {
         Round round = deployment.round(side, load, LEAD_MILLIS, ROUND_MILLIS);
         if (round.perSecond() == 0) {
             throw new IllegalStateException("no order was confirmed within " + ROUND_MILLIS + " ms");
@@ -132,7 +144,8 @@ public final class OrderRounds {
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             boolean isLast = plateau.isReached() || millis >= limitMillis;
             if (isLast || count % ROUNDS_PER_MESSAGE == 0) {
-                progress.say(String.format(Locale.ROOT, "%s, %s warm-up %,d ms: %,.0f/s, JIT compilers %.0f%% of CPU time%s", name,
+                progress.say(String.format(Locale.ROOT,
+                        "%s, %s warm-up %,d ms: %,.0f/s, JIT compilers %.0f%% of CPU time%s", name,
                         side.name().toLowerCase(Locale.ROOT), millis, round.perSecond(), 100 * round.compilerShare(),
                         isLast && !plateau.isReached() ? "; NO plateau yet, raise --seconds" : ""));
             }

@@ -9,7 +9,8 @@ import io.holdfast.bench.measure.Measured;
  * @param callers       the callers' view, which supplies the latencies
  * @param compilerShare the part of the JVMs' CPU time that their JIT compilers used
  */
-public record Round(double perSecond, Measured callers, double applicationMicros, double serverMicros, double databaseMicros,
+public record Round(double perSecond, Measured callers, double applicationMicros, double serverMicros,
+        double databaseMicros,
         double compilerShare) {
     Measured measured() {
         return new Measured(perSecond, callers.p50Micros(), callers.p99Micros(), callers.p999Micros(),

@@ -39,7 +39,8 @@ final class Shop implements AutoCloseable {
         };
         listener = JoinedService.serve(holdfast, branches);
         service = new PerCaller<>(role == Role.JOINING ? OrderLoad.MAX_CALLERS : 0,
-                () -> new KeepAlive(new InetSocketAddress(InetAddress.getLoopbackAddress(), servicePort), RESPONSE_MILLIS));
+                () -> new KeepAlive(new InetSocketAddress(InetAddress.getLoopbackAddress(), servicePort),
+                        RESPONSE_MILLIS));
     }
 
     private static Map<String, String> settings(Role role, int serverPort) {
@@ -48,7 +49,8 @@ final class Shop implements AutoCloseable {
         settings.put("holdfast.slots", Integer.toString(SLOTS));
         if (role == Role.BATCHED) {
             for (Table table : Table.values()) {
-                settings.put("holdfast.branches." + table.sqlName() + ".confirm-batch", Integer.toString(CONFIRM_BATCH));
+                settings.put("holdfast.branches." + table.sqlName() + ".confirm-batch",
+                        Integer.toString(CONFIRM_BATCH));
             }
         }
         return settings;

@@ -19,7 +19,8 @@ enum Table {
     static final long UNITS_PER_ROW = 2_000_000_000;
 
     private final String sqlName = name().toLowerCase(Locale.ROOT);
-    private final String reserve = "update " + sqlName + " set free = free - 1, held = held + 1 where id = ? and free > 0";
+    private final String reserve = "update " + sqlName
+            + " set free = free - 1, held = held + 1 where id = ? and free > 0";
     private final String confirm = "update " + sqlName + " set held = held - 1, used = used + 1 where id = ?";
     private final String cancel = "update " + sqlName + " set held = held - 1, free = free + 1 where id = ?";
 

@@ -52,7 +52,8 @@ public final class ChildJvm implements AutoCloseable {
     }
 
     /** Starts a child that represents a user's application, with Java's default tuning. */
-    public static ChildJvm startApplication(Workplace workplace, String mainClass, List<String> arguments, Progress progress)
+    public static ChildJvm startApplication(Workplace workplace, String mainClass, List<String> arguments,
+            Progress progress)
             throws IOException {
         return start(workplace, Launch.applicationFlags(), mainClass, arguments, progress);
     }

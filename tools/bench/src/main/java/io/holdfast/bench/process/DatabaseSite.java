@@ -36,7 +36,8 @@ public final class DatabaseSite implements Site, AutoCloseable {
 
     /** CPU time of the server so far. */
     public synchronized long cpuNanos() {
-        return processes.stream().filter(Process::isAlive).map(Process::toHandle).mapToLong(ProcessUsage::treeCpuNanos).sum();
+        return processes.stream().filter(Process::isAlive).map(Process::toHandle).mapToLong(ProcessUsage::treeCpuNanos)
+                .sum();
     }
 
     @Override

@@ -26,7 +26,8 @@ final class Launch {
     /** An application has neither the launcher's tuning nor its start-up cache. Only a limit on the compilers, as in tests, is kept. */
     static List<String> applicationFlags() {
         return Stream.concat(Stream.of("-Xmx1g"),
-                flags().stream().filter(flag -> !flag.startsWith("-X") || flag.startsWith("-XX:TieredStopAtLevel"))).toList();
+                flags().stream().filter(flag -> !flag.startsWith("-X") || flag.startsWith("-XX:TieredStopAtLevel")))
+                .toList();
     }
 
     /** The flags that the launcher adds for a server. */

@@ -19,7 +19,8 @@ public final class ProcessUsage {
 
     /** The largest resident set since the process started. */
     public static double peakResidentMebibytes(long pid) throws IOException {
-        String line = Files.readAllLines(directory(pid).resolve("status")).stream().filter(each -> each.startsWith("VmHWM:"))
+        String line = Files.readAllLines(directory(pid).resolve("status")).stream()
+                .filter(each -> each.startsWith("VmHWM:"))
                 .findFirst().orElseThrow(() -> new IOException("the kernel reports no peak memory for process " + pid));
         return Long.parseLong(line.replaceAll("[^0-9]", "")) / 1024.0;
     }

@@ -1,8 +1,9 @@
 package io.holdfast.bench.orders;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.holdfast.components.Programs;
 import java.util.List;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Skips tests whose database is not installed. */
 public final class InstalledPrograms {

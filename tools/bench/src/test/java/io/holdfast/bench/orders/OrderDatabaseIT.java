@@ -1,5 +1,8 @@
 package io.holdfast.bench.orders;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.holdfast.bench.process.Workplace;
 import io.holdfast.components.PostgresServer;
 import java.nio.file.Path;
@@ -9,8 +12,6 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Tag("extended")
 class OrderDatabaseIT {
@@ -21,11 +22,13 @@ class OrderDatabaseIT {
                 OrderDatabase database = OrderDatabase.postgres(workplace);
                 Connection connection = DriverManager.getConnection(database.url())) {
             Table.STOCK.reserve(connection, 1);
-            assertThatThrownBy(() -> database.requireBalance(0, Duration.ZERO)).hasMessageContaining("1 rows with held");
+            assertThatThrownBy(() -> database.requireBalance(0, Duration.ZERO))
+                    .hasMessageContaining("1 rows with held");
 
             Table.STOCK.confirm(connection, 1);
             assertThat(database.confirmed()).isZero();
-            assertThatThrownBy(() -> database.requireBalance(1, Duration.ZERO)).hasMessageContaining("money does not balance");
+            assertThatThrownBy(() -> database.requireBalance(1, Duration.ZERO))
+                    .hasMessageContaining("money does not balance");
 
             Table.MONEY.reserve(connection, 2);
             Table.MONEY.confirm(connection, 2);
@@ -33,7 +36,8 @@ class OrderDatabaseIT {
             database.requireBalance(0, Duration.ZERO);
 
             Table.MONEY.confirm(connection, 2);
-            assertThatThrownBy(() -> database.requireBalance(0, Duration.ZERO)).hasMessageContaining("1 orders placed, 2 confirmed");
+            assertThatThrownBy(() -> database.requireBalance(0, Duration.ZERO))
+                    .hasMessageContaining("1 orders placed, 2 confirmed");
         }
     }
 }

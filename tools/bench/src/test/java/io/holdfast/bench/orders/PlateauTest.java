@@ -1,8 +1,9 @@
 package io.holdfast.bench.orders;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class PlateauTest {
     private final Plateau plateau = new Plateau();

@@ -1,10 +1,10 @@
 package io.holdfast.server.api.grpc;
 
-import io.holdfast.config.AccessPolicy;
-import io.holdfast.api.internal.StreamFeatures;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.holdfast.api.internal.StreamFeatures;
+import io.holdfast.config.AccessPolicy;
 import io.holdfast.config.AccessToken;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.operations.Bounds;
@@ -75,7 +75,7 @@ final class CoordinatorService extends CoordinatorImplBase {
     private final NativeApi api;
     private final ProtoOperations operations;
     private final ProtoOperations untilDelivered;
-private final TryCalls tries;
+    private final TryCalls tries;
     private final @Nullable AccessToken token;
     private final HelloReplies hellos;
 
@@ -88,13 +88,14 @@ private final TryCalls tries;
         this.lifecycle = lifecycle;
         this.api = api;
         this.operations = new ProtoOperations(api, tracing, ProtoOperations.DecisionWait.FINISHED);
-this.untilDelivered = new ProtoOperations(api, tracing, ProtoOperations.DecisionWait.DELIVERED);
+        this.untilDelivered = new ProtoOperations(api, tracing, ProtoOperations.DecisionWait.DELIVERED);
     }
 
     @Override
     public void hello(HelloRequest request, StreamObserver<HelloReply> observer) {
         answer(observer,
-                coordinator -> CompletableFuture.completedFuture(hellos.to(Session.of(context()).principal(), context().request().headers().contains(AccessPolicy.FORWARDED_BY))));
+                coordinator -> CompletableFuture.completedFuture(hellos.to(Session.of(context()).principal(),
+                        context().request().headers().contains(AccessPolicy.FORWARDED_BY))));
     }
 
     @Override
@@ -213,7 +214,12 @@ this.untilDelivered = new ProtoOperations(api, tracing, ProtoOperations.Decision
         // The limit applies to each message, not to the whole stream, which lasts for days.
         context.setMaxRequestLength(0);
         ConnectStream stream = new ConnectStream((ServerCallStreamObserver<ServerFrame>) observer,
-                context.eventLoop(), new StreamRequests(context.request().headers().contains(StreamFeatures.WAIT_HEADER, StreamFeatures.UNTIL_DELIVERED) ? untilDelivered : operations, tries, lifecycle, session, coordinator,
+                context.eventLoop(),
+                new StreamRequests(
+                        context.request().headers().contains(StreamFeatures.WAIT_HEADER, StreamFeatures.UNTIL_DELIVERED)
+                                ? untilDelivered
+                                : operations,
+                        tries, lifecycle, session, coordinator,
                         context.blockingTaskExecutor(), metadata()));
         stream.start();
         session.onDenied(context, () -> stream.revoke(context.eventLoop()));

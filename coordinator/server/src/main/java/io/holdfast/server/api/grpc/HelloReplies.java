@@ -1,8 +1,8 @@
 package io.holdfast.server.api.grpc;
 
-import io.holdfast.api.internal.StreamFeatures;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.internal.MessageLabels;
+import io.holdfast.api.internal.StreamFeatures;
 import io.holdfast.config.AccessToken;
 import io.holdfast.config.Principal;
 import io.holdfast.config.Role;
@@ -34,7 +34,8 @@ public final class HelloReplies {
 
     HelloReply to(Principal caller, boolean isForwarded) {
         String tenant = Objects.requireNonNullElse(caller.tenant(), "");
-        HelloReply.Builder reply = HelloReply.newBuilder().addAllFeatures(FEATURES).setTenant(tenant).setLeader(node).setIsLeader(!node.isEmpty() && !isForwarded);
+        HelloReply.Builder reply = HelloReply.newBuilder().addAllFeatures(FEATURES).setTenant(tenant).setLeader(node)
+                .setIsLeader(!node.isEmpty() && !isForwarded);
         if (hasTenants.getAsBoolean()) {
             reply.addFeatures("tenants");
         }

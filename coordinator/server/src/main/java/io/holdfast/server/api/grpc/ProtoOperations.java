@@ -38,13 +38,13 @@ final class ProtoOperations {
 
     private final DecisionWait decisionWait;
 
-/** When the wait of a decision ends. */
-enum DecisionWait {
-FINISHED, DELIVERED
-}
+    /** When the wait of a decision ends. */
+    enum DecisionWait {
+        FINISHED, DELIVERED
+    }
 
-ProtoOperations(NativeApi api, Tracing tracing, DecisionWait decisionWait) {
-this.decisionWait = decisionWait;
+    ProtoOperations(NativeApi api, Tracing tracing, DecisionWait decisionWait) {
+        this.decisionWait = decisionWait;
         this.tracing = tracing;
         this.api = api;
     }
@@ -94,14 +94,18 @@ this.decisionWait = decisionWait;
 
     private CompletableFuture<TransactionStatus> afterWait(Coordinator coordinator, Reply.Done done, int waitMillis) {
         if (waitMillis == 0 || done.transaction().state().isFinished()) {
-return CompletableFuture.completedFuture(status(done));
-}
-// The decision is durable, whatever happens to the wait.
-return (decisionWait == DecisionWait.DELIVERED
-? api.waitForDelivery(coordinator, done.transaction(), waitMillis).thenApply(delivered -> delivered == null ? status(done)
-: ProtoViews.status(delivered, done.changed()).toBuilder().setDelivered(!delivered.state().isFinished()).build())
-: api.waitForEnd(coordinator, done.transaction().gid(), waitMillis).thenApply(transaction -> ProtoViews.status(transaction, done.changed())))
-.exceptionally(failure -> status(done));
+            return CompletableFuture.completedFuture(status(done));
+        }
+        // The decision is durable, whatever happens to the wait.
+        return (decisionWait == DecisionWait.DELIVERED
+                ? api.waitForDelivery(coordinator, done.transaction(), waitMillis)
+                        .thenApply(delivered -> delivered == null
+                                ? status(done)
+                                : ProtoViews.status(delivered, done.changed()).toBuilder()
+                                        .setDelivered(!delivered.state().isFinished()).build())
+                : api.waitForEnd(coordinator, done.transaction().gid(), waitMillis)
+                        .thenApply(transaction -> ProtoViews.status(transaction, done.changed())))
+                .exceptionally(failure -> status(done));
     }
 
     CompletableFuture<Transaction> get(Coordinator coordinator, GetRequest request, Executor executor) {
@@ -111,8 +115,10 @@ return (decisionWait == DecisionWait.DELIVERED
 
     CompletableFuture<TransactionStatus> waitForEnd(Coordinator coordinator, WaitRequest request) {
         String gid = ProtoRequests.known(request).getGid();
-long millis = request.hasTimeoutMillis() ? request.getTimeoutMillis() : Bounds.DEFAULT_WAIT_MILLIS;
-return (request.getUntilDecided() ? api.waitForDecision(coordinator, gid, millis) : api.waitForEnd(coordinator, gid, millis))
+        long millis = request.hasTimeoutMillis() ? request.getTimeoutMillis() : Bounds.DEFAULT_WAIT_MILLIS;
+        return (request.getUntilDecided()
+                ? api.waitForDecision(coordinator, gid, millis)
+                : api.waitForEnd(coordinator, gid, millis))
                 .thenApply(transaction -> ProtoViews.status(transaction, false));
     }
 

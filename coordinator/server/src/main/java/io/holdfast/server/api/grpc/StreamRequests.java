@@ -20,21 +20,22 @@ final class StreamRequests implements ConnectStream.Handler {
 
     private final ProtoOperations operations;
     private final TryCalls tries;
-private final Lifecycle lifecycle;
+    private final Lifecycle lifecycle;
     private final Executor executor;
     private final TraceContext metadata;
     private Session session;
     private Coordinator coordinator;
 
     /** @param metadata of the stream. Only its trace applies, to begins without their own: baggage belongs to one transaction */
-    StreamRequests(ProtoOperations operations, TryCalls tries, Lifecycle lifecycle, Session session, Coordinator coordinator,
+    StreamRequests(ProtoOperations operations, TryCalls tries, Lifecycle lifecycle, Session session,
+            Coordinator coordinator,
             Executor executor,
             TraceContext metadata) {
         this.metadata = metadata.traceparent().isEmpty() && metadata.requestId().isEmpty()
                 ? TraceContext.NONE
                 : new TraceContext(metadata.traceparentOrNew(), "", "", "");
         this.operations = operations;
-this.tries = tries;
+        this.tries = tries;
         this.lifecycle = lifecycle;
         this.session = session;
         this.coordinator = coordinator;
@@ -79,8 +80,9 @@ this.tries = tries;
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
             case REGISTER -> operations.register(coordinator, request.getRegister())
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));
-            case TRY_BRANCH -> tries.call(session, coordinator, request.getTryBranch(), TraceContext.NONE).thenApply(tried -> StreamReply.newBuilder().setTried(tried));
-case BIND -> operations.bind(coordinator, request.getBind())
+            case TRY_BRANCH -> tries.call(session, coordinator, request.getTryBranch(), TraceContext.NONE)
+                    .thenApply(tried -> StreamReply.newBuilder().setTried(tried));
+            case BIND -> operations.bind(coordinator, request.getBind())
                     .thenApply(bound -> StreamReply.newBuilder().setBound(bound));
             case DECIDE -> operations.decide(coordinator, request.getDecide(), TraceContext.NONE)
                     .thenApply(status -> StreamReply.newBuilder().setStatus(status));

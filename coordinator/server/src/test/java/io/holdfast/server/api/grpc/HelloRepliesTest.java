@@ -17,7 +17,8 @@ class HelloRepliesTest {
 
     @Test
     void onlyTokensThatBeginTransactionsReceiveKeys() {
-        assertThat(Role.values()).filteredOn(role -> replies.to(Principal.of("x", role), false).getContextKeysCount() > 0)
+        assertThat(Role.values())
+                .filteredOn(role -> replies.to(Principal.of("x", role), false).getContextKeysCount() > 0)
                 .containsExactly(Role.SERVICE, Role.OPERATOR, Role.ADMIN);
         assertThat(replies.to(Principal.TRUSTED_NETWORK, false).getContextKeysList()).isEmpty();
         assertThat(replies.to(Principal.person("ann", Role.OPERATOR, null), false).getContextKeysList()).isEmpty();
@@ -26,7 +27,8 @@ class HelloRepliesTest {
 
     @Test
     void tenantReceivesItsNameAndNoRootKey() {
-        HelloReply reply = replies.to(new Principal("shop", Role.SERVICE, "acme", Set.of(), null, List.of(), null), false);
+        HelloReply reply = replies.to(new Principal("shop", Role.SERVICE, "acme", Set.of(), null, List.of(), null),
+                false);
 
         assertThat(reply.getTenant()).isEqualTo("acme");
         assertThat(reply.getContextKeysList()).hasSize(2)
@@ -46,13 +48,14 @@ class HelloRepliesTest {
         assertThat(replies.to(Principal.ROOT, false).getLeader()).isEmpty();
         replies.joinedClusterAs("n2");
         assertThat(replies.to(Principal.ROOT, false).getLeader()).isEqualTo("n2");
-assertThat(replies.to(Principal.ROOT, false).getIsLeader()).isTrue();
-assertThat(replies.to(Principal.ROOT, true).getIsLeader()).isFalse();
+        assertThat(replies.to(Principal.ROOT, false).getIsLeader()).isTrue();
+        assertThat(replies.to(Principal.ROOT, true).getIsLeader()).isFalse();
     }
 
     @Test
     void declaredTenantsAreAnnounced() {
         assertThat(replies.to(Principal.ROOT, false).getFeaturesList()).contains("tenants");
-        assertThat(new HelloReplies(token, () -> false).to(Principal.ROOT, false).getFeaturesList()).doesNotContain("tenants");
+        assertThat(new HelloReplies(token, () -> false).to(Principal.ROOT, false).getFeaturesList())
+                .doesNotContain("tenants");
     }
 }

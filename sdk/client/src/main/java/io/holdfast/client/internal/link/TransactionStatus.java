@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 public record TransactionStatus(String gid, State state, String reason, @Nullable Decision decision,
         boolean changed, boolean isPrepared, boolean isDone) {
 
-public TransactionStatus(String gid, State state, String reason, @Nullable Decision decision, boolean changed, boolean isPrepared) {
-this(gid, state, reason, decision, changed, isPrepared, state.isFinished());
-}
+    public TransactionStatus(String gid, State state, String reason, @Nullable Decision decision, boolean changed,
+            boolean isPrepared) {
+        this(gid, state, reason, decision, changed, isPrepared, state.isFinished());
+    }
 
     /** Of a transaction that is not prepared. */
     public TransactionStatus(String gid, State state, String reason, @Nullable Decision decision, boolean changed) {

@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.remote;
 
-import java.util.concurrent.atomic.AtomicReference;
 import com.google.protobuf.ByteString;
 import io.grpc.Context;
 import io.grpc.Status;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +43,7 @@ final class Handshake implements Identity {
     private volatile @Nullable Grant grant;
     private volatile boolean hasWaited;
     private volatile @Nullable Query latest;
-private final AtomicReference<@Nullable Node> leader = new AtomicReference<>();
+    private final AtomicReference<@Nullable Node> leader = new AtomicReference<>();
 
     Handshake(List<Node> nodes, @Nullable String token) {
         this.nodes = nodes;
@@ -58,24 +58,25 @@ private final AtomicReference<@Nullable Node> leader = new AtomicReference<>();
     }
 
     /** As {@link #supports}, for an optimization: it never waits for the reply. */
-boolean isKnownToSupport(String feature) {
-keepCurrent();
-return features.contains(feature);
-}
+    boolean isKnownToSupport(String feature) {
+        keepCurrent();
+        return features.contains(feature);
+    }
 
-/** The node that has reported itself as the leader since the last call, if any. */
-@Nullable Node takeLeader() {
-keepCurrent();
-return leader.getAndSet(null);
-}
+    /** The node that has reported itself as the leader since the last call, if any. */
+    @Nullable
+    Node takeLeader() {
+        keepCurrent();
+        return leader.getAndSet(null);
+    }
 
-private void keepCurrent() {
-if (latest == null) {
-query();
-}
-}
+    private void keepCurrent() {
+        if (latest == null) {
+            query();
+        }
+    }
 
-/** An older node has rejected a field. No optional feature is used until the next reply. */
+    /** An older node has rejected a field. No optional feature is used until the next reply. */
     void forgetFeatures() {
         features = List.of();
     }
@@ -198,28 +199,28 @@ query();
         }
 
         StreamObserver<HelloReply> replyOf(Node node) {
-return new StreamObserver<>() {
-@Override
-public void onNext(HelloReply reply) {
-if (reply.getIsLeader()) {
-leader.set(node);
-}
-replied(reply);
-}
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(HelloReply reply) {
+                    if (reply.getIsLeader()) {
+                        leader.set(node);
+                    }
+                    replied(reply);
+                }
 
-@Override
-public void onError(Throwable failure) {
-failed(failure);
-}
+                @Override
+                public void onError(Throwable failure) {
+                    failed(failure);
+                }
 
-@Override
-public void onCompleted() {
-// The reply has completed the query.
-}
-};
-}
+                @Override
+                public void onCompleted() {
+                    // The reply has completed the query.
+                }
+            };
+        }
 
-private void replied(HelloReply reply) {
+        private void replied(HelloReply reply) {
             complete(List.copyOf(reply.getFeaturesList()),
                     new Grant(reply.getTenant(), new ContextKeys(reply.getTenant(),
                             reply.getContextKeysList().stream().map(ByteString::toByteArray).toList())));
@@ -242,8 +243,6 @@ private void replied(HelloReply reply) {
         private static boolean isDenied(Status.Code code) {
             return code == Status.Code.UNAUTHENTICATED || code == Status.Code.PERMISSION_DENIED;
         }
-
-        
 
         private synchronized void complete(List<String> listed, Grant granted) {
             if (!isDone()) {

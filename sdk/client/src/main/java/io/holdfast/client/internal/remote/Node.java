@@ -18,7 +18,7 @@ final class Node {
 
     private static final int MAX_MESSAGE_BYTES = 16 << 20;
     private static final int WINDOW_BYTES = 4 << 20;
-private static final long KEEP_ALIVE_SECONDS = 30;
+    private static final long KEEP_ALIVE_SECONDS = 30;
 
     private static final long BETWEEN_LOOKS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -31,7 +31,7 @@ private static final long KEEP_ALIVE_SECONDS = 30;
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address.getHost(), address.getPort())
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES).keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 // A fixed window needs no pings to estimate the bandwidth.
-.flowControlWindow(WINDOW_BYTES).intercept(credentials(settings));
+                .flowControlWindow(WINDOW_BYTES).intercept(credentials(settings));
         if (address.getScheme().equals("https")) {
             secure(builder, settings.authority());
         } else {

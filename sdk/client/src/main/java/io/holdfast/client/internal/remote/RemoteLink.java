@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.remote;
 
-import io.holdfast.api.internal.StreamFeatures;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Metadata;
@@ -10,6 +9,7 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
+import io.holdfast.api.internal.StreamFeatures;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Choice;
@@ -49,11 +49,9 @@ import io.holdfast.rpc.v1.TryResult;
 import io.holdfast.rpc.v1.VerifyContextRequest;
 import io.holdfast.rpc.v1.WaitRequest;
 import io.holdfast.rpc.v1.WatchRequest;
-import java.math.BigInteger;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -80,8 +78,7 @@ public final class RemoteLink implements Link {
     /** An incoming request waits for the verification of its header. */
     private static final Duration VERIFY_LIMIT = Duration.ofSeconds(3);
     private static final int MAX_STREAM_WAIT_MILLIS = 1_000;
-private static final int GID_BITS = 128;
-    private static final int GID_RADIX = 32;
+
     private static final Metadata.Key<String> CODE = Metadata.Key.of("holdfast-code",
             Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<byte[]> TRANSACTION = Metadata.Key.of("holdfast-transaction-bin",
@@ -94,7 +91,6 @@ private static final int GID_BITS = 128;
     private static final Set<ErrorCode> NOT_ADMITTED = Set.of(ErrorCode.OVERLOADED, ErrorCode.DRAINING,
             ErrorCode.NO_LEADER, ErrorCode.UNAUTHENTICATED, ErrorCode.FORBIDDEN);
 
-    private final SecureRandom random = new SecureRandom();
     private final List<Node> nodes;
     private final ParticipantStreams streams;
     private final Handshake handshake;
@@ -107,8 +103,8 @@ private static final int GID_BITS = 128;
     });
     private volatile @Nullable RequestStream requests;
     /** The stream to a follower, until its requests are complete. */
-private @Nullable RequestStream retiring;
-private volatile long streamEndedNanos = System.nanoTime() - NEW_STREAM_NANOS;
+    private @Nullable RequestStream retiring;
+    private volatile long streamEndedNanos = System.nanoTime() - NEW_STREAM_NANOS;
     private volatile int preferred;
     private final Patience patience = new Patience(System::nanoTime);
 
@@ -119,9 +115,9 @@ private volatile long streamEndedNanos = System.nanoTime() - NEW_STREAM_NANOS;
         this.traceSupport = new TraceSupport(handshake);
         eachSecond(handshake::refresh);
         eachSecond(this::check);
-if (nodes.size() > 1) {
-eachSecond(this::moveToLeader);
-}
+        if (nodes.size() > 1) {
+            eachSecond(this::moveToLeader);
+        }
         // On a thread of its own: it waits for answers.
         eachSecond(heartbeats::beat);
     }
@@ -143,21 +139,21 @@ eachSecond(this::moveToLeader);
     }
 
     /** A follower would relay every frame. */
-private synchronized void moveToLeader() {
-if (retiring != null && (retiring.isIdle() || !retiring.check())) {
-retiring.close("the client has moved to the leader");
-retiring = null;
-}
-RequestStream open = requests;
-Node leader = open == null ? null : handshake.takeLeader();
-if (open != null && leader != null && !leader.equals(open.node()) && retiring == null) {
-preferred = nodes.indexOf(leader);
-retiring = open;
-requests = new RequestStream(leader);
-}
-}
+    private synchronized void moveToLeader() {
+        if (retiring != null && (retiring.isIdle() || !retiring.check())) {
+            retiring.close("the client has moved to the leader");
+            retiring = null;
+        }
+        RequestStream open = requests;
+        Node leader = open == null ? null : handshake.takeLeader();
+        if (open != null && leader != null && !leader.equals(open.node()) && retiring == null) {
+            preferred = nodes.indexOf(leader);
+            retiring = open;
+            requests = new RequestStream(leader);
+        }
+    }
 
-/** The stream for requests; null if the last one has just ended. */
+    /** The stream for requests; null if the last one has just ended. */
     private @Nullable RequestStream stream() {
         RequestStream open = requests;
         if (open != null && !open.hasEnded()) {
@@ -193,11 +189,11 @@ requests = new RequestStream(leader);
     private <T> T exchange(Duration limit, StreamRequest.Builder request, Function<StreamReply, T> response,
             Function<CoordinatorBlockingStub, T> single) {
         long beganNanos = System.nanoTime();
-boolean isRepeatable = !request.hasTryBranch() || request.getTryBranch().getIsRetry();
+        boolean isRepeatable = !request.hasTryBranch() || request.getTryBranch().getIsRetry();
         boolean mayHaveArrived = false;
         RequestStream stream = stream();
         if (stream != null && !((request.hasTryBranch() || request.hasWait()) && stream.isCrowded())) {
-StreamReply reply;
+            StreamReply reply;
             try {
                 reply = stream.ask(request, limit);
             } catch (InterruptedException e) {
@@ -212,8 +208,8 @@ StreamReply reply;
             if (refused != null) {
                 if (refused.code() == ErrorCode.INVALID && TraceSupport.isUnknownField(refused.getMessage())
                         && (request.hasBegin() || request.hasDecide() || request.hasTryBranch() || request.hasWait())) {
-// The single call falls back to what an older node accepts.
-return ask(limit.minusNanos(System.nanoTime() - beganNanos), isRepeatable, false, single);
+                    // The single call falls back to what an older node accepts.
+                    return ask(limit.minusNanos(System.nanoTime() - beganNanos), isRepeatable, false, single);
                 }
                 throw refused;
             }
@@ -222,9 +218,9 @@ return ask(limit.minusNanos(System.nanoTime() - beganNanos), isRepeatable, false
                     : !PASSING.contains(reply.getError().getCode());
         }
         if (mayHaveArrived && !isRepeatable) {
-throw new NoAnswerException(true, "the coordinator did not respond", null);
-}
-return ask(limit.minusNanos(System.nanoTime() - beganNanos), isRepeatable, mayHaveArrived, single);
+            throw new NoAnswerException(true, "the coordinator did not respond", null);
+        }
+        return ask(limit.minusNanos(System.nanoTime() - beganNanos), isRepeatable, mayHaveArrived, single);
     }
 
     /** Null if the request has to be sent again, perhaps to another node. */
@@ -247,10 +243,9 @@ return ask(limit.minusNanos(System.nanoTime() - beganNanos), isRepeatable, mayHa
         return null;
     }
 
-    /** Random, so that it needs no request. */
     @Override
     public String newGid() {
-        return "j" + new BigInteger(GID_BITS, random).toString(GID_RADIX);
+        return ClientGids.next(System.currentTimeMillis());
     }
 
     private <T> T ask(Duration limit, Function<CoordinatorBlockingStub, T> request) {
@@ -397,7 +392,8 @@ return ask(limit.minusNanos(System.nanoTime() - beganNanos), isRepeatable, mayHa
 
     private static TransactionStatus status(io.holdfast.rpc.v1.TransactionStatus wire) {
         return new TransactionStatus(wire.getGid(), state(wire.getState()), wire.getReason(),
-                decision(wire.getDecision()), wire.getChanged(), wire.getPrepared(), wire.getDelivered() || state(wire.getState()).isFinished());
+                decision(wire.getDecision()), wire.getChanged(), wire.getPrepared(),
+                wire.getDelivered() || state(wire.getState()).isFinished());
     }
 
     private static @Nullable Decision decision(io.holdfast.rpc.v1.Decision wire) {
@@ -578,29 +574,30 @@ return ask(limit.minusNanos(System.nanoTime() - beganNanos), isRepeatable, mayHa
     @Override
     public TransactionStatus await(String gid, Until until, Duration atMost) {
         int millis = (int) Math.min(MAX_WAIT_MILLIS, atMost.toMillis());
-WaitRequest.Builder wait = WaitRequest.newBuilder().setGid(gid).setTimeoutMillis(millis);
-if (until == Until.FINISHED) {
-return status(atMost.plus(ANSWER_LIMIT), StreamRequest.newBuilder().setWait(wait), stub -> stub.wait(wait.build()));
-}
-long beganNanos = System.nanoTime();
-if (handshake.isKnownToSupport(StreamFeatures.WAIT_DECIDED)) {
-// A long wait would occupy one of the stream's limited places.
-wait.setTimeoutMillis(Math.min(millis, MAX_STREAM_WAIT_MILLIS)).setUntilDecided(true);
-try {
-TransactionStatus now = status(ANSWER_LIMIT, StreamRequest.newBuilder().setWait(wait),
-stub -> stub.wait(wait.clearUntilDecided().setTimeoutMillis(0).build()));
-if (!now.state().isUndecided() || System.nanoTime() - beganNanos >= atMost.toNanos()) {
-return now;
-}
-} catch (NoAnswerException e) {
-// Another node may respond in the remaining time.
-}
-}
-return watch(gid, atMost.minusNanos(System.nanoTime() - beganNanos));
-}
+        WaitRequest.Builder wait = WaitRequest.newBuilder().setGid(gid).setTimeoutMillis(millis);
+        if (until == Until.FINISHED) {
+            return status(atMost.plus(ANSWER_LIMIT), StreamRequest.newBuilder().setWait(wait),
+                    stub -> stub.wait(wait.build()));
+        }
+        long beganNanos = System.nanoTime();
+        if (handshake.isKnownToSupport(StreamFeatures.WAIT_DECIDED)) {
+            // A long wait would occupy one of the stream's limited places.
+            wait.setTimeoutMillis(Math.min(millis, MAX_STREAM_WAIT_MILLIS)).setUntilDecided(true);
+            try {
+                TransactionStatus now = status(ANSWER_LIMIT, StreamRequest.newBuilder().setWait(wait),
+                        stub -> stub.wait(wait.clearUntilDecided().setTimeoutMillis(0).build()));
+                if (!now.state().isUndecided() || System.nanoTime() - beganNanos >= atMost.toNanos()) {
+                    return now;
+                }
+            } catch (NoAnswerException e) {
+                // Another node may respond in the remaining time.
+            }
+        }
+        return watch(gid, atMost.minusNanos(System.nanoTime() - beganNanos));
+    }
 
-private TransactionStatus watch(String gid, Duration atMost) {
-int usual = preferred;
+    private TransactionStatus watch(String gid, Duration atMost) {
+        int usual = preferred;
         try {
             return ask(atMost, stub -> {
                 Iterator<TransactionSummary> states = stub.watch(WatchRequest.newBuilder().setGid(gid).build());
@@ -665,9 +662,10 @@ int usual = preferred;
                         .setBaggage(trace.baggage()).setXTraceId(trace.xTraceId()).build()
                 : request;
         Function<CoordinatorBlockingStub, TryReply> single = stub -> traceSupport.send(traced, request, stub::try_);
-return handshake.isKnownToSupport(StreamFeatures.TRY)
-? exchange(timeout.plusSeconds(1), StreamRequest.newBuilder().setTryBranch(traced), StreamReply::getTried, single)
-: ask(timeout.plusSeconds(1), request.getIsRetry(), false, single);
+        return handshake.isKnownToSupport(StreamFeatures.TRY)
+                ? exchange(timeout.plusSeconds(1), StreamRequest.newBuilder().setTryBranch(traced),
+                        StreamReply::getTried, single)
+                : ask(timeout.plusSeconds(1), request.getIsRetry(), false, single);
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.holdfast.client.internal.remote;
 
-import io.grpc.stub.MetadataUtils;
 import io.grpc.Metadata;
-import io.holdfast.api.internal.StreamFeatures;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.grpc.stub.MetadataUtils;
+import io.holdfast.api.internal.StreamFeatures;
 import io.holdfast.rpc.v1.ClientFrame;
 import io.holdfast.rpc.v1.CoordinatorGrpc;
 import io.holdfast.rpc.v1.Ping;
@@ -21,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -34,37 +33,58 @@ final class RequestStream {
 
     private static final int MOST_PER_FRAME = 1_000;
     private static final int CROWDED = 2_048;
-private static final int MOST_BYTES = 1 << 20;
+    private static final int MOST_BYTES = 1 << 20;
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final Node node;
     private final Queue<StreamRequest> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isSending = new AtomicBoolean();
-    private final Map<Long, CompletableFuture<StreamReply>> waiting = new ConcurrentHashMap<>();
+    private final Map<Long, Response> waiting = new ConcurrentHashMap<>();
     private final AtomicLong ids = new AtomicLong();
     private final Answers answers = new Answers();
     private volatile @Nullable Throwable end;
     private volatile boolean hasReplies;
     private volatile long heardNanos = System.nanoTime();
 
+    /** Nearly all arrive long before their deadline, and need no timer. For a virtual thread, a timer costs two thread switches. */
+    private static final class Response extends CompletableFuture<StreamReply> {
+
+        private static final long SOON_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+        private final long deadlineNanos;
+
+        Response(long deadlineNanos) {
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        void armIfDueSoon() {
+            long leftNanos = deadlineNanos - System.nanoTime();
+            if (leftNanos < SOON_NANOS) {
+                var unused = orTimeout(leftNanos, TimeUnit.NANOSECONDS);
+            }
+        }
+    }
+
     RequestStream(Node node) {
         this.node = node;
-Metadata headers = new Metadata();
-headers.put(Metadata.Key.of(StreamFeatures.WAIT_HEADER, Metadata.ASCII_STRING_MARSHALLER), StreamFeatures.UNTIL_DELIVERED);
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of(StreamFeatures.WAIT_HEADER, Metadata.ASCII_STRING_MARSHALLER),
+                StreamFeatures.UNTIL_DELIVERED);
         // Answers only wake threads, so the thread of the connection can do it.
-        CoordinatorGrpc.newStub(node.channel()).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)).withExecutor(Runnable::run).connect(answers);
+        CoordinatorGrpc.newStub(node.channel()).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .withExecutor(Runnable::run).connect(answers);
     }
 
     /** Whether slow requests could soon keep the node from reading the decisions that they wait for. */
-boolean isCrowded() {
-return waiting.size() >= CROWDED;
-}
+    boolean isCrowded() {
+        return waiting.size() >= CROWDED;
+    }
 
-boolean isIdle() {
-return waiting.isEmpty();
-}
+    boolean isIdle() {
+        return waiting.isEmpty();
+    }
 
-boolean hasEnded() {
+    boolean hasEnded() {
         return end != null;
     }
 
@@ -81,7 +101,8 @@ boolean hasEnded() {
     @Nullable
     StreamReply ask(StreamRequest.Builder request, Duration limit) throws InterruptedException {
         long id = ids.incrementAndGet();
-        CompletableFuture<StreamReply> answer = new CompletableFuture<>();
+        Response answer = new Response(System.nanoTime() + limit.toNanos());
+        answer.armIfDueSoon();
         waiting.put(id, answer);
         try {
             if (hasEnded()) {
@@ -89,8 +110,8 @@ boolean hasEnded() {
             }
             unsent.add(request.setRequestId(id).build());
             send();
-            return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException e) {
+            return answer.get();
+        } catch (ExecutionException e) {
             return null;
         } finally {
             waiting.remove(id);
@@ -130,6 +151,7 @@ boolean hasEnded() {
 
     /** Asks the node whether it still hears, if requests wait. Called each second. Returns false if it has been silent for too long. */
     boolean check() {
+        waiting.values().forEach(Response::armIfDueSoon);
         if (waiting.isEmpty() || hasEnded()) {
             heardNanos = System.nanoTime();
         } else if (System.nanoTime() - heardNanos > SILENT_NANOS) {

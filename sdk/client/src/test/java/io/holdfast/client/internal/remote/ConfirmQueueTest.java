@@ -32,8 +32,9 @@ class ConfirmQueueTest {
     private final List<String> runs = new CopyOnWriteArrayList<>();
     private final Set<String> expired = ConcurrentHashMap.newKeySet();
     private final Semaphore extraThreads = new Semaphore(0);
-    private final ConfirmQueue queue = new ConfirmQueue(new Stock(), new Stock(), extraThreads, jobs::add, timer, () -> {
-    });
+    private final ConfirmQueue queue = new ConfirmQueue(new Stock(), new Stock(), extraThreads, jobs::add, timer,
+            () -> {
+            });
 
     @AfterEach
     void stop() {

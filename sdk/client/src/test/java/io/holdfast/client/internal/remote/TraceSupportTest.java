@@ -77,8 +77,8 @@ class TraceSupportTest {
 
     @Test
     void untracedClientSendsNoTraceFields() throws IOException {
-run(TraceContext.NONE);
-assertThat(accepted).containsExactly("begin", "try", "decide");
+        run(TraceContext.NONE);
+        assertThat(accepted).containsExactly("begin", "try", "decide");
     }
 
     private void run(TraceContext trace) throws IOException {

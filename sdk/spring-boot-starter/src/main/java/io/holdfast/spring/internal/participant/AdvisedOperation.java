@@ -94,7 +94,8 @@ final class AdvisedOperation {
         if (adviceOutsideFence != null) {
             throw definition.refusal(chain.targetClass(), method,
                     "has the advice " + adviceOutsideFence + " around its transaction, so it cannot run in a batch.",
-                    "Remove that advice from the Confirm, or remove " + ConfirmBatchSizes.key(definition.branch()) + ".");
+                    "Remove that advice from the Confirm, or remove " + ConfirmBatchSizes.key(definition.branch())
+                            + ".");
         }
     }
 

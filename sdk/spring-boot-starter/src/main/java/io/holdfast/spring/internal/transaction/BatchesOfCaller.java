@@ -1,10 +1,8 @@
 package io.holdfast.spring.internal.transaction;
 
-import java.util.List;
-import java.util.ArrayList;
-import org.apache.ibatis.session.SqlSession;
-import org.apache.ibatis.plugin.Plugin;
 import java.lang.reflect.InvocationTargetException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.ibatis.cache.CacheKey;
@@ -16,9 +14,11 @@ import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.plugin.Interceptor;
 import org.apache.ibatis.plugin.Intercepts;
 import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.plugin.Plugin;
 import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.ResultHandler;
 import org.apache.ibatis.session.RowBounds;
+import org.apache.ibatis.session.SqlSession;
 import org.jspecify.annotations.Nullable;
 /**
  * Follows one MyBatis session. It tells the database transaction about queued and lost statements, clears the cache after a rollback to a
@@ -37,47 +37,47 @@ public final class BatchesOfCaller implements Interceptor {
 
     private static final ThreadLocal<Boolean> IS_OWN_FLUSH = ThreadLocal.withInitial(() -> false);
 
-private final List<Object> retained = new ArrayList<>(0);
-private long savepointRollbacks = OrmState.rollbacksOfThread();
+    private final List<Object> retained = new ArrayList<>(0);
+    private long savepointRollbacks = OrmState.rollbacksOfThread();
 
-static void flush(SqlSession session) {
-IS_OWN_FLUSH.set(true);
-try {
-session.flushStatements();
-} finally {
-IS_OWN_FLUSH.set(false);
-}
-}
+    static void flush(SqlSession session) {
+        IS_OWN_FLUSH.set(true);
+        try {
+            session.flushStatements();
+        } finally {
+            IS_OWN_FLUSH.set(false);
+        }
+    }
 
-@Override
-public Object plugin(Object target) {
-return target instanceof Executor ? Plugin.wrap(target, new BatchesOfCaller()) : target;
-}
+    @Override
+    public Object plugin(Object target) {
+        return target instanceof Executor ? Plugin.wrap(target, new BatchesOfCaller()) : target;
+    }
 
-private @Nullable Object proceed(Invocation invocation) throws InvocationTargetException, IllegalAccessException {
-if (savepointRollbacks != OrmState.rollbacksOfThread()) {
-savepointRollbacks = OrmState.rollbacksOfThread();
-((Executor) invocation.getTarget()).clearLocalCache();
-}
-Object result = invocation.proceed();
-String method = invocation.getMethod().getName();
-if (method.equals("flushStatements")) {
-retained.addAll((List<?>) result);
-if (IS_OWN_FLUSH.get()) {
-return result;
-}
-result = new ArrayList<>(retained);
-}
-if (method.equals("flushStatements") || method.equals("commit")) {
-retained.clear();
-}
-return result;
-}
+    private @Nullable Object proceed(Invocation invocation) throws InvocationTargetException, IllegalAccessException {
+        if (savepointRollbacks != OrmState.rollbacksOfThread()) {
+            savepointRollbacks = OrmState.rollbacksOfThread();
+            ((Executor) invocation.getTarget()).clearLocalCache();
+        }
+        Object result = invocation.proceed();
+        String method = invocation.getMethod().getName();
+        if (method.equals("flushStatements")) {
+            retained.addAll((List<?>) result);
+            if (IS_OWN_FLUSH.get()) {
+                return result;
+            }
+            result = new ArrayList<>(retained);
+        }
+        if (method.equals("flushStatements") || method.equals("commit")) {
+            retained.clear();
+        }
+        return result;
+    }
 
-@Override
+    @Override
     public @Nullable Object intercept(Invocation invocation) throws Throwable {
         try {
-Object result = proceed(invocation);
+            Object result = proceed(invocation);
             if (Objects.equals(result, BatchExecutor.BATCH_UPDATE_RETURN_VALUE)) {
                 Optional.ofNullable(DatabaseTransaction.current()).ifPresent(transaction -> transaction.orm().wrote());
             }

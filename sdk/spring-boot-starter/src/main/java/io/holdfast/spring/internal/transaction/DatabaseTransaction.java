@@ -346,14 +346,14 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     }
 
     private void prepare() {
-        
+
         if (!members.isEmpty()) {
             members.stream().filter(Member::preventsCommit).forEach(Member::verify);
             runQueued();
             if (deciding != null) {
-orm.verify();
-}
-SpringTransactions.refuseRollbackOnly(status.isRollbackOnly(), "a caller");
+                orm.verify();
+            }
+            SpringTransactions.refuseRollbackOnly(status.isRollbackOnly(), "a caller");
             connected();
             members.forEach(Member::verify);
             members.forEach(Member::prepare);

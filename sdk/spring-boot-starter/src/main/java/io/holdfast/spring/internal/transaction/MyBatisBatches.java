@@ -92,7 +92,8 @@ public final class MyBatisBatches implements TransactionSynchronization {
             if (Sessions.batching().isEmpty()) {
                 return result;
             }
-            if (isRegistered() && TransactionProgress.ofCurrentThread() != TransactionProgress.RUNNING || CalledTransactions.isBetweenCalls()) {
+            if (isRegistered() && TransactionProgress.ofCurrentThread() != TransactionProgress.RUNNING
+                    || CalledTransactions.isBetweenCalls()) {
                 runQueued();
             }
             return result;

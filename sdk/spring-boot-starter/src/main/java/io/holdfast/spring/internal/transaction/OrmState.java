@@ -8,7 +8,7 @@ final class OrmState {
 
     private static final ThreadLocal<Long> ROLLBACKS = ThreadLocal.withInitial(() -> 0L);
 
-private boolean hasWritten;
+    private boolean hasWritten;
     private boolean hasIgnoredSavepoint;
     private @Nullable Throwable failedBatch;
 
@@ -24,12 +24,12 @@ private boolean hasWritten;
     void returnsToSavepoint() {
         hasIgnoredSavepoint |= hasWritten || Library.HIBERNATE.isPresent() && OpenSessions.haveEntities();
         ROLLBACKS.set(ROLLBACKS.get() + 1);
-}
+    }
 
-/** How often this thread has returned to a savepoint. */
-static long rollbacksOfThread() {
-return ROLLBACKS.get();
-}
+    /** How often this thread has returned to a savepoint. */
+    static long rollbacksOfThread() {
+        return ROLLBACKS.get();
+    }
 
     void verify() {
         if (failedBatch != null) {

@@ -196,11 +196,12 @@ public final class SpringTransactions implements Transactions {
 
     /** Any other manager, such as that of JPA, or a listener may have its own reference to the connection. */
     private void watchConnection(PlatformTransactionManager chosen) throws SQLException {
-        if ((chosen.getClass() == DataSourceTransactionManager.class || chosen.getClass() == JdbcTransactionManager.class)
+        if ((chosen.getClass() == DataSourceTransactionManager.class
+                || chosen.getClass() == JdbcTransactionManager.class)
                 && database.equals(((DataSourceTransactionManager) chosen).getDataSource())
                 && TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder
                 && TransactionGuard.isOnlyListenerOf((DataSourceTransactionManager) chosen)
-&& WatchedConnection.supports(database, holder.getConnection())) {
+                && WatchedConnection.supports(database, holder.getConnection())) {
             BoundConnections.replacePermanently(holder, WatchedConnection.around(holder.getConnection()));
         }
     }

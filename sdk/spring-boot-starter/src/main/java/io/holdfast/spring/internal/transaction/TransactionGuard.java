@@ -179,10 +179,10 @@ public final class TransactionGuard implements BeanPostProcessor {
     }
 
     static boolean isOnlyListenerOf(ConfigurableTransactionManager manager) {
-return manager.getTransactionExecutionListeners().stream().allMatch(Listener.class::isInstance);
-}
+        return manager.getTransactionExecutionListeners().stream().allMatch(Listener.class::isInstance);
+    }
 
-private static String nameOf(TransactionExecution transaction) {
+    private static String nameOf(TransactionExecution transaction) {
         return transaction.getTransactionName().isEmpty()
                 ? "a programmatic transaction"
                 : transaction.getTransactionName();
