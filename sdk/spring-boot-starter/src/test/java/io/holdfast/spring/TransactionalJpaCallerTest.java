@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import jakarta.transaction.Synchronization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -123,7 +124,22 @@ class TransactionalJpaCallerTest extends JpaApplication {
                         articles.hold(1);
                         entities.unwrap(Session.class).doWork(Connection::commit);
                     })).hasMessageContaining("would commit");
-                    for (boolean flushes : new boolean[]{true, false}) {
+                    assertThatThrownBy(() -> shop.order(() -> {
+articles.hold(1);
+Session session = (Session) entities.getDelegate();
+session.getTransaction().registerSynchronization(new Synchronization() {
+@Override
+public void beforeCompletion() {
+session.doWork(Connection::rollback);
+}
+
+@Override
+public void afterCompletion(int status) {
+// Only the earlier callback matters.
+}
+});
+})).hasStackTraceContaining("has aborted");
+for (boolean flushes : new boolean[]{true, false}) {
                         assertThatThrownBy(() -> shop.order(() -> entities.unwrap(Session.class).doWork(connection -> {
                             Savepoint before = connection.setSavepoint();
                             entities.find(Article.class, 1L).note = "rolled back";

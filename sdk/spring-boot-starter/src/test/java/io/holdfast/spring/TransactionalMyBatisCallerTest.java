@@ -72,9 +72,13 @@ class TransactionalMyBatisCallerTest {
 
                     shop.order(() -> {
                         batch.save(2);
-                        money.hold(1);
+money.hold(1);
+batch.count();
+batch.save(3);
+money.hold(1);
+batch.save(4);
                         assertThat(batch.flush()).singleElement()
-                                .satisfies(result -> assertThat(result.getUpdateCounts()).containsExactly(1));
+                                .satisfies(result -> assertThat(result.getUpdateCounts()).containsExactly(1, 1));
                         assertThat(batch.flush()).isEmpty();
                     });
                 });

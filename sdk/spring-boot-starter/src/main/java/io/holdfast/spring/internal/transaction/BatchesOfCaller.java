@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.transaction;
 
+import java.util.stream.IntStream;
+import org.apache.ibatis.executor.BatchResult;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,7 +9,6 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.executor.BatchExecutor;
-import org.apache.ibatis.executor.BatchExecutorException;
 import org.apache.ibatis.executor.Executor;
 import org.apache.ibatis.mapping.BoundSql;
 import org.apache.ibatis.mapping.MappedStatement;
@@ -32,13 +33,15 @@ import org.jspecify.annotations.Nullable;
         @Signature(type = Executor.class, method = "queryCursor", args = {MappedStatement.class, Object.class,
                 RowBounds.class}),
         @Signature(type = Executor.class, method = "flushStatements", args = {}),
-        @Signature(type = Executor.class, method = "commit", args = boolean.class)})
+        @Signature(type = Executor.class, method = "rollback", args = boolean.class),
+@Signature(type = Executor.class, method = "commit", args = boolean.class)})
 public final class BatchesOfCaller implements Interceptor {
 
     private static final ThreadLocal<Boolean> IS_OWN_FLUSH = ThreadLocal.withInitial(() -> false);
 
-    private final List<Object> retained = new ArrayList<>(0);
-    private long savepointRollbacks = OrmState.rollbacksOfThread();
+    private final List<BatchResult> retained = new ArrayList<>(0);
+    private boolean hasQueued;
+private long savepointRollbacks = OrmState.rollbacksOfThread();
 
     static void flush(SqlSession session) {
         IS_OWN_FLUSH.set(true);
@@ -62,28 +65,43 @@ public final class BatchesOfCaller implements Interceptor {
         Object result = invocation.proceed();
         String method = invocation.getMethod().getName();
         if (method.equals("flushStatements")) {
-            retained.addAll((List<?>) result);
+            ((List<?>) result).forEach(one -> retain((BatchResult) one));
             if (IS_OWN_FLUSH.get()) {
                 return result;
             }
             result = new ArrayList<>(retained);
         }
-        if (method.equals("flushStatements") || method.equals("commit")) {
+        if (!method.equals("update")) {
             retained.clear();
         }
         return result;
     }
 
-    @Override
+    /** MyBatis has one result for consecutive executions of a statement. */
+private void retain(BatchResult next) {
+BatchResult last = retained.isEmpty() ? null : retained.get(retained.size() - 1);
+if (last == null || !last.getSql().equals(next.getSql()) || !last.getMappedStatement().equals(next.getMappedStatement())) {
+retained.add(next);
+return;
+}
+next.getParameterObjects().forEach(last::addParameterObject);
+last.setUpdateCounts(IntStream.concat(IntStream.of(last.getUpdateCounts()), IntStream.of(next.getUpdateCounts())).toArray());
+}
+
+@Override
     public @Nullable Object intercept(Invocation invocation) throws Throwable {
+boolean flushes = hasQueued && !invocation.getMethod().getName().equals("update");
+hasQueued &= !flushes;
         try {
             Object result = proceed(invocation);
             if (Objects.equals(result, BatchExecutor.BATCH_UPDATE_RETURN_VALUE)) {
+hasQueued = true;
                 Optional.ofNullable(DatabaseTransaction.current()).ifPresent(transaction -> transaction.orm().wrote());
             }
             return result;
         } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof BatchExecutorException failure) {
+            if (flushes || IS_OWN_FLUSH.get()) {
+Throwable failure = e.getTargetException();
                 Optional.ofNullable(DatabaseTransaction.current())
                         .ifPresent(transaction -> transaction.orm().batchFailed(failure));
             }

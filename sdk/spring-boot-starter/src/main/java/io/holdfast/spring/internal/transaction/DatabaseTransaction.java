@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.fence.internal.OwnTransactions;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;
@@ -61,7 +62,10 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     private final OrmState orm = new OrmState();
     private volatile boolean hasReturnedToSavepoint;
-    private Phase phase = Phase.OPEN;
+    private boolean hasLateStatement;
+/** Gives Hibernate its own connection back. */
+private Runnable restoreSession = () -> {};
+private Phase phase = Phase.OPEN;
     private @Nullable UnknownCommit unknown;
     private @Nullable UncheckedWrites writes;
 
@@ -70,8 +74,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     private @Nullable OtherConnections others;
     private @Nullable RuntimeException incompleteRollback;
 
-    /** @param restore gives Hibernate its own connection back */
-    private record Deciding(Connection connection, CommittingProcedures procedures, Runnable restore) {}
+    
+    private record Deciding(Connection connection, CommittingProcedures procedures) {}
 
     private enum Phase {
         OPEN, COMMITTING, ENDED
@@ -135,7 +139,27 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         }
     }
 
-    void beforeStatement(String sql) {
+    /** Hibernate runs its own callbacks after the last one of Spring. */
+void beforeDriverCommit() throws SQLException {
+if (phase == Phase.COMMITTING && hasLateStatement) {
+try {
+for (Member member : members) {
+member.verifyAgain();
+}
+} catch (SQLException aborted) {
+// A return to auto-commit mode would commit what has followed.
+OwnTransactions.undo(aborted, Objects.requireNonNull(deciding).connection()::rollback);
+throw aborted;
+}
+}
+}
+
+void rollsBack() {
+hasLateStatement |= phase == Phase.COMMITTING;
+}
+
+void beforeStatement(String sql) {
+hasLateStatement |= phase == Phase.COMMITTING;
         if (writes != null) {
             writes.startCounting();
         }
@@ -292,13 +316,10 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         }
         if (deciding == null) {
             Connection connection = holder.getConnection();
-            Connection ofSession = Objects.requireNonNull(holder.getConnectionHandle()).getConnection();
-            deciding = new Deciding(connection, new CommittingProcedures(connection),
-                    Library.HIBERNATE.isPresent()
-                            ? SessionConnections.replace(ofSession, DecidingConnection.of(ofSession, this))
-                            : () -> {
-                            });
-            MyBatisBatches.register();
+            
+            deciding = new Deciding(connection, new CommittingProcedures(connection));
+observeSession();
+MyBatisBatches.register();
             MyBatisCaches.register(false);
             FailedCommits.arm();
             if (!(database instanceof SmartDataSource)) {
@@ -308,7 +329,14 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         }
     }
 
-    /** @param databases all data sources of the application */
+    private void observeSession() {
+if (Library.HIBERNATE.isPresent()) {
+Connection own = Objects.requireNonNull(holder.getConnectionHandle()).getConnection();
+restoreSession = SessionConnections.replace(own, DecidingConnection.of(own, this));
+}
+}
+
+/** @param databases all data sources of the application */
     public void checkOtherConnections(Supplier<List<DataSource>> databases) {
         if (others == null) {
             others = OtherConnections.check(this, databases.get());
@@ -359,6 +387,9 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
             members.forEach(Member::prepare);
         }
         phase = Phase.COMMITTING;
+if (deciding != null) {
+observeSession();
+}
     }
 
     /** Called when the manager has finished, whatever the outcome. */
@@ -409,9 +440,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     @Override
     public void beforeCompletion() {
-        if (deciding != null) {
-            deciding.restore().run();
-        }
+        // Hibernate returns to auto-commit mode after a rollback.
+restoreSession.run();
         if (!members.isEmpty()) {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
@@ -427,6 +457,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     @Override
     public void afterCommit() {
+restoreSession.run();
         phase = Phase.ENDED;
         end(0, Ending.COMMITTED);
     }
@@ -434,7 +465,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     /** Spring also reports a rollback after a commit whose response was lost. */
     @Override
     public void afterCompletion(int outcome) {
-        Ending ending = outcome == STATUS_COMMITTED
+        restoreSession.run();
+Ending ending = outcome == STATUS_COMMITTED
                 ? Ending.COMMITTED
                 : phase == Phase.COMMITTING ? Ending.IN_DOUBT : Ending.ROLLED_BACK;
         phase = Phase.ENDED;

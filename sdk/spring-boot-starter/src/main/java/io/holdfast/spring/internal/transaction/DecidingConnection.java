@@ -24,12 +24,18 @@ final class DecidingConnection {
             if (name.equals("equals")) {
                 return TimedConnection.standsFor(proxy, target, arguments);
             }
-            if (name.equals("commit") || name.equals("setAutoCommit") && Objects.equals(first, true)) {
+            if (name.equals("commit")) {
+transaction.beforeDriverCommit();
+}
+if (name.equals("commit") || name.equals("setAutoCommit") && Objects.equals(first, true)) {
                 transaction.beforeStatement("commit");
             } else if (name.equals("setSavepoint")) {
                 transaction.beforeStatement("savepoint");
             }
-            Object result = TimedConnection.call(target, method, arguments);
+            if (name.equals("rollback") && first == null) {
+transaction.rollsBack();
+}
+Object result = TimedConnection.call(target, method, arguments);
             if (result instanceof Savepoint && MessageMarkers.SAVEPOINT.equals(first)) {
                 ofMessages.add(result);
             } else if (result instanceof Savepoint) {
