@@ -326,14 +326,16 @@ public final class Offer implements Participant {
     private Passage passFence(Delivery delivery, BranchScope scope, Callable<@Nullable Object> method)
             throws Exception {
         EmptyWaits waits = emptyWaits;
-        return waits == null || !scope.isForward() || CallerConnection.isUsedBy(fence)
-                ? fence.pass(delivery, method)
-                : EmptyWaits.deliver(() -> fence.pass(delivery, () -> waits.watch(scope, delivery.call(), method)));
+        Callable<Passage> once = () -> waits == null || !scope.isForward() || CallerConnection.isUsedBy(fence) ? fence.pass(delivery, method)
+: EmptyWaits.deliver(() -> fence.pass(delivery, () -> waits.watch(scope, delivery.call(), method)));
+// The writes of the earlier attempt must be rolled back first.
+return skipsUndoOfFailure() ? withNewAttempt(scope, once) : once.call();
     }
 
     @Nullable
     Object behindFence(BranchRequest request, BranchScope scope, Callable<@Nullable Object> method) throws Exception {
-        return definite(scope, () -> runMethod(request, scope, method));
+        Callable<@Nullable Object> once = () -> runMethod(request, scope, method);
+return definite(scope, skipsUndoOfFailure() ? once : () -> Offer.<@Nullable Object>withNewAttempt(scope, once));
     }
 
     /** Runs within the fence, so a result that Confirm could not receive rolls the Try back. */
@@ -405,7 +407,7 @@ public final class Offer implements Participant {
     }
 
     /** Runs the method again if it has failed with the cancel of a transaction that it can begin anew, or has retried itself. */
-    private static @Nullable Object withNewAttempt(BranchScope scope, Callable<@Nullable Object> method)
+    private static <T extends @Nullable Object> T withNewAttempt(BranchScope scope, Callable<T> method)
             throws Exception {
         while (true) {
             try {
@@ -423,7 +425,7 @@ public final class Offer implements Participant {
     /** A repeated action finds the Saga that it has started. If that one is cancelled, it stays so: the action rejects. */
     private static @Nullable Object definite(BranchScope scope, Callable<@Nullable Object> method) throws Exception {
         try {
-            return withNewAttempt(scope, method);
+            return method.call();
         } catch (CancelledException e) {
             if (scope.operation() != Operation.ACTION || !scope.hasBegun(e.gid())
                     || scope.attempts().includes(e.gid())) {
