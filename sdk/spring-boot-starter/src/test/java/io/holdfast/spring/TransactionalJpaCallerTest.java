@@ -1,6 +1,5 @@
 package io.holdfast.spring;
 
-import jakarta.transaction.Synchronization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.Version;
+import jakarta.transaction.Synchronization;
 import java.sql.Connection;
 import java.sql.Savepoint;
 import org.hibernate.Session;
@@ -125,21 +125,21 @@ class TransactionalJpaCallerTest extends JpaApplication {
                         entities.unwrap(Session.class).doWork(Connection::commit);
                     })).hasMessageContaining("would commit");
                     assertThatThrownBy(() -> shop.order(() -> {
-articles.hold(1);
-Session session = (Session) entities.getDelegate();
-session.getTransaction().registerSynchronization(new Synchronization() {
-@Override
-public void beforeCompletion() {
-session.doWork(Connection::rollback);
-}
+                        articles.hold(1);
+                        Session session = (Session) entities.getDelegate();
+                        session.getTransaction().registerSynchronization(new Synchronization() {
+                            @Override
+                            public void beforeCompletion() {
+                                session.doWork(Connection::rollback);
+                            }
 
-@Override
-public void afterCompletion(int status) {
-// Only the earlier callback matters.
-}
-});
-})).hasStackTraceContaining("has aborted");
-for (boolean flushes : new boolean[]{true, false}) {
+                            @Override
+                            public void afterCompletion(int status) {
+                                // Only the earlier callback matters.
+                            }
+                        });
+                    })).hasStackTraceContaining("has aborted");
+                    for (boolean flushes : new boolean[]{true, false}) {
                         assertThatThrownBy(() -> shop.order(() -> entities.unwrap(Session.class).doWork(connection -> {
                             Savepoint before = connection.setSavepoint();
                             entities.find(Article.class, 1L).note = "rolled back";

@@ -72,11 +72,11 @@ class TransactionalMyBatisCallerTest {
 
                     shop.order(() -> {
                         batch.save(2);
-money.hold(1);
-batch.count();
-batch.save(3);
-money.hold(1);
-batch.save(4);
+                        money.hold(1);
+                        batch.count();
+                        batch.save(3);
+                        money.hold(1);
+                        batch.save(4);
                         assertThat(batch.flush()).singleElement()
                                 .satisfies(result -> assertThat(result.getUpdateCounts()).containsExactly(1, 1));
                         assertThat(batch.flush()).isEmpty();

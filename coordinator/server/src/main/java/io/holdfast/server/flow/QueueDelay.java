@@ -14,9 +14,9 @@ final class QueueDelay {
     private static final long PERIOD_NANOS = 500_000_000;
     /** Shorter queues are normal in front of a cold JVM. */
     private static final int MIN_WAITING = 256;
-/** In front of a slow participant, calls would time out before so many wait. */
-private static final int MIN_WAITING_IF_SLOW = 64;
-private static final long SLOW_NANOS = 1_000_000_000;
+    /** In front of a slow participant, calls would time out before so many wait. */
+    private static final int MIN_WAITING_IF_SLOW = 64;
+    private static final long SLOW_NANOS = 1_000_000_000;
     /** An overload ends after this time below the target. */
     private static final long CALM_NANOS = 5_000_000_000L;
     /** Samples are taken only while there is traffic. */
@@ -75,7 +75,8 @@ private static final long SLOW_NANOS = 1_000_000_000;
         if (hasGrown) {
             highWater = waiting;
         }
-        if (completed > 0 && waiting >= Math.clamp(perNano * SLOW_NANOS, MIN_WAITING_IF_SLOW, MIN_WAITING) && (hasGrown || waiting >= fullAt)) {
+        if (completed > 0 && waiting >= Math.clamp(perNano * SLOW_NANOS, MIN_WAITING_IF_SLOW, MIN_WAITING)
+                && (hasGrown || waiting >= fullAt)) {
             evidence = Math.min(periodsNeeded, evidence + 1);
         }
         completed = 0;

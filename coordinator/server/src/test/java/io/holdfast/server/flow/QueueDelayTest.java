@@ -24,13 +24,13 @@ class QueueDelayTest {
     }
 
     @Test
-void aSlowParticipantIsProtectedBeforeHundredsWait() {
-run(5, 4, 2);
+    void aSlowParticipantIsProtectedBeforeHundredsWait() {
+        run(5, 4, 2);
 
-assertThat(refused).isPositive();
-}
+        assertThat(refused).isPositive();
+    }
 
-@Test
+    @Test
     void slightOverloadIsBoundedToo() {
         run(300, 102, 100);
         assertThat(waiting).isLessThan(800);

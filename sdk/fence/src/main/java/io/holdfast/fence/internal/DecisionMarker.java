@@ -48,13 +48,14 @@ public record DecisionMarker(Fence fence, String gid, Connection transaction) {
     }
 
     /** @throws SQLException if the database has aborted the transaction since {@link #complete} */
-public void requirePresent() throws SQLException {
-if (!new MessageMarkers(fence).mayExist(gid, transaction)) {
-throw new SQLException("the database has aborted the transaction of the caller. Do not continue a transaction after an SQL error");
-}
-}
+    public void requirePresent() throws SQLException {
+        if (!new MessageMarkers(fence).mayExist(gid, transaction)) {
+            throw new SQLException(
+                    "the database has aborted the transaction of the caller. Do not continue a transaction after an SQL error");
+        }
+    }
 
-/** After a rollback: whether the row exists nevertheless. False if the database does not respond. */
+    /** After a rollback: whether the row exists nevertheless. False if the database does not respond. */
     public boolean hasSurvived() {
         try {
             try {

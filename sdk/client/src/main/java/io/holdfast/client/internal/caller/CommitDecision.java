@@ -277,11 +277,11 @@ public final class CommitDecision implements LocalTransaction.Member {
     }
 
     @Override
-public void verifyAgain() throws SQLException {
-Objects.requireNonNull(marked).marker().requirePresent();
-}
+    public void verifyAgain() throws SQLException {
+        Objects.requireNonNull(marked).marker().requirePresent();
+    }
 
-@Override
+    @Override
     public void verifyRolledBack() {
         // The commit check, or another request for a held transaction, writes the same row.
         if (marked != null && !transaction.isResumed() && !mayBeChecked && marked.marker().hasSurvived()) {

@@ -37,10 +37,10 @@ public interface LocalTransaction {
         }
 
         /** Called at the commit if statements have run since {@link #prepare}. An exception prevents the commit. */
-default void verifyAgain() throws SQLException {
-}
+        default void verifyAgain() throws SQLException {
+        }
 
-/** Called after the rollback of the whole transaction. An exception replaces that of the application. */
+        /** Called after the rollback of the whole transaction. An exception replaces that of the application. */
         default void verifyRolledBack() {
         }
 

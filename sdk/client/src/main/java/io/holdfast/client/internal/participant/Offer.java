@@ -326,16 +326,17 @@ public final class Offer implements Participant {
     private Passage passFence(Delivery delivery, BranchScope scope, Callable<@Nullable Object> method)
             throws Exception {
         EmptyWaits waits = emptyWaits;
-        Callable<Passage> once = () -> waits == null || !scope.isForward() || CallerConnection.isUsedBy(fence) ? fence.pass(delivery, method)
-: EmptyWaits.deliver(() -> fence.pass(delivery, () -> waits.watch(scope, delivery.call(), method)));
-// The writes of the earlier attempt must be rolled back first.
-return skipsUndoOfFailure() ? withNewAttempt(scope, once) : once.call();
+        Callable<Passage> once = () -> waits == null || !scope.isForward() || CallerConnection.isUsedBy(fence)
+                ? fence.pass(delivery, method)
+                : EmptyWaits.deliver(() -> fence.pass(delivery, () -> waits.watch(scope, delivery.call(), method)));
+        // The writes of the earlier attempt must be rolled back first.
+        return skipsUndoOfFailure() ? withNewAttempt(scope, once) : once.call();
     }
 
     @Nullable
     Object behindFence(BranchRequest request, BranchScope scope, Callable<@Nullable Object> method) throws Exception {
         Callable<@Nullable Object> once = () -> runMethod(request, scope, method);
-return definite(scope, skipsUndoOfFailure() ? once : () -> Offer.<@Nullable Object>withNewAttempt(scope, once));
+        return definite(scope, skipsUndoOfFailure() ? once : () -> Offer.<@Nullable Object>withNewAttempt(scope, once));
     }
 
     /** Runs within the fence, so a result that Confirm could not receive rolls the Try back. */

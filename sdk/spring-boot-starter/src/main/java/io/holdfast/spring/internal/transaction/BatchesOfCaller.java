@@ -1,14 +1,14 @@
 package io.holdfast.spring.internal.transaction;
 
-import java.util.stream.IntStream;
-import org.apache.ibatis.executor.BatchResult;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.executor.BatchExecutor;
+import org.apache.ibatis.executor.BatchResult;
 import org.apache.ibatis.executor.Executor;
 import org.apache.ibatis.mapping.BoundSql;
 import org.apache.ibatis.mapping.MappedStatement;
@@ -34,14 +34,14 @@ import org.jspecify.annotations.Nullable;
                 RowBounds.class}),
         @Signature(type = Executor.class, method = "flushStatements", args = {}),
         @Signature(type = Executor.class, method = "rollback", args = boolean.class),
-@Signature(type = Executor.class, method = "commit", args = boolean.class)})
+        @Signature(type = Executor.class, method = "commit", args = boolean.class)})
 public final class BatchesOfCaller implements Interceptor {
 
     private static final ThreadLocal<Boolean> IS_OWN_FLUSH = ThreadLocal.withInitial(() -> false);
 
     private final List<BatchResult> retained = new ArrayList<>(0);
     private boolean hasQueued;
-private long savepointRollbacks = OrmState.rollbacksOfThread();
+    private long savepointRollbacks = OrmState.rollbacksOfThread();
 
     static void flush(SqlSession session) {
         IS_OWN_FLUSH.set(true);
@@ -78,30 +78,32 @@ private long savepointRollbacks = OrmState.rollbacksOfThread();
     }
 
     /** MyBatis has one result for consecutive executions of a statement. */
-private void retain(BatchResult next) {
-BatchResult last = retained.isEmpty() ? null : retained.get(retained.size() - 1);
-if (last == null || !last.getSql().equals(next.getSql()) || !last.getMappedStatement().equals(next.getMappedStatement())) {
-retained.add(next);
-return;
-}
-next.getParameterObjects().forEach(last::addParameterObject);
-last.setUpdateCounts(IntStream.concat(IntStream.of(last.getUpdateCounts()), IntStream.of(next.getUpdateCounts())).toArray());
-}
+    private void retain(BatchResult next) {
+        BatchResult last = retained.isEmpty() ? null : retained.get(retained.size() - 1);
+        if (last == null || !last.getSql().equals(next.getSql())
+                || !last.getMappedStatement().equals(next.getMappedStatement())) {
+            retained.add(next);
+            return;
+        }
+        next.getParameterObjects().forEach(last::addParameterObject);
+        last.setUpdateCounts(
+                IntStream.concat(IntStream.of(last.getUpdateCounts()), IntStream.of(next.getUpdateCounts())).toArray());
+    }
 
-@Override
+    @Override
     public @Nullable Object intercept(Invocation invocation) throws Throwable {
-boolean flushes = hasQueued && !invocation.getMethod().getName().equals("update");
-hasQueued &= !flushes;
+        boolean flushes = hasQueued && !invocation.getMethod().getName().equals("update");
+        hasQueued &= !flushes;
         try {
             Object result = proceed(invocation);
             if (Objects.equals(result, BatchExecutor.BATCH_UPDATE_RETURN_VALUE)) {
-hasQueued = true;
+                hasQueued = true;
                 Optional.ofNullable(DatabaseTransaction.current()).ifPresent(transaction -> transaction.orm().wrote());
             }
             return result;
         } catch (InvocationTargetException e) {
             if (flushes || IS_OWN_FLUSH.get()) {
-Throwable failure = e.getTargetException();
+                Throwable failure = e.getTargetException();
                 Optional.ofNullable(DatabaseTransaction.current())
                         .ifPresent(transaction -> transaction.orm().batchFailed(failure));
             }

@@ -1,11 +1,11 @@
 package io.holdfast.spring.internal.transaction;
 
-import io.holdfast.fence.internal.OwnTransactions;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.fence.internal.GuardedConnection;
+import io.holdfast.fence.internal.OwnTransactions;
 import io.holdfast.fence.internal.routing.FixedDataSources;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.CommittingProcedures;
@@ -63,9 +63,10 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     private final OrmState orm = new OrmState();
     private volatile boolean hasReturnedToSavepoint;
     private boolean hasLateStatement;
-/** Gives Hibernate its own connection back. */
-private Runnable restoreSession = () -> {};
-private Phase phase = Phase.OPEN;
+    /** Gives Hibernate its own connection back. */
+    private Runnable restoreSession = () -> {
+    };
+    private Phase phase = Phase.OPEN;
     private @Nullable UnknownCommit unknown;
     private @Nullable UncheckedWrites writes;
 
@@ -74,7 +75,6 @@ private Phase phase = Phase.OPEN;
     private @Nullable OtherConnections others;
     private @Nullable RuntimeException incompleteRollback;
 
-    
     private record Deciding(Connection connection, CommittingProcedures procedures) {}
 
     private enum Phase {
@@ -140,26 +140,26 @@ private Phase phase = Phase.OPEN;
     }
 
     /** Hibernate runs its own callbacks after the last one of Spring. */
-void beforeDriverCommit() throws SQLException {
-if (phase == Phase.COMMITTING && hasLateStatement) {
-try {
-for (Member member : members) {
-member.verifyAgain();
-}
-} catch (SQLException aborted) {
-// A return to auto-commit mode would commit what has followed.
-OwnTransactions.undo(aborted, Objects.requireNonNull(deciding).connection()::rollback);
-throw aborted;
-}
-}
-}
+    void beforeDriverCommit() throws SQLException {
+        if (phase == Phase.COMMITTING && hasLateStatement) {
+            try {
+                for (Member member : members) {
+                    member.verifyAgain();
+                }
+            } catch (SQLException aborted) {
+                // A return to auto-commit mode would commit what has followed.
+                OwnTransactions.undo(aborted, Objects.requireNonNull(deciding).connection()::rollback);
+                throw aborted;
+            }
+        }
+    }
 
-void rollsBack() {
-hasLateStatement |= phase == Phase.COMMITTING;
-}
+    void rollsBack() {
+        hasLateStatement |= phase == Phase.COMMITTING;
+    }
 
-void beforeStatement(String sql) {
-hasLateStatement |= phase == Phase.COMMITTING;
+    void beforeStatement(String sql) {
+        hasLateStatement |= phase == Phase.COMMITTING;
         if (writes != null) {
             writes.startCounting();
         }
@@ -316,10 +316,10 @@ hasLateStatement |= phase == Phase.COMMITTING;
         }
         if (deciding == null) {
             Connection connection = holder.getConnection();
-            
+
             deciding = new Deciding(connection, new CommittingProcedures(connection));
-observeSession();
-MyBatisBatches.register();
+            observeSession();
+            MyBatisBatches.register();
             MyBatisCaches.register(false);
             FailedCommits.arm();
             if (!(database instanceof SmartDataSource)) {
@@ -330,13 +330,13 @@ MyBatisBatches.register();
     }
 
     private void observeSession() {
-if (Library.HIBERNATE.isPresent()) {
-Connection own = Objects.requireNonNull(holder.getConnectionHandle()).getConnection();
-restoreSession = SessionConnections.replace(own, DecidingConnection.of(own, this));
-}
-}
+        if (Library.HIBERNATE.isPresent()) {
+            Connection own = Objects.requireNonNull(holder.getConnectionHandle()).getConnection();
+            restoreSession = SessionConnections.replace(own, DecidingConnection.of(own, this));
+        }
+    }
 
-/** @param databases all data sources of the application */
+    /** @param databases all data sources of the application */
     public void checkOtherConnections(Supplier<List<DataSource>> databases) {
         if (others == null) {
             others = OtherConnections.check(this, databases.get());
@@ -387,9 +387,9 @@ restoreSession = SessionConnections.replace(own, DecidingConnection.of(own, this
             members.forEach(Member::prepare);
         }
         phase = Phase.COMMITTING;
-if (deciding != null) {
-observeSession();
-}
+        if (deciding != null) {
+            observeSession();
+        }
     }
 
     /** Called when the manager has finished, whatever the outcome. */
@@ -441,7 +441,7 @@ observeSession();
     @Override
     public void beforeCompletion() {
         // Hibernate returns to auto-commit mode after a rollback.
-restoreSession.run();
+        restoreSession.run();
         if (!members.isEmpty()) {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
@@ -457,7 +457,7 @@ restoreSession.run();
 
     @Override
     public void afterCommit() {
-restoreSession.run();
+        restoreSession.run();
         phase = Phase.ENDED;
         end(0, Ending.COMMITTED);
     }
@@ -466,7 +466,7 @@ restoreSession.run();
     @Override
     public void afterCompletion(int outcome) {
         restoreSession.run();
-Ending ending = outcome == STATUS_COMMITTED
+        Ending ending = outcome == STATUS_COMMITTED
                 ? Ending.COMMITTED
                 : phase == Phase.COMMITTING ? Ending.IN_DOUBT : Ending.ROLLED_BACK;
         phase = Phase.ENDED;

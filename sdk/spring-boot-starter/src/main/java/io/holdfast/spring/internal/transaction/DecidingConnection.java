@@ -25,17 +25,17 @@ final class DecidingConnection {
                 return TimedConnection.standsFor(proxy, target, arguments);
             }
             if (name.equals("commit")) {
-transaction.beforeDriverCommit();
-}
-if (name.equals("commit") || name.equals("setAutoCommit") && Objects.equals(first, true)) {
+                transaction.beforeDriverCommit();
+            }
+            if (name.equals("commit") || name.equals("setAutoCommit") && Objects.equals(first, true)) {
                 transaction.beforeStatement("commit");
             } else if (name.equals("setSavepoint")) {
                 transaction.beforeStatement("savepoint");
             }
             if (name.equals("rollback") && first == null) {
-transaction.rollsBack();
-}
-Object result = TimedConnection.call(target, method, arguments);
+                transaction.rollsBack();
+            }
+            Object result = TimedConnection.call(target, method, arguments);
             if (result instanceof Savepoint && MessageMarkers.SAVEPOINT.equals(first)) {
                 ofMessages.add(result);
             } else if (result instanceof Savepoint) {
