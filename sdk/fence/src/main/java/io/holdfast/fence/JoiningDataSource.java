@@ -1,5 +1,6 @@
 package io.holdfast.fence;
 
+import io.holdfast.fence.internal.BatchFence;
 import io.holdfast.fence.internal.BoundTransaction;
 import io.holdfast.fence.internal.JoinedConnection;
 import java.sql.Connection;
@@ -22,7 +23,11 @@ final class JoiningDataSource extends WrappingDataSource {
     public Connection getConnection() throws SQLException {
         @Nullable
         BoundTransaction transaction = BoundTransaction.on(target);
-        return transaction == null ? target.getConnection() : JoinedConnection.of(transaction);
+        if (transaction != null) {
+            return JoinedConnection.of(transaction);
+        }
+        BatchFence.beforeOtherConnection();
+        return target.getConnection();
     }
 
     @Override
@@ -31,6 +36,7 @@ final class JoiningDataSource extends WrappingDataSource {
             throw new SQLException("a connection of another user cannot join the transaction of a branch;"
                     + " allowed: getConnection()");
         }
+        BatchFence.beforeOtherConnection();
         return target.getConnection(username, password);
     }
 }

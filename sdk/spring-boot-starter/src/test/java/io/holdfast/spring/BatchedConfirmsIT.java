@@ -1,16 +1,19 @@
 package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.OngoingException;
 import io.holdfast.api.Operation;
+import io.holdfast.client.Holdfast;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.payload.Payloads;
+import io.holdfast.fence.Fence;
 import io.holdfast.testkit.component.MariaDbServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.sql.Connection;
@@ -21,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Select;
@@ -35,6 +39,7 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -71,6 +76,50 @@ class BatchedConfirmsIT {
         }
     }
 
+    static class ConnectingShelf extends Shelf {
+        private final DataSource database;
+
+        ConnectingShelf(DataSource database) {
+            super(database);
+            this.database = database;
+        }
+
+        @Override
+        public void sell(String item) {
+            try {
+                database.getConnection().close();
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    static class ForkingShelf extends Shelf {
+        ForkingShelf(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public void sell(String item) {
+            CompletableFuture.supplyAsync(item::length).join();
+        }
+    }
+
+    record PlainShelf(JdbcTemplate jdbc) implements Stock {
+        @Override
+        public void reserve(String item) {
+        }
+
+        @Override
+        public void sell(String item) {
+            jdbc.update("insert into sold values (?)", item);
+        }
+
+        @Override
+        public void release(String item) {
+        }
+    }
+
     interface Sales {
         @Select("select count(*) from sold")
         int count();
@@ -85,7 +134,12 @@ class BatchedConfirmsIT {
     void onPostgres() throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start()) {
             verify(postgres.getJdbcUrl("postgres", "postgres"), batches -> {
-                batches.expect(2, inSecond(() -> batches.jdbc.execute("set local time zone 'UTC'")));
+                for (String sql : List.of("set local time zone 'UTC'", "notify sold", "select 1; notify sold",
+                        "select pg_notify('sold', '')", "select txid_current()", "select pg_advisory_xact_lock(1)")) {
+                    batches.expect(0, inSecond(() -> batches.jdbc.execute(sql)));
+                    batches.expect(1, item -> batches.jdbc.execute(sql));
+                }
+                catalogPreventsBatches(batches);
                 batches.expect(0, item -> {
                     try {
                         batches.jdbc.execute(item.equals("c") ? "select 1 / 0" : "select 1");
@@ -103,7 +157,7 @@ class BatchedConfirmsIT {
         MariaDbServer.require();
         try (MariaDbServer server = MariaDbServer.start()) {
             verify(server.url("shop"),
-                    batches -> batches.expect(2, inSecond(() -> batches.jdbc.execute("set @n = 1"))));
+                    batches -> batches.expect(0, inSecond(() -> batches.jdbc.execute("set @n = 1"))));
         }
     }
 
@@ -119,6 +173,41 @@ class BatchedConfirmsIT {
                 .withBean(NameMatchMethodPointcutAdvisor.class, () -> lock,
                         bean -> bean.setRole(BeanDefinition.ROLE_INFRASTRUCTURE))
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("cannot run in a batch"));
+    }
+
+    @Test
+    void readsOutsideTheTransactionFailAtStartup() {
+        for (Class<?> shelf : List.of(ConnectingShelf.class, ForkingShelf.class)) {
+            Banks.on(Databases.fresh(), shelf).withPropertyValues("holdfast.branches.stock.confirm-batch=32")
+                    .run(context -> assertThat(context).getFailure().hasStackTraceContaining("may read outside"));
+        }
+    }
+
+    @Test
+    void plainParticipantsMustJoinTheTransaction() {
+        DataSource database = Databases.fresh();
+        Banks.on(database).withPropertyValues("holdfast.branches.stock.confirm-batch=32").run(context -> {
+            Consumer<Stock> register = shelf -> context.getBean(Holdfast.class).register(Stock.class, shelf,
+                    Fence.local(database));
+            assertThatThrownBy(() -> register.accept(new PlainShelf(new JdbcTemplate(database))))
+                    .hasMessageContaining("without Fence.joining");
+            assertThatThrownBy(() -> register.accept(new ForkingShelf(Fence.joining(database))))
+                    .hasMessageContaining("CompletableFuture");
+            register.accept(new PlainShelf(new JdbcTemplate(Fence.joining(database))));
+        });
+    }
+
+    private static void catalogPreventsBatches(Batches batches) {
+        Consumer<String> plain = item -> batches.sold();
+        batches.jdbc.execute("create function announce() returns void as 'notify sold' language sql");
+        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (batches.deliver(plain) > 0) {
+            assertThat(deadline - System.nanoTime()).as("time left to notice the function").isPositive();
+        }
+        batches.jdbc.execute("drop function announce; create table late (n int unique initially deferred)");
+        batches.expect(0, plain);
+        batches.jdbc.execute("drop table late");
+        batches.expect(3, plain);
     }
 
     private static void verify(String url, Consumer<Batches> ofDialect) {
@@ -137,6 +226,8 @@ class BatchedConfirmsIT {
                 callbacksRunInTheScopeOfTheirConfirm(batches);
                 sessionsAreNotShared(batches, pool);
                 snapshotsAreNotShared(batches, pool);
+                JdbcTemplate second = new JdbcTemplate(new DriverManagerDataSource(url));
+                batches.expect(0, inSecond(() -> second.execute("select 1")));
                 ofDialect.accept(batches);
             });
         }
@@ -164,14 +255,17 @@ class BatchedConfirmsIT {
 
     private static void callbacksRunInTheScopeOfTheirConfirm(Batches batches) {
         List<String> scopes = new ArrayList<>();
-        batches.expect(2, inSecond(
+        batches.expect(0, inSecond(
                 () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                })));
+        batches.expect(1,
+                item -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
                     public void afterCommit() {
                         scopes.add(TransactionContext.current().gid());
                     }
-                })));
-        assertThat(scopes).singleElement().asString().startsWith("b");
+                }));
+        assertThat(scopes).singleElement().asString().startsWith("a");
     }
 
     private static void sessionsAreNotShared(Batches batches, DataSource pool) throws Exception {

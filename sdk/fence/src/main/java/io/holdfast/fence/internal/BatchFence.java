@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchFence {
 
-    /** A statement that may change a setting of the transaction, or call a procedure that may end it. */
-    private static final Pattern AFFECTS_TRANSACTION = Pattern
-            .compile("(?is)(?:^|;)(?:[\\s{?=]++|(?:--|#)[^\\n]*+\\n|/\\*.*?\\*/)*+(?:set|call|do|begin|execute)\\b"
-                    + "|\\bset_config\\b");
     private static final ThreadLocal<@Nullable Statements> STATEMENTS = new ThreadLocal<>();
 
     /** The Confirm methods of a batch. */
@@ -34,10 +29,12 @@ public final class BatchFence {
 
     private static final class Statements {
         final Set<String> seen = new HashSet<>();
-        boolean affectTransaction;
+        @Nullable
+        String unshareable;
     }
 
     private final TransactionalFence fence;
+    private final ShareableSql shareableSql = new ShareableSql();
 
     private BatchFence(TransactionalFence fence) {
         this.fence = fence;
@@ -61,8 +58,24 @@ public final class BatchFence {
     /** Called for each statement of a business method. */
     static void beforeStatement(String sql) {
         Statements statements = STATEMENTS.get();
-        if (statements != null && statements.seen.add(sql) && AFFECTS_TRANSACTION.matcher(sql).find()) {
-            statements.affectTransaction = true;
+        if (statements != null && statements.seen.add(sql) && !ShareableSql.includes(sql)) {
+            markUnshareable("runs SQL that may keep state per transaction");
+        }
+    }
+
+    /** Called when a business method uses a connection that cannot see the uncommitted writes of its transaction. */
+    public static void beforeOtherConnection() {
+        markUnshareable("uses another connection");
+    }
+
+    /**
+     * The Confirm on this thread needs its own transaction. If it is the first of a batch, it commits alone. Otherwise the batch rolls back.
+     * No effect outside a batch.
+     */
+    public static void markUnshareable(String reason) {
+        Statements statements = STATEMENTS.get();
+        if (statements != null) {
+            statements.unshareable = reason;
         }
     }
 
@@ -79,6 +92,8 @@ public final class BatchFence {
             }
             if (table instanceof MariaDbFenceTable) {
                 avoidSharedSnapshot(connection);
+            } else {
+                shareableSql.verifyCatalog(connection);
             }
             BatchRows rows = new BatchRows(table, connection);
             rows.change(calls, BranchState.TRIED, BranchState.RUNNING);
@@ -109,7 +124,11 @@ public final class BatchFence {
         STATEMENTS.set(statements);
         try {
             for (int index = 0; index < count; index++) {
-                if (!methods.run(index) || statements.affectTransaction) {
+                boolean mayContinue = methods.run(index);
+                if (statements.unshareable != null && index > 0) {
+                    throw new IllegalStateException("a Confirm " + statements.unshareable);
+                }
+                if (!mayContinue || statements.unshareable != null) {
                     return index + 1;
                 }
             }

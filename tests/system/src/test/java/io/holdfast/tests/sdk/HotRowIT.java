@@ -56,7 +56,7 @@ class HotRowIT {
         @Override
         public void sell(int order) {
             jdbc.update("update item set held = held - 1");
-            jdbc.update("insert into sold values (?, txid_current())", order);
+            jdbc.update("insert into sold values (?)", order);
             if (runs.incrementAndGet() == FAILING_RUN) {
                 throw new IllegalStateException("transient");
             }
@@ -75,7 +75,7 @@ class HotRowIT {
                 HikariDataSource pool = new HikariDataSource()) {
             pool.setJdbcUrl(databases.create(Dialect.POSTGRESQL, "shop"));
             JdbcTemplate jdbc = new JdbcTemplate(Fence.joining(pool));
-            jdbc.execute("create table item as select 0 as held; create table sold (id int, tx bigint)");
+            jdbc.execute("create table item as select 0 as held; create table sold (id int)");
             server.awaitListening();
             try (Holdfast holdfast = Holdfast.connect(Map.of("holdfast.server", server.url(), "holdfast.slots", "1",
                     "holdfast.timeout", "30s", "holdfast.branches.stock.confirm-batch", "8"));
@@ -91,7 +91,7 @@ class HotRowIT {
             }
             assertThat(number(jdbc, "select count(*) from sold")).isEqualTo(ORDERS);
             assertThat(number(jdbc, "select held from item")).isZero();
-            assertThat(number(jdbc, "select count(*) from sold group by tx order by 1 desc limit 1")).isBetween(2, 8);
+            assertThat(number(jdbc, "select count(*) from sold group by xmin::text order by 1 desc limit 1")).isBetween(2, 8);
         }
     }
 

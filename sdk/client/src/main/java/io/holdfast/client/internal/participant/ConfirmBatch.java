@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms that share a database transaction, each in its own scope. One that leaves anything but rows in the transaction is the last, so no
- * Confirm sees the session of another. Its scope and trace stay current until the transaction has ended, because all callbacks are its own.
+ * Confirms that share a database transaction, each in its own scope. One that leaves anything but rows in the transaction commits alone if it is
+ * the first, and otherwise rolls the batch back. The last scope and trace stay current for the callbacks of the transaction.
  * For one thread.
  */
 final class ConfirmBatch {
@@ -85,9 +85,11 @@ final class ConfirmBatch {
         if (index == 0) {
             firstEndedNanos = now;
         }
-        return now - firstEndedNanos < MAX_HOLD_NANOS && isShareable.getAsBoolean()
-                && !scope.sagas().hasStartedOrSent() && !scope.attempts().hasAny()
-                && Objects.equals(tenant, offer.access().tenants().ofApplication());
+        if (!isShareable.getAsBoolean() || scope.sagas().hasStartedOrSent() || scope.attempts().hasAny()
+                || !Objects.equals(tenant, offer.access().tenants().ofApplication())) {
+            BatchFence.markUnshareable("uses a session, a callback, a message or other state of its transaction");
+        }
+        return now - firstEndedNanos < MAX_HOLD_NANOS;
     }
 
     /** A retry by advice expects that the writes of its first attempt were rolled back. */

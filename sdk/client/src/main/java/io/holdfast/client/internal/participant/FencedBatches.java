@@ -55,6 +55,11 @@ final class FencedBatches implements ConfirmBatches {
         if (!local.usesPlainJdbc() && (!local.isManaged() || advice.equals(ParticipantAdvice.NONE))) {
             throw refusal("the fence has custom Transactions, whose sessions and callbacks the Confirms would share");
         }
+        String outside = advice.equals(ParticipantAdvice.NONE) ? OutsideReads.ofParticipant(offer.target()) : null;
+        if (outside != null) {
+            throw refusal("the participant uses " + outside + ", so a Confirm could read outside its transaction"
+                    + " and miss the earlier Confirms of its batch");
+        }
         advice.useInBatches(confirm);
         fence = local;
     }
@@ -87,7 +92,7 @@ final class FencedBatches implements ConfirmBatches {
             Duration took = Duration.ofNanos(System.nanoTime() - beganNanos);
             confirms.subList(0, committed).forEach(confirm -> deliveries.committedInBatch(confirm, took));
             if (committed == 1) {
-                pause(0, "a Confirm uses JPA, MyBatis, a listener, a message or other state of its transaction");
+                pause(0, "a Confirm uses JPA, MyBatis, another connection, a callback, a message or other state of its transaction");
             }
             return committed;
         } catch (Throwable e) {

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.participant;
 import io.holdfast.client.internal.participant.ParticipantAdvice;
 import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.spring.internal.analysis.AdviceChain;
+import io.holdfast.spring.internal.check.BatchedConfirmCheck;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.check.SelfCallCheck;
 import io.holdfast.spring.internal.check.SilentRollbacks;
@@ -121,7 +122,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
         for (Method operation : definition.operations()) {
             operations.put(operation, new AdvisedOperation(definition, chain, operation, selectors));
         }
-        verifyBatched(operations);
+        verifyBatched(chain, operations);
         if (known == null) {
             new SelfCallCheck(definition, chain.targetClass()).verifyAnnotatedMethods();
             CollaboratorCheck.verify(definition, chain.target());
@@ -185,13 +186,14 @@ final class AdvisedParticipant implements ParticipantAdvice {
         batched = confirm;
         Instance known = instance;
         if (known != null) {
-            verifyBatched(known.operations());
+            verifyBatched(known.chain(), known.operations());
         }
     }
 
-    private void verifyBatched(Map<Method, AdvisedOperation> operations) {
+    private void verifyBatched(AdviceChain chain, Map<Method, AdvisedOperation> operations) {
         if (batched != null) {
             Objects.requireNonNull(operations.get(batched)).requireBatchable();
+            BatchedConfirmCheck.verify(definition, chain.target(), batched);
         }
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.transaction;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.fence.Fence;
+import io.holdfast.fence.internal.BatchFence;
 import io.holdfast.spring.internal.jdbc.ReadingConnection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -47,7 +48,10 @@ final class OtherDatabases implements TransactionSynchronization, AutoCloseable 
         OtherDatabases closed = new OtherDatabases(fenced, second);
         for (DataSource other : others) {
             if (!TransactionSynchronizationManager.hasResource(other)) {
-                ReadingConnection connection = new ReadingConnection(other::getConnection, OtherDatabases::refusal);
+                ReadingConnection connection = new ReadingConnection(() -> {
+                    BatchFence.beforeOtherConnection();
+                    return other.getConnection();
+                }, OtherDatabases::refusal);
                 closed.connections.add(connection);
                 ConnectionHolder holder = new ConnectionHolder(connection.handle());
                 // A transaction that reads then takes a connection of its own instead of this one.

@@ -11,7 +11,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Finds out whether a Confirm has left anything in the transaction of its batch that the next one must not share. Belongs to one transaction. */
 public final class SharedTransaction implements TransactionSynchronization {
 
-    private boolean hasEarlierWrites;
     private boolean wasSuspended;
 
     private SharedTransaction() {
@@ -25,7 +24,6 @@ public final class SharedTransaction implements TransactionSynchronization {
         List<TransactionSynchronization> callbacks = TransactionSynchronizationManager.getSynchronizations();
         for (TransactionSynchronization callback : callbacks) {
             if (callback instanceof SharedTransaction shared) {
-                shared.hasEarlierWrites = true;
                 return shared.unchanged(callbacks.size());
             }
         }
@@ -48,13 +46,5 @@ public final class SharedTransaction implements TransactionSynchronization {
     @Override
     public void suspend() {
         wasSuspended = true;
-    }
-
-    @Override
-    public void beforeCommit(boolean isReadOnly) {
-        if (wasSuspended && hasEarlierWrites) {
-            throw new IllegalStateException(
-                    "a Confirm has used another connection, which cannot see the writes of the Confirms before it");
-        }
     }
 }
