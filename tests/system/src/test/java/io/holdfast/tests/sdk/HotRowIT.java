@@ -91,7 +91,8 @@ class HotRowIT {
             }
             assertThat(number(jdbc, "select count(*) from sold")).isEqualTo(ORDERS);
             assertThat(number(jdbc, "select held from item")).isZero();
-            assertThat(number(jdbc, "select count(*) from sold group by xmin::text order by 1 desc limit 1")).isBetween(2, 8);
+            assertThat(number(jdbc, "select count(*) from sold group by xmin::text order by 1 desc limit 1"))
+                    .isBetween(2, 8);
         }
     }
 

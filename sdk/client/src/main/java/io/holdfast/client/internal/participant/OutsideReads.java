@@ -30,7 +30,8 @@ public final class OutsideReads {
             "java\\.lang\\.(Thread.*#(start.*|join)|Process(Builder)?#.*|Runtime#exec)", "java\\..*#parallel.*",
             "java\\.net\\.(http\\..*|\\w*(Socket|Connection)#.*|URL#(open.*|getContent))",
             "java\\.nio\\.channels\\.\\w*Socket.*", "java\\.sql\\.Driver(Manager)?#.*", "javax\\.naming\\..*",
-            "(reactor|io\\.reactivex|kotlinx\\.coroutines)\\..*", "org\\.springframework\\.jdbc\\..*DataSource#<init>"));
+            "(reactor|io\\.reactivex|kotlinx\\.coroutines)\\..*",
+            "org\\.springframework\\.jdbc\\..*DataSource#<init>"));
     /** Their code uses only the connections that it is given. */
     private static final Pattern TRUSTED = Pattern.compile("\\[.*|(javax?|jdk|sun|kotlin|org\\.slf4j|ch\\.qos"
             + "|org\\.apache\\.(commons\\.)?logging|io\\.micrometer|io\\.opentelemetry|com\\.fasterxml|tools\\.jackson"

@@ -42,7 +42,8 @@ public final class BatchedConfirmCheck {
 
     /** The class files do not show which listeners run. */
     private static boolean publishesEvent(Call call) {
-        return ApplicationEventPublisher.class.isAssignableFrom(call.type()) && call.methodName().equals("publishEvent");
+        return ApplicationEventPublisher.class.isAssignableFrom(call.type())
+                && call.methodName().equals("publishEvent");
     }
 
     private static boolean isAsync(Call call) {
