@@ -13,7 +13,9 @@ import jakarta.persistence.Version;
 import jakarta.transaction.Synchronization;
 import java.sql.Connection;
 import java.sql.Savepoint;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.hibernate.Session;
+import org.hibernate.SessionEventListener;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -128,9 +130,15 @@ class TransactionalJpaCallerTest extends JpaApplication {
                         articles.hold(1);
                         Session session = (Session) entities.getDelegate();
                         session.getTransaction().registerSynchronization(new Synchronization() {
+                            private boolean hasRun;
+
                             @Override
                             public void beforeCompletion() {
-                                session.doWork(Connection::rollback);
+                                // Hibernate keeps the callback after a failed commit.
+                                if (!hasRun) {
+                                    hasRun = true;
+                                    session.doWork(Connection::rollback);
+                                }
                             }
 
                             @Override
@@ -139,6 +147,19 @@ class TransactionalJpaCallerTest extends JpaApplication {
                             }
                         });
                     })).hasStackTraceContaining("has aborted");
+                    AtomicInteger flushCount = new AtomicInteger();
+                    shop.order(() -> {
+                        entities.find(Article.class, 1L);
+                        entities.unwrap(Session.class).addEventListeners(new SessionEventListener() {
+                            private static final long serialVersionUID = 1L;
+
+                            @Override
+                            public void flushStart() {
+                                flushCount.incrementAndGet();
+                            }
+                        });
+                    });
+                    assertThat(flushCount).hasValue(1);
                     for (boolean flushes : new boolean[]{true, false}) {
                         assertThatThrownBy(() -> shop.order(() -> entities.unwrap(Session.class).doWork(connection -> {
                             Savepoint before = connection.setSavepoint();

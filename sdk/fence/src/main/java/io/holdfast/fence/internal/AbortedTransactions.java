@@ -71,6 +71,12 @@ public final class AbortedTransactions {
         return RollbackObserver.expectingEnd(transaction);
     }
 
+    /** Whether the PostgreSQL driver knows that a transaction with statements has failed or ended. */
+    public static boolean isKnownToBeLost(Connection transaction) {
+        DriverState state = DriverState.of(transaction);
+        return state == DriverState.FAILED || state == DriverState.IDLE;
+    }
+
     /** Whether PostgreSQL has refused a statement because an earlier one has failed. */
     public static boolean isConsequence(SQLException error) {
         return SqlErrors.isAborted(error);

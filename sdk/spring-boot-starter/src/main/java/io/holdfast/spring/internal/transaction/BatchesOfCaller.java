@@ -10,6 +10,7 @@ import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.executor.BatchExecutor;
 import org.apache.ibatis.executor.BatchResult;
 import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.executor.statement.StatementHandler;
 import org.apache.ibatis.mapping.BoundSql;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.plugin.Interceptor;
@@ -39,6 +40,9 @@ public final class BatchesOfCaller implements Interceptor {
 
     private static final ThreadLocal<Boolean> IS_OWN_FLUSH = ThreadLocal.withInitial(() -> false);
 
+    /** A query that a cache answers creates no statement, and flushes nothing. */
+    private static final ThreadLocal<Long> STATEMENTS = ThreadLocal.withInitial(() -> 0L);
+
     private final List<BatchResult> retained = new ArrayList<>(0);
     private boolean hasQueued;
     private long savepointRollbacks = OrmState.rollbacksOfThread();
@@ -54,6 +58,9 @@ public final class BatchesOfCaller implements Interceptor {
 
     @Override
     public Object plugin(Object target) {
+        if (target instanceof StatementHandler) {
+            STATEMENTS.set(STATEMENTS.get() + 1);
+        }
         return target instanceof Executor ? Plugin.wrap(target, new BatchesOfCaller()) : target;
     }
 
@@ -62,8 +69,13 @@ public final class BatchesOfCaller implements Interceptor {
             savepointRollbacks = OrmState.rollbacksOfThread();
             ((Executor) invocation.getTarget()).clearLocalCache();
         }
+        long statements = STATEMENTS.get();
         Object result = invocation.proceed();
         String method = invocation.getMethod().getName();
+        if (method.equals("update") || method.equals("query") && STATEMENTS.get() == statements) {
+            return result;
+        }
+        hasQueued = false;
         if (method.equals("flushStatements")) {
             ((List<?>) result).forEach(one -> retain((BatchResult) one));
             if (IS_OWN_FLUSH.get()) {
@@ -71,9 +83,7 @@ public final class BatchesOfCaller implements Interceptor {
             }
             result = new ArrayList<>(retained);
         }
-        if (!method.equals("update")) {
-            retained.clear();
-        }
+        retained.clear();
         return result;
     }
 
@@ -93,7 +103,7 @@ public final class BatchesOfCaller implements Interceptor {
     @Override
     public @Nullable Object intercept(Invocation invocation) throws Throwable {
         boolean flushes = hasQueued && !invocation.getMethod().getName().equals("update");
-        hasQueued &= !flushes;
+
         try {
             Object result = proceed(invocation);
             if (Objects.equals(result, BatchExecutor.BATCH_UPDATE_RETURN_VALUE)) {

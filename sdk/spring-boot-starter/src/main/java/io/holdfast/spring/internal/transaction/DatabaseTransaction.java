@@ -4,6 +4,7 @@ import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.fence.internal.GuardedConnection;
 import io.holdfast.fence.internal.OwnTransactions;
 import io.holdfast.fence.internal.routing.FixedDataSources;
@@ -30,6 +31,7 @@ import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SmartDataSource;
+import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.NoTransactionException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -141,7 +143,8 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
 
     /** Hibernate runs its own callbacks after the last one of Spring. */
     void beforeDriverCommit() throws SQLException {
-        if (phase == Phase.COMMITTING && hasLateStatement) {
+        if (phase == Phase.COMMITTING && deciding != null && !members.isEmpty()
+                && (hasLateStatement || AbortedTransactions.isKnownToBeLost(deciding.connection()))) {
             try {
                 for (Member member : members) {
                     member.verifyAgain();
@@ -318,7 +321,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
             Connection connection = holder.getConnection();
 
             deciding = new Deciding(connection, new CommittingProcedures(connection));
-            observeSession();
+            observeSession(false);
             MyBatisBatches.register();
             MyBatisCaches.register(false);
             FailedCommits.arm();
@@ -329,10 +332,10 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         }
     }
 
-    private void observeSession() {
+    private void observeSession(boolean isFlushed) {
         if (Library.HIBERNATE.isPresent()) {
             Connection own = Objects.requireNonNull(holder.getConnectionHandle()).getConnection();
-            restoreSession = SessionConnections.replace(own, DecidingConnection.of(own, this));
+            restoreSession = SessionConnections.replace(own, DecidingConnection.of(own, this), isFlushed);
         }
     }
 
@@ -388,7 +391,9 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         }
         phase = Phase.COMMITTING;
         if (deciding != null) {
-            observeSession();
+            // Another listener could still change entities.
+            observeSession(!members.isEmpty() && manager instanceof ConfigurableTransactionManager known
+                    && TransactionGuard.isOnlyListenerOf(known));
         }
     }
 
