@@ -13,6 +13,7 @@ import org.apache.ibatis.executor.BatchResult;
 import org.apache.ibatis.mapping.Environment;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.SqlSession;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.apache.ibatis.session.SqlSessionFactoryBuilder;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,14 @@ class TransactionalMyBatisCallerTest {
                                 .satisfies(result -> assertThat(result.getUpdateCounts()).containsExactly(1, 1));
                         assertThat(batch.flush()).isEmpty();
                     });
+                    assertThatThrownBy(() -> shop.order(() -> {
+                        batch.save(5);
+                        money.hold(1);
+                        try (SqlSession other = sessions.openSession()) {
+                            other.getMapper(Orders.class).count();
+                        }
+                        batch.flush();
+                    })).hasStackTraceContaining("results of this MyBatis batch are unknown");
                 });
     }
 }

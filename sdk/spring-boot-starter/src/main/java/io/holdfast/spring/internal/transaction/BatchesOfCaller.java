@@ -45,6 +45,9 @@ public final class BatchesOfCaller implements Interceptor {
 
     private final List<BatchResult> retained = new ArrayList<>(0);
     private boolean hasQueued;
+    private long statementsSeen;
+    /** A lazy load bypasses plugins, and would have discarded the retained results. */
+    private boolean mayBeDiscarded;
     private long savepointRollbacks = OrmState.rollbacksOfThread();
 
     static void flush(SqlSession session) {
@@ -70,7 +73,9 @@ public final class BatchesOfCaller implements Interceptor {
             ((Executor) invocation.getTarget()).clearLocalCache();
         }
         long statements = STATEMENTS.get();
+        mayBeDiscarded = !retained.isEmpty() && (mayBeDiscarded || statements != statementsSeen);
         Object result = invocation.proceed();
+        statementsSeen = STATEMENTS.get();
         String method = invocation.getMethod().getName();
         if (method.equals("update") || method.equals("query") && STATEMENTS.get() == statements) {
             return result;
@@ -80,6 +85,11 @@ public final class BatchesOfCaller implements Interceptor {
             ((List<?>) result).forEach(one -> retain((BatchResult) one));
             if (IS_OWN_FLUSH.get()) {
                 return result;
+            }
+            if (mayBeDiscarded) {
+                throw new IllegalStateException(
+                        "the results of this MyBatis batch are unknown: a branch call has flushed a part of it, and a lazy"
+                                + " load or another session has followed. Flush the batch before calling the branch");
             }
             result = new ArrayList<>(retained);
         }

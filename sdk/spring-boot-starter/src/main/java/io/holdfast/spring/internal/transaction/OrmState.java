@@ -34,7 +34,7 @@ final class OrmState {
     void verify() {
         if (failedBatch != null) {
             throw new IllegalStateException(
-                    "a MyBatis batch has failed in this transaction, and its remaining statements are lost",
+                    "a MyBatis batch has failed in this transaction, or the query that flushed it, so statements may be lost",
                     failedBatch);
         }
         if (hasIgnoredSavepoint) {
