@@ -72,8 +72,6 @@ class TransactionalMyBatisCallerTest {
                     assertThat(Banks.account(database)).startsWith("70/");
 
                     shop.order(() -> {
-                        batch.save(2);
-                        money.hold(1);
                         batch.count();
                         batch.save(3);
                         money.hold(1);
@@ -82,6 +80,12 @@ class TransactionalMyBatisCallerTest {
                                 .satisfies(result -> assertThat(result.getUpdateCounts()).containsExactly(1, 1));
                         assertThat(batch.flush()).isEmpty();
                     });
+                    assertThatThrownBy(() -> shop.order(() -> {
+                        batch.save(5);
+                        money.hold(1);
+                        batch.count();
+                        batch.flush();
+                    })).hasStackTraceContaining("results of this MyBatis batch are unknown");
                     assertThatThrownBy(() -> shop.order(() -> {
                         batch.save(5);
                         money.hold(1);

@@ -40,13 +40,14 @@ public final class BatchesOfCaller implements Interceptor {
 
     private static final ThreadLocal<Boolean> IS_OWN_FLUSH = ThreadLocal.withInitial(() -> false);
 
-    /** A query that a cache answers creates no statement, and flushes nothing. */
+    /** Reveals lazy loads, which bypass the plugins of an executor. */
     private static final ThreadLocal<Long> STATEMENTS = ThreadLocal.withInitial(() -> 0L);
 
     private final List<BatchResult> retained = new ArrayList<>(0);
     private boolean hasQueued;
     private long statementsSeen;
-    /** A lazy load bypasses plugins, and would have discarded the retained results. */
+    private boolean isUpdating;
+    /** Whether a query may have discarded the retained results. That depends on caches and on the order of nested calls. */
     private boolean mayBeDiscarded;
     private long savepointRollbacks = OrmState.rollbacksOfThread();
 
@@ -72,12 +73,18 @@ public final class BatchesOfCaller implements Interceptor {
             savepointRollbacks = OrmState.rollbacksOfThread();
             ((Executor) invocation.getTarget()).clearLocalCache();
         }
-        long statements = STATEMENTS.get();
-        mayBeDiscarded = !retained.isEmpty() && (mayBeDiscarded || statements != statementsSeen);
-        Object result = invocation.proceed();
-        statementsSeen = STATEMENTS.get();
         String method = invocation.getMethod().getName();
-        if (method.equals("update") || method.equals("query") && STATEMENTS.get() == statements) {
+        mayBeDiscarded = !retained.isEmpty() && (mayBeDiscarded || !isUpdating && STATEMENTS.get() != statementsSeen);
+        isUpdating = method.equals("update");
+        Object result;
+        try {
+            result = invocation.proceed();
+        } finally {
+            isUpdating = false;
+            statementsSeen = STATEMENTS.get();
+            mayBeDiscarded |= method.startsWith("query");
+        }
+        if (method.equals("update") || method.startsWith("query")) {
             return result;
         }
         hasQueued = false;
@@ -86,10 +93,11 @@ public final class BatchesOfCaller implements Interceptor {
             if (IS_OWN_FLUSH.get()) {
                 return result;
             }
-            if (mayBeDiscarded) {
+            DatabaseTransaction transaction = DatabaseTransaction.current();
+            if (mayBeDiscarded && transaction != null && transaction.decides()) {
                 throw new IllegalStateException(
-                        "the results of this MyBatis batch are unknown: a branch call has flushed a part of it, and a lazy"
-                                + " load or another session has followed. Flush the batch before calling the branch");
+                        "the results of this MyBatis batch are unknown: a branch call has flushed a part of it, and a"
+                                + " query or another session has followed. Flush the batch before calling the branch");
             }
             result = new ArrayList<>(retained);
         }

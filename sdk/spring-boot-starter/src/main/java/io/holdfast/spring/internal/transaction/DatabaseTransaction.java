@@ -209,6 +209,10 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         return OtherDatabases.sharesTransaction(source, database);
     }
 
+    boolean decides() {
+        return deciding != null;
+    }
+
     OrmState orm() {
         return orm;
     }

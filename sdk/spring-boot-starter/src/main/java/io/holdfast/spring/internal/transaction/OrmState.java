@@ -34,7 +34,7 @@ final class OrmState {
     void verify() {
         if (failedBatch != null) {
             throw new IllegalStateException(
-                    "a MyBatis batch has failed in this transaction, or the query that flushed it, so statements may be lost",
+                    "a MyBatis batch has failed in this transaction, or a query after it, so statements may be lost",
                     failedBatch);
         }
         if (hasIgnoredSavepoint) {
