@@ -97,7 +97,7 @@ public final class Outcomes {
             return new Pending<>(status.gid(), pending.why());
         }
         return outcome instanceof Confirmed
-                ? new Confirmed<>(status.gid(), value, status.isDone())
+                ? new Confirmed<>(status.gid(), value, status.state().isFinished())
                 : cancelled(status, explanation);
     }
 

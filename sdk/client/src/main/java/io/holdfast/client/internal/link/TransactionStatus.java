@@ -11,15 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param decision null while undecided, and if an operator has settled it before
  * @param changed in the answer to a request: false if the work had been done before
  * @param isPrepared whether it is undecided and only its owner can decide it
- * @param isDone whether it is finished, or all participants have confirmed
  */
 public record TransactionStatus(String gid, State state, String reason, @Nullable Decision decision,
-        boolean changed, boolean isPrepared, boolean isDone) {
-
-    public TransactionStatus(String gid, State state, String reason, @Nullable Decision decision, boolean changed,
-            boolean isPrepared) {
-        this(gid, state, reason, decision, changed, isPrepared, state.isFinished());
-    }
+        boolean changed, boolean isPrepared) {
 
     /** Of a transaction that is not prepared. */
     public TransactionStatus(String gid, State state, String reason, @Nullable Decision decision, boolean changed) {

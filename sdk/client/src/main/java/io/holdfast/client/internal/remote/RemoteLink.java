@@ -391,9 +391,9 @@ public final class RemoteLink implements Link {
     }
 
     private static TransactionStatus status(io.holdfast.rpc.v1.TransactionStatus wire) {
-        return new TransactionStatus(wire.getGid(), state(wire.getState()), wire.getReason(),
-                decision(wire.getDecision()), wire.getChanged(), wire.getPrepared(),
-                wire.getDelivered() || state(wire.getState()).isFinished());
+        // Callers need to know that the participants have confirmed, not when the log records it.
+        return new TransactionStatus(wire.getGid(), wire.getDelivered() ? State.CONFIRMED : state(wire.getState()),
+                wire.getReason(), decision(wire.getDecision()), wire.getChanged(), wire.getPrepared());
     }
 
     private static @Nullable Decision decision(io.holdfast.rpc.v1.Decision wire) {
