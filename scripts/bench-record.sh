@@ -3,7 +3,7 @@
 #
 #   scripts/bench-record.sh [OPTION]...     options of "holdfast bench", for example --seconds 30 or --only calls
 #
-# Takes half an hour and needs an idle machine. As root it also measures with a cold page cache. BENCH_DIR selects the disk (default: target).
+# Takes 45 minutes and needs an idle machine. As root it also measures with a cold page cache. BENCH_DIR selects the disk (default: target).
 # Exit codes: 0 success, 1 failure, 2 invalid usage, 3 missing prerequisite.
 set -eu
 
