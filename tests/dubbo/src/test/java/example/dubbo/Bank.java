@@ -12,6 +12,8 @@ public interface Bank {
 
     CompletableFuture<String> onCommonPool(String script);
 
+    String awaitingAWrite();
+
     String withAsyncContext(String script, boolean propagates);
 
     void stream(String script, StreamObserver<String> responses);

@@ -85,6 +85,16 @@ class DubboJoiningIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri", "injvm"})
+    void providerThatWaitsForAWritingTaskIsRefused(String protocol) {
+        Bank bank = application.bank(protocol);
+        assertCancelled(() -> {
+            bank.call(pay);
+            assertThatThrownBy(bank::awaitingAWrite).hasMessageContaining("[holdfast T12]");
+        });
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"dubbo", "tri", "registry", "injvm"})
     void equalCallsAreSeparateReservations(String protocol) {
         Bank bank = application.bank(protocol);

@@ -10,6 +10,7 @@ import org.apache.dubbo.common.stream.StreamObserver;
 import org.apache.dubbo.config.annotation.DubboService;
 import org.apache.dubbo.rpc.AsyncContext;
 import org.apache.dubbo.rpc.RpcContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A provider whose behaviour each test defines. */
 @DubboService
@@ -43,6 +44,12 @@ public class ScriptedBank implements Bank {
     @Override
     public CompletableFuture<String> onCommonPool(String script) {
         return CompletableFuture.supplyAsync(() -> call(script));
+    }
+
+    @Override
+    public String awaitingAWrite() {
+        return CompletableFuture.supplyAsync(() -> "deleted " + new JdbcTemplate().update("delete from charges"))
+                .join();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.holdfast.spring.internal.settings.ConditionalOnFeature;
 import io.holdfast.spring.internal.settings.Feature;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
 import io.holdfast.spring.internal.web.AsyncHandlers;
+import io.holdfast.spring.internal.web.GrpcHandlers;
 import io.holdfast.spring.internal.web.JoinedCalls;
 import io.holdfast.spring.internal.web.JoinedExchanges;
 import io.holdfast.spring.internal.web.JoinedRequests;
@@ -131,8 +132,8 @@ public class DisabledAutoConfiguration {
 
         @Bean
         @GlobalServerInterceptor
-        ServerInterceptor holdfastJoinedCalls() {
-            return new JoinedCalls(DisabledAutoConfiguration::refuseRequest);
+        ServerInterceptor holdfastJoinedCalls(ConfigurableListableBeanFactory beans) {
+            return new JoinedCalls(DisabledAutoConfiguration::refuseRequest, new GrpcHandlers(beans));
         }
     }
 

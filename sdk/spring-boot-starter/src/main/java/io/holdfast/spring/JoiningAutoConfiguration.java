@@ -15,6 +15,7 @@ import io.holdfast.spring.internal.propagation.JoinedTasks;
 import io.holdfast.spring.internal.settings.ConditionalOnFeature;
 import io.holdfast.spring.internal.settings.Feature;
 import io.holdfast.spring.internal.web.AsyncHandlers;
+import io.holdfast.spring.internal.web.GrpcHandlers;
 import io.holdfast.spring.internal.web.HandledExceptions;
 import io.holdfast.spring.internal.web.HttpClientCustomizers;
 import io.holdfast.spring.internal.web.JoinedCalls;
@@ -200,8 +201,8 @@ public class JoiningAutoConfiguration {
         @Bean
         @GlobalServerInterceptor
         @Order(ORDER)
-        ServerInterceptor holdfastJoinedCalls(ObjectProvider<Holdfast> client) {
-            return new JoinedCalls(() -> ClientBean.resolve(client));
+        ServerInterceptor holdfastJoinedCalls(ObjectProvider<Holdfast> client, ConfigurableListableBeanFactory beans) {
+            return new JoinedCalls(() -> ClientBean.resolve(client), new GrpcHandlers(beans));
         }
     }
 }

@@ -36,6 +36,7 @@ import kotlinx.coroutines.CoroutineScope;
 import kotlinx.coroutines.Dispatchers;
 import kotlinx.coroutines.ExecutorsKt;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.hibernate.Session;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -341,6 +342,63 @@ class AwaitedTasksTest {
         }
     }
 
+    static class BodyWithItsOwnHelper extends Adapter {
+        @GlobalTransaction
+        public void order() {
+            pay().join();
+        }
+    }
+
+    static class BodyWithAWrappingHelper extends Adapter {
+        @GlobalTransaction
+        public void order() {
+            start(() -> bank.post()).join();
+        }
+
+        private static CompletableFuture<?> start(Runnable task) {
+            return CompletableFuture.runAsync(() -> task.run());
+        }
+    }
+
+    static class BodyWithATransactionalTask {
+        @GlobalTransaction
+        public void order(ReservesAfterASharedStage other) {
+            CompletableFuture.runAsync(() -> other.order()).join();
+        }
+    }
+
+    static class BodyWithAPropagatingField {
+        final RestClient bank = RestClient.create();
+        final Executor executor = TransactionContext.propagating(ForkJoinPool.commonPool());
+
+        @GlobalTransaction
+        public void order() {
+            pay().join();
+        }
+
+        private CompletableFuture<?> pay() {
+            return CompletableFuture.supplyAsync(() -> bank.post(), executor);
+        }
+    }
+
+    static class BodyWithAHibernateConnection {
+        final Session session = ProxyFactory.getProxy(Session.class, (MethodInterceptor) call -> null);
+
+        @GlobalTransaction
+        public void order() {
+            session.doWork(connection -> connection.createStatement().execute(WRITE));
+        }
+    }
+
+    static class BodyWithItsOwnTemplate {
+        final DataSource database = Databases.fresh();
+
+        @GlobalTransaction
+        public void order() {
+            new JdbcTemplate(database).update(WRITE);
+        }
+    }
+
     static class BodyWithAnHttpMethod {
         final Adapter adapter = new Adapter();
 
@@ -597,7 +655,8 @@ class AwaitedTasksTest {
             BodyWithACoroutine.class, ReservesInASharedStage.class, ReservesOnALimitedDispatcher.class,
             BodyWithAStaticDispatcher.class, BodyWithAnAdapter.class,
             WritesThroughTwoAdapters.class, BodyWithAnHttpMethod.class, BodyThatLogsItsGid.class,
-            BodyWithADeclarativeClient.class})
+            BodyWithADeclarativeClient.class, BodyWithItsOwnHelper.class, BodyWithAWrappingHelper.class,
+            BodyWithATransactionalTask.class})
     void anAwaitedEffectIsRefused(Class<?> bean) {
         application(bean).run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T12]")
                 .hasStackTraceContaining(bean.getSimpleName()));
@@ -609,14 +668,16 @@ class AwaitedTasksTest {
             ReadsBesideItsTransaction.class,
             DetachesAWrite.class, SavesWhatAFutureHasLoaded.class,
             HarmlessBodies.class, BodyWithAPropagatingDispatcher.class, HarmlessAdapters.class,
-            CopiesALoadedCollection.class})
+            CopiesALoadedCollection.class, BodyWithAPropagatingField.class})
     void otherUsesOfThreadsAreAccepted(Class<?> bean) {
         application(bean).run(context -> assertThat(context).hasNotFailed());
     }
 
-    @Test
-    void aBodyCannotWriteOnAConnectionOfItsOwn() {
-        application(BodyWithAConnection.class)
+    @ParameterizedTest
+    @ValueSource(classes = {BodyWithAConnection.class, BodyWithAHibernateConnection.class,
+            BodyWithItsOwnTemplate.class})
+    void aBodyCannotWriteOnAConnectionOfItsOwn(Class<?> bean) {
+        application(bean)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T13]"));
     }
 

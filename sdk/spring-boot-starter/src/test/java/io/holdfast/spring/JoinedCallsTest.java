@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.BindableService;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
@@ -22,6 +23,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.spring.internal.web.OutgoingCalls;
@@ -30,12 +32,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A service is called with gRPC within a transaction. */
 class JoinedCallsTest {
@@ -63,7 +68,25 @@ class JoinedCallsTest {
 
     private static final Tickets TICKETS = new Tickets();
 
+    static class AuditedSeats implements BindableService {
+        static final MethodDescriptor<String, String> AUDIT = HOLD.toBuilder()
+                .setFullMethodName("shop.Audits/WriteEntry").build();
+
+        private final JdbcTemplate db = new JdbcTemplate();
+
+        public void writeEntry(String seat, StreamObserver<String> response) {
+            CompletableFuture.runAsync(() -> db.update("delete from audits")).join();
+        }
+
+        @Override
+        public ServerServiceDefinition bindService() {
+            return ServerServiceDefinition.builder("shop.Audits")
+                    .addMethod(AUDIT, ServerCalls.asyncUnaryCall(this::writeEntry)).build();
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
+    @Import(AuditedSeats.class)
     static class Application {
         @Bean
         DataSource db() {
@@ -100,6 +123,8 @@ class JoinedCallsTest {
                     Server server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                             .addService(ServerInterceptors.intercept(
                                     seats(context.getBean(Ticket.class)),
+                                    context.getBean(ServerInterceptor.class)))
+                            .addService(ServerInterceptors.intercept(context.getBean(AuditedSeats.class),
                                     context.getBean(ServerInterceptor.class)))
                             .build().start();
                     ManagedChannel channel = Grpc.newChannelBuilderForAddress("localhost", server.getPort(),
@@ -149,6 +174,17 @@ class JoinedCallsTest {
             });
             assertThat(outcome).isInstanceOf(Outcome.Cancelled.class);
             assertThat(TICKETS.next(4)).contains("free lost", "free a");
+        });
+    }
+
+    @Test
+    void aHandlerThatWaitsForAWritingTaskIsRefused() {
+        serve((context, channel) -> {
+            Channel joining = ClientInterceptors.intercept(channel, context.getBean(ClientInterceptor.class));
+            assertThatThrownBy(context.getBean(Holdfast.class).tcc()
+                    .run(() -> ClientCalls.blockingUnaryCall(joining, AuditedSeats.AUDIT, CallOptions.DEFAULT,
+                            "a"))::get)
+                    .hasMessageContaining("[holdfast T12]");
         });
     }
 

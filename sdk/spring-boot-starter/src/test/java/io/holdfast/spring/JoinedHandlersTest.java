@@ -9,6 +9,9 @@ import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.internal.propagation.JoinedExecutorService;
 import java.net.InetAddress;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -30,6 +33,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.HttpServerErrorException;
@@ -67,7 +71,7 @@ class JoinedHandlersTest {
     }
 
     @RestController
-    record Counter(Seller seller, Agent agent) {
+    record Counter(Seller seller, Agent agent, DataSource database, JdbcTemplate db) {
         @GetMapping("/future")
         CompletableFuture<String> future() {
             return CompletableFuture.supplyAsync(() -> seller.sell("future"));
@@ -93,6 +97,18 @@ class JoinedHandlersTest {
             }
         }
 
+        @GetMapping("/template")
+        void template() {
+            db.update("update visits set n = n + 1");
+        }
+
+        @GetMapping("/connection")
+        void connection() throws SQLException {
+            try (Connection connection = database.getConnection(); Statement sql = connection.createStatement()) {
+                sql.execute("update visits set n = n + 1");
+            }
+        }
+
         @GetMapping("/propagating")
         CompletableFuture<String> propagating() {
             return CompletableFuture.supplyAsync(() -> seller.sell("joined"),
@@ -100,10 +116,25 @@ class JoinedHandlersTest {
         }
     }
 
+    static class Forwarder {
+        @GlobalTransaction
+        void inTransaction(Runnable beforeWait) {
+            forward(beforeWait);
+        }
+
+        void forward(Runnable beforeWait) {
+            CompletableFuture<Void> sent = CompletableFuture.runAsync(() -> request("template"));
+            while (!sent.isDone()) {
+                beforeWait.run();
+            }
+            sent.join();
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     @EnableWebMvc
     @ImportAutoConfiguration({HoldfastAutoConfiguration.class, JoiningAutoConfiguration.class})
-    @Import({Seller.class, Agent.class, Counter.class})
+    @Import({Seller.class, Agent.class, Counter.class, Forwarder.class})
     static class Application {
         @Bean
         TomcatServletWebServerFactory tomcat() {
@@ -120,6 +151,13 @@ class JoinedHandlersTest {
         @Bean
         DataSource db() {
             return Databases.fresh();
+        }
+
+        @Bean
+        JdbcTemplate jdbc(DataSource db) {
+            JdbcTemplate jdbc = new JdbcTemplate(db);
+            jdbc.execute("create table visits as select 0 as n");
+            return jdbc;
         }
 
         @Bean
@@ -167,6 +205,38 @@ class JoinedHandlersTest {
 
         request(path);
         assertThat(TICKETS.next(2)).containsExactly("hold " + path, "sell " + path);
+    }
+
+    private static int visits() {
+        return open.getBean(JdbcTemplate.class).query("select n from visits", (row, number) -> row.getInt(1)).get(0);
+    }
+
+    @Test
+    void aJoinedRequestCannotWriteOnItsOwnConnection() {
+        int before = visits();
+        assertThatThrownBy(open.getBean(Holdfast.class).tcc().run(() -> request("connection"))::get)
+                .isInstanceOf(HttpServerErrorException.class);
+        assertThat(visits()).isEqualTo(before);
+
+        request("connection");
+        assertThat(visits()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void theRequestOfAnAwaitedTaskCannotWriteAfterAPlainCallOrBeforeTheWait() {
+        Forwarder forwarder = open.getBean(Forwarder.class);
+        // The plain call runs while another body does, which marks its task as unrelated to transactions.
+        open.getBean(Holdfast.class).tcc()
+                .run(() -> TransactionContext.independently(() -> CompletableFuture
+                        .runAsync(TransactionContext.propagating(() -> forwarder.forward(Thread::yield)),
+                                task -> new Thread(task).start())
+                        .join()))
+                .get();
+        int before = visits();
+
+        assertThatThrownBy(() -> forwarder.inTransaction(Thread::yield))
+                .hasCauseInstanceOf(HttpServerErrorException.class);
+        assertThat(visits()).isEqualTo(before);
     }
 
     @Test

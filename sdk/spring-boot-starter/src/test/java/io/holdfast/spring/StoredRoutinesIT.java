@@ -25,6 +25,8 @@ class StoredRoutinesIT {
             DataSource database = new DriverManagerDataSource(server.url("bank"));
             List.of("create table orders (id int, note text)",
                     "create function save() returns int begin insert into orders values (1, ''); return 1; end",
+                    "create function indirectly() returns int return save()",
+                    "create function twice(n int) returns int return 2 * n",
                     "create procedure committing() begin if true then # it's time\n commit; end if; end",
                     "create procedure indirect() begin insert into orders values (2, ''); call `committing`(); end",
                     "create procedure plain() begin insert into orders values (case when true then truncate(3.1, 0) end, '; commit'); end")
@@ -39,15 +41,29 @@ class StoredRoutinesIT {
             router.afterPropertiesSet();
             Banks.on(new LazyConnectionDataSourceProxy(router), Shop.class, Banks.Bank.class)
                     .withPropertyValues("holdfast.fence.create=always")
+                    .withBean(JdbcTemplate.class, () -> new JdbcTemplate(database))
                     .withConfiguration(AutoConfigurations.of(RoutingAutoConfiguration.class)).run(context -> {
                         Shop shop = context.getBean(Shop.class);
                         JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+                        JdbcTemplate observed = context.getBean(JdbcTemplate.class);
 
                         assertThatThrownBy(
                                 () -> shop.global(() -> shop.local(() -> jdbc.queryForList("select save()"))))
                                 .hasMessageContaining("T13");
                         assertThatThrownBy(() -> shop.order(() -> jdbc.execute("{call bank.indirect()}")))
                                 .hasMessageContaining("in procedure committing");
+                        for (String write : List.of("select save()", "select `Indirectly` ()",
+                                "set statement max_statement_time=5 for insert into orders values (4, '')")) {
+                            assertThatThrownBy(() -> shop.global(() -> observed.execute(write)))
+                                    .hasMessageContaining("T13");
+                        }
+                        shop.global(() -> assertThat(observed.queryForObject("select twice(2)", Integer.class))
+                                .isEqualTo(4));
+                        for (String commit : List.of("set statement max_statement_time=5 for truncate orders",
+                                "set foreign_key_checks=1, autocommit=1")) {
+                            assertThatThrownBy(() -> shop.order(() -> jdbc.execute(commit)))
+                                    .hasMessageContaining("would commit");
+                        }
                         shop.order(() -> jdbc.execute("call plain()"));
 
                         assertThat(jdbc.queryForList("select id from orders", Integer.class)).containsExactly(3);

@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.api.RejectedException;
 import jakarta.persistence.Entity;
@@ -13,6 +14,8 @@ import jakarta.persistence.Version;
 import jakarta.transaction.Synchronization;
 import java.sql.Connection;
 import java.sql.Savepoint;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.hibernate.Session;
 import org.hibernate.SessionEventListener;
@@ -24,6 +27,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 /** A caller and its local Try share a database transaction, and its session. */
 class TransactionalJpaCallerTest extends JpaApplication {
@@ -76,6 +80,44 @@ class TransactionalJpaCallerTest extends JpaApplication {
         public void release(int amount) {
             locked().free += amount;
         }
+    }
+
+    @Test
+    void aCallerBelowAnAfterCommitListenerHasItsOwnTransaction() {
+        application(Article.class, Voucher.class)
+                .withConfiguration(
+                        AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
+                .withPropertyValues("holdfast.wait=30s").withBean(Articles.class)
+                .withBean(TransactionalCallerTest.Shop.class)
+                .run(context -> {
+                    TransactionalCallerTest.Shop shop = context.getBean(TransactionalCallerTest.Shop.class);
+                    Banks.Money articles = context.getBean(Banks.Money.class);
+                    EntityManager entities = entities(context);
+                    List<Throwable> failures = new ArrayList<>();
+                    shop.local(() -> {
+                        entities.persist(new Article());
+                        Voucher voucher = entities.merge(new Voucher());
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void afterCompletion(int status) {
+                                failures.add(catchThrowable(() -> shop.order(() -> {
+                                    articles.hold(1);
+                                    voucher.status = "paid";
+                                })));
+                                failures.add(catchThrowable(() -> shop.order(() -> {
+                                    articles.hold(30);
+                                    entities.merge(voucher);
+                                })));
+                            }
+                        });
+                    });
+
+                    assertThat(failures.get(0)).hasMessageContaining("T16").hasMessageContaining("has ended");
+                    assertThat(failures.get(1)).isNull();
+                    assertThat(new JdbcTemplate(pool.getDataSource())
+                            .queryForMap("select free, sold, status from Article, Voucher").values())
+                            .containsExactly(70, 30, "paid");
+                });
     }
 
     @Test

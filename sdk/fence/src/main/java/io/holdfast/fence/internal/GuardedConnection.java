@@ -23,9 +23,10 @@ public final class GuardedConnection implements InvocationHandler {
     private static final String PREFIX = "(?is)(?:\\s++|(?:--|#)[^\\n]*+\\n|/\\*.*?\\*/)*+";
     private static final Pattern COMMITS = Pattern.compile(PREFIX + "(commit|end)\\b");
     /** MariaDB, MySQL and H2 also commit before these. */
-    private static final Pattern COMMITS_IMPLICITLY = Pattern.compile(PREFIX
+    private static final Pattern COMMITS_IMPLICITLY = Pattern.compile(PREFIX + "(?>set\\s+statement\\b.*?\\bfor\\s+)?"
             + "(commit|alter|rename|truncate|grant|revoke|flush|optimize|repair|start\\s+transaction|lock\\s+tables?"
-            + "|(?:analyze|check)\\s+table|begin(?!\\s+not\\s+atomic)|set\\s+(?:session\\s+|@@(?:session\\.)?)?autocommit"
+            + "|(?:analyze|check)\\s+table|begin(?!\\s+not\\s+atomic)"
+            + "|set\\s+(?:(?:'[^']*+'|[^;'])*?,\\s*)?(?:(?:session|local)\\s+|@@(?:session\\.|local\\.)?)?autocommit(?=\\s*+:?=|\\s++\\w)"
             + "|(?:create|drop)(?!\\s+(?:or\\s+replace\\s+|local\\s+)?temporary|\\s+prepare))\\b");
 
     private final Connection connection;

@@ -99,7 +99,7 @@ public final class BodyScope extends Scope {
 
     /** Whether a database write outside a branch is independent of the transaction. A task waits briefly for its caller to end. */
     public boolean awaitIndependence() {
-        if (transaction.isExpired()) {
+        if (transaction.isLate()) {
             return true;
         }
         if (isTaskThread() && !transaction.activity().isRunningHere()) {

@@ -262,6 +262,11 @@ public final class OpenTransaction {
         return role == Role.GUEST && terms.deadline().isZero();
     }
 
+    /** Whether this is an expired request for which the transaction does not wait, so that its writes are independent. */
+    boolean isLate() {
+        return isExpired() && reservations != null && !reservations.path().isUnjoinable();
+    }
+
     public String gid() {
         return gid;
     }
@@ -554,9 +559,9 @@ public final class OpenTransaction {
         return request;
     }
 
-    /** A request for which the other service refuses every branch. */
-    public OutgoingRequest expiredRequest() {
-        return request(expiredCall());
+    /** A request for which the other service refuses every branch and write. */
+    public OutgoingRequest unjoinableRequest() {
+        return request(new JoinHeader(gid, new CallPath(requests.next(false)).asUnjoinable().text(), Duration.ZERO));
     }
 
     private OutgoingRequest request(JoinHeader header) {
@@ -598,7 +603,9 @@ public final class OpenTransaction {
                 // The other service can only join what exists.
                 registerInBody(List.of());
             }
-            return new JoinHeader(gid, requests.next(isObserved), remaining());
+            // Without any time, the receiver would take it for a late request and allow its writes.
+            return new JoinHeader(gid, requests.next(isObserved),
+                    Duration.ofMillis(Math.max(1, remaining().toMillis())));
         });
     }
 

@@ -71,7 +71,7 @@ public final class OutgoingRequest {
     public static @Nullable OutgoingRequest begin(@Nullable Object scope) {
         if (scope == null) {
             OpenTransaction origin = unjoinable();
-            return origin == null ? null : origin.expiredRequest();
+            return origin == null ? null : origin.unjoinableRequest();
         }
         return scope instanceof BodyScope body ? body.request() : null;
     }

@@ -30,7 +30,7 @@ public final class Reservations {
         this.target = target;
     }
 
-    CallPath path() {
+    public CallPath path() {
         return path;
     }
 

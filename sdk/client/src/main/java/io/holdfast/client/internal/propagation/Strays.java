@@ -3,6 +3,7 @@ package io.holdfast.client.internal.propagation;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.internal.caller.Activity;
 import io.holdfast.client.internal.caller.OpenTransaction;
+import io.holdfast.client.internal.propagation.AwaitedLambdas.Evidence;
 import java.lang.StackWalker.Option;
 import java.lang.StackWalker.StackFrame;
 import java.util.Arrays;
@@ -26,7 +27,6 @@ public final class Strays {
 
     private static final StackWalker WALKER = StackWalker.getInstance(Option.SHOW_HIDDEN_FRAMES);
     private static final String LAMBDA_CLASS = "$$Lambda";
-    private static final String LAMBDA_METHOD = "lambda$";
     /** These stand between a method and the task that it submits. */
     private static final List<String> EXECUTORS = List.of("java.", "io.holdfast.client.",
             "io.holdfast.spring.internal.propagation.JoinedTasks",
@@ -37,7 +37,7 @@ public final class Strays {
     static final int SAMPLES = 10;
     static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     /** Reading the stacks of all bodies is expensive, so a source that is in none of them is not checked again at once. */
-    static final long UNRELATED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long UNRELATED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Map<Thread, OpenTransaction> BODIES = new ConcurrentHashMap<>();
     private static final Map<Object, Expected> FUTURES = new ConcurrentHashMap<>();
@@ -66,14 +66,18 @@ public final class Strays {
      * @param method null for a method reference, which does not tell
      * @param isStage whether the completion of a future has started it
      */
-    record Source(String type, @Nullable String method, boolean isStage) {
+    record Source(String type, @Nullable String method, boolean isStage, Evidence evidence) {
+
+        boolean isKnownToBeAwaited() {
+            return evidence != Evidence.NONE;
+        }
 
         boolean isIn(MethodName other) {
             return isIn(other.type(), other.method());
         }
 
         boolean isIn(String otherType, String otherMethod) {
-            return type.equals(otherType) && (method == null || method.equals(enclosing(otherMethod)))
+            return type.equals(otherType) && (method == null || method.equals(MethodName.enclosing(otherMethod)))
                     || method != null && new MethodName(type, method).equals(MethodName.around(otherType));
         }
     }
@@ -146,10 +150,13 @@ public final class Strays {
         }
         Sibling sibling = PARALLEL.get(source);
         OpenTransaction expecting = sibling == null ? expecting(source::isIn) : sibling.transaction();
-        Long checkedNanos = UNRELATED.get(source);
-        return expecting != null || checkedNanos != null && System.nanoTime() - checkedNanos < UNRELATED_NANOS
-                ? expecting
-                : waitingFor(source);
+        return expecting != null || isUnrelated(source, UNRELATED) ? expecting : waitingFor(source);
+    }
+
+    /** @param checkedNanos when each source was last found in none of the stacks */
+    static boolean isUnrelated(Source source, Map<Source, Long> checkedNanos) {
+        Long last = checkedNanos.get(source);
+        return !source.isKnownToBeAwaited() && last != null && System.nanoTime() - last < UNRELATED_NANOS;
     }
 
     /** As {@link #origin}, but skips the search unless a running body is of interest. */
@@ -193,13 +200,15 @@ public final class Strays {
 
     /** A stage gets its transaction from whichever thread completes the future, so a carrying executor proves nothing for it. */
     static boolean isCarried(Source source) {
-        return !source.isStage() && CARRYING.stream().anyMatch(source::isIn);
+        return !source.isStage() && source.evidence() != Evidence.AWAITED_ON_COMMON_POOL
+                && CARRYING.stream().anyMatch(source::isIn);
     }
 
     /** A lambda that waits for a latch may be a concurrent task of the same method. */
     static boolean waitsIn(BodyStack stack, int caller, Source source) {
-        return stack.waitsForTask(caller) || stack.frames().get(caller).getMethodName().equals(source.method())
-                && stack.waitsForLatch(caller);
+        return source.isKnownToBeAwaited() || stack.waitsForTask(caller)
+                || stack.frames().get(caller).getMethodName().equals(source.method())
+                        && stack.waitsForLatch(caller);
     }
 
     private static boolean mayBeStray() {
@@ -291,16 +300,18 @@ public final class Strays {
         int end = lambda.indexOf(LAMBDA_CLASS);
         MethodName around = end < 0 ? MethodName.around(lambda) : null;
         if (around != null) {
-            return new Source(around.type(), around.method(), isStage);
+            return new Source(around.type(), around.method(), isStage, Evidence.NONE);
         }
         if (end < 0 || entry == 0 || lambda.startsWith(Holdfast.class.getPackageName() + ".")) {
             return null;
         }
         String type = lambda.substring(0, end);
         StackFrame code = stack.get(entry - 1);
-        return new Source(type, code.getClassName().equals(type) && code.getMethodName().startsWith(LAMBDA_METHOD)
-                ? enclosing(code.getMethodName())
-                : null, isStage);
+        return new Source(type,
+                code.getClassName().equals(type) && code.getMethodName().startsWith(MethodName.LAMBDA_PREFIX)
+                        ? MethodName.enclosing(code.getMethodName())
+                        : null,
+                isStage, AwaitedLambdas.of(new MethodName(type, code.getMethodName())));
     }
 
     /** The index of the innermost function that a future has called on its completion; -1 for none. */
@@ -320,11 +331,4 @@ public final class Strays {
         return type.startsWith("java.") || type.startsWith("jdk.") || type.startsWith("io.github.resilience4j.");
     }
 
-    /** javac names a lambda in the method {@code order} {@code lambda$order$0}. */
-    private static String enclosing(String method) {
-        int end = method.lastIndexOf('$');
-        return method.startsWith(LAMBDA_METHOD) && end > LAMBDA_METHOD.length()
-                ? method.substring(LAMBDA_METHOD.length(), end)
-                : method;
-    }
 }

@@ -35,9 +35,7 @@ final class Waiters<T> {
         List<Map.Entry<Thread, T>> candidates = threads.entrySet().stream()
                 .filter(waiter -> isOfInterest.test(waiter.getValue())).toList();
         for (Source source : candidates.isEmpty() ? List.<Source>of() : Strays.sources()) {
-            Long checkedNanos = unrelated.get(source);
-            boolean hasCandidate = !Strays.isCarried(source)
-                    && (checkedNanos == null || System.nanoTime() - checkedNanos >= Strays.UNRELATED_NANOS);
+            boolean hasCandidate = !Strays.isCarried(source) && !Strays.isUnrelated(source, unrelated);
             for (int sample = 0; hasCandidate && sample < Strays.SAMPLES; sample++) {
                 LockSupport.parkNanos(sample == 0 ? 0 : Strays.SAMPLE_NANOS);
                 hasCandidate = false;

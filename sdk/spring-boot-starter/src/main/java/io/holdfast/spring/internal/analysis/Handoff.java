@@ -10,7 +10,7 @@ public enum Handoff {
     PARALLEL_STREAM("a parallel stream"),
     /** To an executor or a {@code CompletableFuture}. */
     TASK("a task"),
-    /** As {@link #TASK}, from a method that returns its future, and to threads that carry no transaction. Nothing traces it at run time. */
+    /** As {@link #TASK}, from a method that does not wait for it itself, and to threads that carry no transaction. Nothing traces it at run time. */
     UNTRACED_TASK("a task"),
     THREAD("a thread"),
     /** With a shared dispatcher, and a builder whose result the caller awaits. */

@@ -27,12 +27,16 @@ public final class ReservingCalls {
     public static Optional<Call> firstIn(CodeRegion task, CodeRegion caller) {
         List<String> own = httpMethods(task);
         boolean namesEffect = (own.isEmpty() ? httpMethods(caller) : own).stream().anyMatch(EFFECT.asMatchPredicate());
-        return task.calls().stream().filter(call -> WritingCalls.annotations(call).contains(GlobalTransaction.class)
+        return task.calls().stream().filter(call -> isTransactional(call)
                 || RemoteClients.isDubboReference(call.type())
                         && !RPC_WITHOUT_EFFECT.matcher(call.methodName()).matches()
                 || RemoteClients.clientOf(call) != null
                         && (hasEffect(call) || namesEffect && ANY_METHOD.matcher(call.methodName()).matches()))
                 .findFirst();
+    }
+
+    public static boolean isTransactional(Call call) {
+        return WritingCalls.annotations(call).contains(GlobalTransaction.class);
     }
 
     private static List<String> httpMethods(CodeRegion region) {

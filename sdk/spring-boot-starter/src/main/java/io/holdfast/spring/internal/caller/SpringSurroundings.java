@@ -207,6 +207,13 @@ public final class SpringSurroundings extends TenantSurroundings {
                 return;
             }
             String name = TransactionSynchronizationManager.getCurrentTransactionName();
+            if (ClientRuntime.operation() == null
+                    && TransactionProgress.ofCurrentThread() == TransactionProgress.COMPLETED) {
+                throw new IllegalStateException(what + " while a database transaction is open"
+                        + (name == null ? "" : " (" + name + ")")
+                        + " below an after-commit listener. Start a Saga in the listener itself,"
+                        + " outside any @Transactional method. For a TCC, use @Transactional(propagation = REQUIRES_NEW)");
+            }
             throw new IllegalStateException(what + " while a database transaction is open"
                     + (name == null ? "" : " (" + name + ")") + ": it could still roll back after the decision."
                     + (ClientRuntime.operation() == null

@@ -1,5 +1,8 @@
 package io.holdfast.spring.internal.check;
 
+import io.holdfast.client.internal.propagation.AwaitedLambdas;
+import io.holdfast.client.internal.propagation.AwaitedLambdas.Evidence;
+import io.holdfast.client.internal.propagation.MethodName;
 import io.holdfast.spring.internal.analysis.ClassCode;
 import io.holdfast.spring.internal.analysis.CodeRegion;
 import io.holdfast.spring.internal.analysis.Handoff;
@@ -11,6 +14,7 @@ import io.holdfast.spring.internal.propagation.JoinedTasks;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,14 +74,50 @@ record AwaitedTask(Lambdas lambdas, Handoff handoff, CodeRegion region) {
             if (handoff == null) {
                 continue;
             }
-            if (!handoff.isAsynchronous() || Handoff.waits(lambdas.context()) || waitsInHelper(lambdas, all)) {
+            if (!handoff.isAsynchronous() || waitsInHelper(lambdas, all)) {
                 tasks.add(new AwaitedTask(code, lambdas, handoff));
-            } else if (code.futuresOf(method).isAwaited(lambdas.entry())) {
-                boolean isUntraced = handoff == Handoff.TASK && !mayCarry(lambdas.task(), code, method);
+            } else if (Handoff.waits(lambdas.context()) || code.futuresOf(method).isAwaited(lambdas.entry())) {
+                boolean isUntraced = handoff == Handoff.TASK && !isTraceable(lambdas)
+                        && !mayCarry(lambdas.task(), code, method);
                 tasks.add(new AwaitedTask(code, lambdas, isUntraced ? Handoff.UNTRACED_TASK : handoff));
             }
         }
         return tasks;
+    }
+
+    /** At run time, a task is traced only if it is a lambda whose enclosing method is still running when the body waits. */
+    private static boolean isTraceable(Lambdas lambdas) {
+        return lambdas.task().handoff() != null && !lambdas.task().entry().calls().isEmpty()
+                && enclosingMethodWaits(lambdas);
+    }
+
+    private static boolean enclosingMethodWaits(Lambdas lambdas) {
+        Set<String> reached = new HashSet<>(Set.of(enclosing(lambdas.callerName())));
+        List<ClassCode.Body> code = List.of();
+        for (int known = 0; known < reached.size();) {
+            known = reached.size();
+            code = lambdas.context().stream().filter(body -> reached.contains(enclosing(body.name()))).toList();
+            code.forEach(body -> body.calls().forEach(call -> reached.add(enclosing(call.name()))));
+        }
+        return Handoff.waits(code);
+    }
+
+    /** Kotlin names a lambda {@code order$lambda$0}. */
+    private static String enclosing(String method) {
+        return MethodName.enclosing(method).replaceFirst("\\$lambda.*", "");
+    }
+
+    boolean isOnCommonPool() {
+        return handoff == Handoff.PARALLEL_STREAM || usesCommonPool(lambdas.task());
+    }
+
+    /** Tells the detection at run time that the enclosing method waits for it. */
+    void announce(ReachableCode code, Method method) {
+        if (isOnCommonPool() || !mayCarry(lambdas.task(), code, method)) {
+            lambdas.task().entry().calls()
+                    .forEach(lambda -> AwaitedLambdas.add(new MethodName(lambda.owner(), lambda.name()),
+                            isOnCommonPool() ? Evidence.AWAITED_ON_COMMON_POOL : Evidence.AWAITED));
+        }
     }
 
     private static boolean mayCarry(ClassCode.Task task, ReachableCode code, Method method) {
@@ -138,6 +178,6 @@ record AwaitedTask(Lambdas lambdas, Handoff handoff, CodeRegion region) {
     private static boolean waitsInHelper(Lambdas lambdas, List<Lambdas> all) {
         return all.stream()
                 .anyMatch(inner -> inner.callerName().equals(lambdas.task().callee().name())
-                        && Handoff.waits(inner.context()));
+                        && enclosingMethodWaits(inner));
     }
 }

@@ -30,6 +30,7 @@ public final class AwaitedTaskCheck {
     private static final String WITHOUT_TRANSACTION = "outside the global transaction, so its effects would remain"
             + " after a cancellation";
     private static final String ADD_ELEMENT = "Use runBlocking(TransactionElement.current()) in the transaction body";
+    private static final String PROPAGATE = "Wrap its task in TransactionContext.propagating";
     private static final String ENTITY_MANAGER = "jakarta.persistence.EntityManager";
     private static final Pattern COLLECTION_CHANGE = Pattern.compile(
             "(java\\.util\\.(Collection|List|Set|Map)|kotlin\\.collections\\.CollectionsKt)\\.(add|remove|retain|put|clear).*");
@@ -116,8 +117,17 @@ public final class AwaitedTaskCheck {
                 case THREAD, UNTRACED_TASK -> {
                     if (!usesContext(body, "send|headers")
                             && !(task.mayBeWrapped() && usesContext(body, "propagating"))) {
-                        requireNoReservation(task, body, "Wrap its task in TransactionContext.propagating");
+                        requireNoReservation(task, body, PROPAGATE);
                     }
+                }
+                case TASK, PARALLEL_STREAM -> {
+                    if (task.isOnCommonPool() && !usesContext(body, "propagating")) {
+                        task.calls().stream().filter(ReservingCalls::isTransactional).findFirst().ifPresent(call -> {
+                            throw refusal(task, call, WITHOUT_TRANSACTION, PROPAGATE);
+                        });
+                    }
+                    // Only the other service knows whether a request has an effect.
+                    task.announce(code, method);
                 }
                 default -> {
                     // It carries the transaction, or is recognized at run time.

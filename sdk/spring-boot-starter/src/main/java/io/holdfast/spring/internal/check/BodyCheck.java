@@ -1,24 +1,17 @@
 package io.holdfast.spring.internal.check;
 
 import io.holdfast.api.GlobalTransaction;
-import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.BodyLambdas;
 import io.holdfast.spring.internal.analysis.CodeRegion;
-import io.holdfast.spring.internal.analysis.IndependentCode;
 import io.holdfast.spring.internal.analysis.ReachableCode;
-import io.holdfast.spring.internal.analysis.ReachableCode.Call;
-import io.holdfast.spring.internal.analysis.TransactionalMethods;
-import io.holdfast.spring.internal.analysis.WritingCalls;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.settings.CheckSwitches;
-import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.WrongSetupException;
 import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -90,26 +83,11 @@ public final class BodyCheck implements SmartInitializingSingleton {
     }
 
     private void verifyBody(ReachableCode code, Class<?> type, Method method, CodeRegion body) {
-        Call write = BodyWrites.areRefused(beans, type, method) && !writesInOwnTransaction(type, method, body)
-                ? plainJdbcWrite(body).orElse(null)
-                : null;
-        if (write != null && !new IndependentCode(code, method).has(region -> plainJdbcWrite(region).isPresent())) {
-            throw new WrongSetupException("[holdfast " + BodyWrites.CODE + "] " + write.path() + " writes with JDBC "
-                    + StrayWrite.IN_BODY.explanation() + ".",
-                    "To allow writes in all transaction bodies:\n\n" + CheckSwitches.SETTING + "="
-                            + BodyWrites.CODE);
+        if (BodyWrites.areRefused(beans, type, method)) {
+            UnobservedWriteCheck.verifyBody(code, type, method, body);
         }
         if (CheckSwitches.isOn(beans, UnjoinedClientCheck.CODE)) {
             UnjoinedClientCheck.verify(code, method, body);
         }
-    }
-
-    private static boolean writesInOwnTransaction(Class<?> type, Method method, CodeRegion body) {
-        return Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type)
-                && body.calls().stream().noneMatch(OwnConnectionCheck::opensConnection);
-    }
-
-    private static Optional<Call> plainJdbcWrite(CodeRegion region) {
-        return region.calls().stream().filter(WritingCalls::isPlainJdbc).findFirst();
     }
 }

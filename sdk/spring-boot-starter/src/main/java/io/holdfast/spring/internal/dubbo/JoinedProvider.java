@@ -128,7 +128,12 @@ final class JoinedProvider {
     }
 
     private Result invokeIn(OpenTransaction transaction, Invocation invocation, ConfigurableListableBeanFactory beans) {
-        Set<MethodName> sources = tasks.sources(invocation, beans);
+        Set<MethodName> sources;
+        try {
+            sources = tasks.sources(invocation, beans);
+        } catch (IllegalStateException refusal) {
+            return AsyncRpcResult.newDefaultAsyncResult(refusal, invocation);
+        }
         if (sources.isEmpty()) {
             return provider.invoke(invocation);
         }

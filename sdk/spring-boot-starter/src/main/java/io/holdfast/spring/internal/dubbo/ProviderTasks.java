@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.dubbo;
 import io.holdfast.client.internal.propagation.MethodName;
 import io.holdfast.spring.internal.analysis.ClassCode;
 import io.holdfast.spring.internal.analysis.TaskSources;
+import io.holdfast.spring.internal.check.JoinedHandlerCheck;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
@@ -21,19 +22,29 @@ final class ProviderTasks {
 
     private final Object service;
     private final Map<Method, Set<MethodName>> known = new ConcurrentHashMap<>();
+    private final Map<ConfigurableListableBeanFactory, JoinedHandlerCheck> checks = new ConcurrentHashMap<>(1);
 
     ProviderTasks(Object service) {
         this.service = service;
     }
 
-    /** Empty for a synchronous method. */
+    /**
+     * Empty for a synchronous method.
+     *
+     * @throws IllegalStateException if such a method fails the {@link JoinedHandlerCheck}
+     */
     Set<MethodName> sources(Invocation invocation, ConfigurableListableBeanFactory beans) {
         Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(service));
         Method method = ReflectionUtils.findMethod(type, invocation.getMethodName(), invocation.getParameterTypes());
-        return method == null
-                ? Set.of()
-                : known.computeIfAbsent(method,
-                        handler -> isAsync(type, handler) ? TaskSources.of(beans, service, type, handler) : Set.of());
+        if (method == null) {
+            return Set.of();
+        }
+        Set<MethodName> sources = known.computeIfAbsent(method,
+                handler -> isAsync(type, handler) ? TaskSources.of(beans, service, type, handler) : Set.of());
+        if (sources.isEmpty()) {
+            checks.computeIfAbsent(beans, JoinedHandlerCheck::new).verify(() -> service, type, method);
+        }
+        return sources;
     }
 
     private static boolean isAsync(Class<?> type, Method method) {

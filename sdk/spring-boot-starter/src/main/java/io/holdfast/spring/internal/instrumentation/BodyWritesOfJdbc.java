@@ -118,7 +118,9 @@ public final class BodyWritesOfJdbc implements BeanPostProcessor {
         @Override
         public Connection getConnection() throws SQLException {
             Connection connection = UncommittedWrites.watched(super.getConnection());
-            return StatementChecks.areNeeded() ? SqlListener.on(connection, StatementChecks::run) : connection;
+            return StatementChecks.areNeeded()
+                    ? SqlListener.on(connection, sql -> StatementChecks.run(sql, connection))
+                    : connection;
         }
     }
 }

@@ -21,7 +21,8 @@ public final class BodyWritesOfJooq implements BeanPostProcessor {
         if (bean instanceof DSLContext jooq && jooq.configuration() != null) {
             jooq.configuration().setAppending(ExecuteListener.onExecuteStart(
                     execution -> Stream.of(execution.batchSQL()).filter(Objects::nonNull)
-                            .forEach(sql -> StatementChecks.run(sql, isAtomic(execution.configuration())))));
+                            .forEach(sql -> StatementChecks.run(sql, execution.connection(),
+                                    isAtomic(execution.configuration())))));
         }
         return bean;
     }

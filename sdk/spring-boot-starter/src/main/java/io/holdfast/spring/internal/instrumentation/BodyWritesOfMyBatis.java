@@ -47,7 +47,8 @@ public final class BodyWritesOfMyBatis implements BeanPostProcessor {
             if (database != null) {
                 DatabaseTransaction.beforeStatement(database, sql);
             }
-            StatementChecks.run(sql, database != null && DatabaseTransaction.decidesWritesTo(database));
+            StatementChecks.run(sql, ((Statement) invocation.getArgs()[0]).getConnection(),
+                    database != null && DatabaseTransaction.decidesWritesTo(database));
             return invocation.proceed();
         }
     }

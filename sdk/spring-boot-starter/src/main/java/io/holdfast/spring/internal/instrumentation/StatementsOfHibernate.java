@@ -6,14 +6,18 @@ import io.holdfast.spring.internal.jdbc.BetweenSteps;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.UncommittedTables;
+import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.transaction.CalledTransactions;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
+import java.sql.Connection;
 import java.util.Map;
+import javax.sql.DataSource;
 import org.hibernate.cfg.AvailableSettings;
 import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 import org.springframework.util.ClassUtils;
 
@@ -36,6 +40,7 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
             properties.put(AvailableSettings.STATEMENT_INSPECTOR, (StatementInspector) sql -> {
                 if (checksWrites && !DatabaseTransaction.decidesWritesTo(factory.getDataSource())) {
                     checkWrite(sql);
+                    checkFunctions(sql, factory);
                 }
                 DatabaseTransaction.beforeEntityStatement(factory.getDataSource(), sql);
                 ExpectedTenant.verify();
@@ -51,6 +56,25 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
         BodyWrites.check(sql);
         if (RecordedSteps.isBetweenSteps() && SqlText.mayChangeData(sql)) {
             throw BetweenSteps.refusal();
+        }
+    }
+
+    /** A session may hold a connection, and must not wait for a second one. */
+    private static void checkFunctions(String sql, AbstractEntityManagerFactoryBean factory) {
+        if (!BodyWrites.mayCallFunction(sql)) {
+            return;
+        }
+        Connection ofSession = OpenSessions.connection(factory.getNativeEntityManagerFactory());
+        DataSource database = factory.getDataSource();
+        if (ofSession != null) {
+            BodyWrites.checkFunctions(sql, ofSession);
+        } else if (database != null) {
+            Connection connection = DataSourceUtils.getConnection(database);
+            try {
+                BodyWrites.checkFunctions(sql, connection);
+            } finally {
+                DataSourceUtils.releaseConnection(connection, database);
+            }
         }
     }
 

@@ -4,6 +4,8 @@ import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.processor.internal.IntendedWrites;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
@@ -26,6 +28,22 @@ public final class BodyWrites {
     public static void check(String sql) {
         if (StrayWrite.isPossible() && SqlText.mayChangeData(sql)) {
             checkWrite();
+        }
+    }
+
+    /** Whether {@link #checkFunctions} may refuse a statement. Cheap. */
+    public static boolean mayCallFunction(String sql) {
+        return StrayWrite.isPossible() && WritingFunctions.mayBeCalledBy(sql);
+    }
+
+    /** As {@link #check}, for a query that calls a stored function which writes. */
+    public static void checkFunctions(String sql, Connection connection) {
+        try {
+            if (mayCallFunction(sql) && WritingFunctions.areCalledBy(sql, connection)) {
+                checkWrite();
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException("cannot determine whether a statement writes: " + e.getMessage(), e);
         }
     }
 

@@ -7,12 +7,20 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Classifies each statement by its first keyword. A query that calls a writing function counts as a query. */
+/** Classifies each statement by its first keyword. A query that calls one of the {@link WritingFunctions} counts as a query. */
 public final class SqlText {
 
-    private static final String START = "(?is)(?:\\s++|\\(|--[^\\n]*+\\n|/\\*.*?\\*/)*+";
-    private static final Pattern READS = Pattern.compile(START + "(?:(?:select|values|show|explain|describe|table)\\b.*"
-            + "|with\\b(?!.*\\b(?:insert|update|delete|merge)\\b).*)");
+    /** MariaDB executes a comment that starts with {@code !}, and applies {@code set statement} to the statement that follows. */
+    private static final String START = "(?is)(?:\\s++|\\(|(?:--|#)[^\\n]*+(?:\\n|\\z)|/\\*(?!M?!).*?\\*/|/\\*M?!\\d*+"
+            + "|set\\s++statement\\b.*?\\bfor\\b)*+";
+    private static final Pattern QUERY = Pattern
+            .compile(START + "(?:(?:select|values|show|explain|describe|desc|table|with)\\b|\\z)");
+    /** A query that can contain another statement. */
+    private static final Pattern ENCLOSING = Pattern.compile(START + "(?:with\\b|explain\\b.*\\banaly[sz]e\\b)");
+    private static final Pattern ENCLOSED_WRITE = Pattern.compile(
+            "(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?update\\b|(update|delete|merge|create|execute|insert(?!\\s*+\\())\\b)");
+    private static final Pattern SELECT = Pattern.compile(START + "select\\b");
+    private static final Pattern INTO_TABLE = Pattern.compile("(?i)\\binto\\b(?!\\s*+@)");
     private static final Pattern SETTINGS = Pattern.compile(START + "(?:set|use|reset)\\b[^;]*+;?\\s*+");
     private static final Pattern LOCKS = Pattern.compile("(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?(?:update|share)\\b"
             + "|lock\\s++in\\s++share\\s++mode|pg_(?:try_)?advisory_|get_lock\\b)");
@@ -20,7 +28,7 @@ public final class SqlText {
     private static final Pattern TARGET = Pattern.compile(
             "(?i)\\b(?:into|update(?:\\s++(?:only|ignore|low_priority))*|delete\\s++from(?:\\s++only)?)\\s++([`\"]?(?:\\w++[`\"]?\\.[`\"]?)?\\w++)");
     private static final Pattern QUALIFIERS = Pattern.compile(".*\\.|\\W");
-    private static final String OTHER_QUOTED = "|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*.*?\\*/|(\\$\\w*+\\$).*?\\1";
+    private static final String OTHER_QUOTED = "|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*(?!M?!).*?\\*/|(\\$\\w*+\\$).*?\\1";
     /** Literals, quoted names and comments: as in the standard, and with the backslash as an escape, as in MySQL. */
     private static final List<Pattern> QUOTED = List.of(Pattern.compile("(?s)'[^']*+'" + OTHER_QUOTED),
             Pattern.compile("(?s)'(?:[^'\\\\]++|\\\\.)*+'" + OTHER_QUOTED));
@@ -35,18 +43,34 @@ public final class SqlText {
     }
 
     static boolean onlyReads(String sql) {
-        return statements(sql).allMatch(statement -> READS.matcher(statement).matches());
+        return statements(sql).allMatch(SqlText::isQuery);
     }
 
-    /** A driver may accept several in one text. The dialect is unknown, so each reading counts that closes every literal. */
+    private static boolean isQuery(String statement) {
+        if (!QUERY.matcher(statement).lookingAt()) {
+            return false;
+        }
+        boolean isEnclosing = ENCLOSING.matcher(statement).lookingAt();
+        return !isEnclosing && !INTO_TABLE.matcher(statement).find()
+                || readings(statement).noneMatch(code -> isEnclosing
+                        ? ENCLOSED_WRITE.matcher(code).results().anyMatch(word -> word.group(1) != null)
+                                || INTO_TABLE.matcher(code).find()
+                        : SELECT.matcher(code).lookingAt() && INTO_TABLE.matcher(code).find());
+    }
+
+    /** A driver may accept several in one text. */
     public static Stream<String> statements(String sql) {
         if (sql.indexOf(';') < 0) {
             return Stream.of(sql);
         }
+        return readings(sql).flatMap(rest -> Stream.of(rest.split(";"))).filter(part -> !part.isBlank());
+    }
+
+    /** Without literals, quoted names and comments. The dialect is unknown, so each reading counts that closes every literal. */
+    private static Stream<String> readings(String sql) {
         List<String> readings = QUOTED.stream().map(quoted -> quoted.matcher(sql).replaceAll(" "))
                 .filter(rest -> rest.indexOf('\'') < 0).toList();
-        return (readings.isEmpty() ? Stream.of(sql) : readings.stream()).flatMap(rest -> Stream.of(rest.split(";")))
-                .filter(part -> !part.isBlank());
+        return readings.isEmpty() ? Stream.of(sql) : readings.stream();
     }
 
     /** Without the comments of MariaDB and MySQL, except those that they execute. */
@@ -70,7 +94,7 @@ public final class SqlText {
 
     /** False for queries and for settings of the session. */
     public static boolean mayChangeData(String sql) {
-        return statements(sql).anyMatch(one -> !READS.matcher(one).matches() && !SETTINGS.matcher(one).matches());
+        return statements(sql).anyMatch(one -> !isQuery(one) && !SETTINGS.matcher(one).matches());
     }
 
     /** As {@link #mayChangeData}, and false for a plain insert. */

@@ -44,6 +44,11 @@ public final class EntitiesInBody implements BodyChecks.Check {
      * @param input the body or its arguments. A caller that passes an entity may save it afterwards
      */
     public static void beforeBody(@Nullable Object input, LaterWrites callers) {
+        if (CurrentScope.isDecidedHere()
+                && EntitiesOfEndedTransaction.sessions().stream()
+                        .anyMatch(ended -> WATCHED.contains(ended.getFactory()))) {
+            var unused = BodyChecks.current(EntitiesOfEndedTransaction.class, EntitiesOfEndedTransaction::new);
+        }
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             Map<Object, EntityEntry> entities = StaleEntities.loadedBy(session);
             if (!entities.isEmpty() && WATCHED.contains(session.getFactory())) {

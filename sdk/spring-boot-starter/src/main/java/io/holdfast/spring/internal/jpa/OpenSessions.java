@@ -1,7 +1,9 @@
 package io.holdfast.spring.internal.jpa;
 
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceException;
+import java.sql.Connection;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -11,6 +13,7 @@ import org.hibernate.LockMode;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
 import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
+import org.jspecify.annotations.Nullable;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -55,6 +58,13 @@ public final class OpenSessions {
                 .map(holder -> ((EntityManagerHolder) holder).getEntityManager()).filter(EntityManager::isOpen)
                 .map(EntityManager::getDelegate).filter(SharedSessionContractImplementor.class::isInstance)
                 .map(SharedSessionContractImplementor.class::cast).toList();
+    }
+
+    /** The connection for the next statement of this thread's session of a factory; null without such a session. */
+    public static @Nullable Connection connection(EntityManagerFactory factory) {
+        return ofThread().stream().filter(session -> session.getFactory().equals(factory)).findFirst()
+                .map(session -> session.getJdbcCoordinator().getLogicalConnection().getPhysicalConnection())
+                .orElse(null);
     }
 
     /** The entities of this thread's sessions whose rows are locked. */

@@ -69,11 +69,12 @@ public final class JoinedTasks implements BeanPostProcessor {
                 : bean;
     }
 
-    /** False for what is certainly not an executor that this class has changed. */
+    /** False for what is certainly not an executor that this class or {@code propagating} has changed. */
     public static boolean mayCarry(@Nullable Object executor) {
         return executor instanceof TaskExecutor && !(executor instanceof TaskScheduler)
                 || executor instanceof JoinedThreadPool || executor instanceof JoinedExecutorService
-                || executor != null && OF_SPRING_SECURITY.contains(executor.getClass().getName());
+                || executor != null && (OF_SPRING_SECURITY.contains(executor.getClass().getName())
+                        || executor.getClass().getNestHost() == TransactionContext.class);
     }
 
     /** The methods of Spring Security's executors are final, so the executor behind them is wrapped. */

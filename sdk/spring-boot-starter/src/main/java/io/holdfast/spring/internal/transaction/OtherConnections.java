@@ -38,7 +38,8 @@ final class OtherConnections implements TransactionSynchronization {
             if (resource instanceof ConnectionHolder other && !other.equals(transaction.holder())
                     && other.getConnectionHandle() != null
                     && !(key instanceof SmartDataSource)) {
-                BoundConnections.listen(other, OtherConnections::beforeStatement);
+                Connection connection = other.getConnection();
+                BoundConnections.listen(other, sql -> beforeStatement(sql, connection));
             }
         });
         OtherConnections others = new OtherConnections();
@@ -55,11 +56,11 @@ final class OtherConnections implements TransactionSynchronization {
         return others;
     }
 
-    private static void beforeStatement(String sql) {
+    private static void beforeStatement(String sql, Connection connection) {
         if (LocalTry.isJoining() && SqlText.mayChangeData(sql)) {
             throw OtherDatabases.refusal();
         }
-        StatementChecks.run(sql);
+        StatementChecks.run(sql, connection);
     }
 
     @Override
@@ -117,7 +118,8 @@ final class OtherConnections implements TransactionSynchronization {
         public Connection getConnection() {
             try {
                 if (opened == null) {
-                    opened = SqlListener.on(database.getConnection(), OtherConnections::beforeStatement);
+                    Connection connection = database.getConnection();
+                    opened = SqlListener.on(connection, sql -> beforeStatement(sql, connection));
                 }
                 return opened;
             } catch (SQLException e) {

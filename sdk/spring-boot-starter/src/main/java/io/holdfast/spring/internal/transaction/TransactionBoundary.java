@@ -1,8 +1,10 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.caller.LocalTransaction.FollowUp;
 import io.holdfast.client.internal.caller.LocalTransaction.UnknownCommit;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.internal.listener.TransactionProgress;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +14,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.interceptor.DelegatingTransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
@@ -37,6 +45,7 @@ public final class TransactionBoundary extends TransactionInterceptor {
     private static final class Call {
         private final List<FollowUp> followUps = new ArrayList<>(0);
         private @Nullable Unknown unknown;
+        private boolean needsNewTransaction;
     }
 
     /** Replaces the interceptors that are beans. */
@@ -68,6 +77,7 @@ public final class TransactionBoundary extends TransactionInterceptor {
         }
         Call outer = CURRENT.get();
         Call call = new Call();
+        call.needsNewTransaction = wouldJoinEndedTransaction(invocation);
         CURRENT.set(call);
         try {
             return super.invoke(invocation);
@@ -77,6 +87,40 @@ public final class TransactionBoundary extends TransactionInterceptor {
                 attempts.setUserAttribute(PREVIOUS_ATTEMPT, call.unknown);
             }
             call.followUps.forEach(TransactionBoundary::run);
+        }
+    }
+
+    /** Spring lets a method that an after-commit listener calls join the ended transaction, which can decide nothing. */
+    private static boolean wouldJoinEndedTransaction(MethodInvocation invocation) {
+        Object target = invocation.getThis();
+        return target != null && !CurrentScope.isActive()
+                && !TransactionSynchronizationManager.getResourceMap().isEmpty()
+                && AnnotatedElementUtils.hasAnnotation(
+                        AopUtils.getMostSpecificMethod(invocation.getMethod(), AopUtils.getTargetClass(target)),
+                        GlobalTransaction.class)
+                && TransactionProgress.isBetweenTransactions();
+    }
+
+    @Override
+    protected TransactionInfo createTransactionIfNecessary(@Nullable PlatformTransactionManager manager,
+            @Nullable TransactionAttribute declared, String method) {
+        Call call = CURRENT.get();
+        boolean isReplaced = call != null && call.needsNewTransaction && declared != null
+                && declared.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRED;
+        return super.createTransactionIfNecessary(manager,
+                isReplaced && declared != null ? new RequiresNew(declared) : declared, method);
+    }
+
+    private static final class RequiresNew extends DelegatingTransactionAttribute {
+        private static final long serialVersionUID = 1L;
+
+        RequiresNew(TransactionAttribute declared) {
+            super(declared);
+        }
+
+        @Override
+        public int getPropagationBehavior() {
+            return PROPAGATION_REQUIRES_NEW;
         }
     }
 

@@ -4,6 +4,7 @@ import io.holdfast.client.internal.caller.ReturnedValues;
 import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.client.internal.propagation.MethodName;
 import io.holdfast.spring.internal.analysis.TaskSources;
+import io.holdfast.spring.internal.check.JoinedHandlerCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,12 +27,12 @@ public final class AsyncHandlers {
     private static final List<Class<?>> TASKS = List.of(Callable.class, WebAsyncTask.class);
 
     private final ConfigurableListableBeanFactory beans;
-    private final BlockingHandlers blocking;
+    private final JoinedHandlerCheck check;
     private final Map<HandlerMethod, Set<MethodName>> known = new ConcurrentHashMap<>();
 
     public AsyncHandlers(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
-        this.blocking = new BlockingHandlers(beans);
+        this.check = new JoinedHandlerCheck(beans);
     }
 
     public void beforeHandler(HandlerMethod handler, IncomingRequest incoming) {
@@ -43,7 +44,7 @@ public final class AsyncHandlers {
                 || ReturnedValues.isSuspending(handler.getMethod())) {
             incoming.continuesAfter(known.computeIfAbsent(handler, this::reachable));
         } else if (!result.getName().equals("kotlinx.coroutines.flow.Flow")) {
-            blocking.verify(handler);
+            check.verify(() -> handler.createWithResolvedBean().getBean(), handler.getBeanType(), handler.getMethod());
         }
     }
 

@@ -16,9 +16,11 @@ import java.util.function.Supplier;
 public final class JoinedCalls implements ServerInterceptor {
 
     private final Supplier<ClientRuntime> client;
+    private final GrpcHandlers handlers;
 
-    public JoinedCalls(Supplier<ClientRuntime> client) {
+    public JoinedCalls(Supplier<ClientRuntime> client, GrpcHandlers handlers) {
         this.client = client;
+        this.handlers = handlers;
     }
 
     @Override
@@ -34,9 +36,13 @@ public final class JoinedCalls implements ServerInterceptor {
                     call.getMethodDescriptor().getFullMethodName());
         } catch (IllegalArgumentException | UnavailableException e) {
             Status status = e instanceof UnavailableException ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT;
-            call.close(status.withDescription(e.getMessage()), new Metadata());
-            return new ServerCall.Listener<>() {
-            };
+            return refuse(call, status, e);
+        }
+        try {
+            incoming.handle(() -> handlers.verify(call.getMethodDescriptor()));
+        } catch (IllegalStateException refusal) {
+            incoming.fail();
+            return refuse(call, Status.FAILED_PRECONDITION, refusal);
         }
         Object before = CurrentScope.replace(incoming.scope());
         try {
@@ -47,6 +53,12 @@ public final class JoinedCalls implements ServerInterceptor {
         } finally {
             CurrentScope.set(before);
         }
+    }
+
+    private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status status, RuntimeException reason) {
+        call.close(status.withDescription(reason.getMessage()), new Metadata());
+        return new ServerCall.Listener<>() {
+        };
     }
 
     /** The status tells the caller that the call is complete, so it is sent after the reservations are recorded. */

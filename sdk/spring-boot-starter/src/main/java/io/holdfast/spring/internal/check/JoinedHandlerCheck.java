@@ -1,0 +1,65 @@
+package io.holdfast.spring.internal.check;
+
+import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.spring.internal.analysis.AdviceChain;
+import io.holdfast.spring.internal.analysis.ReachableCode;
+import io.holdfast.spring.internal.jdbc.BodyWrites;
+import io.holdfast.spring.internal.settings.WrongSetupException;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodClassKey;
+
+/**
+ * Checks T12 and T13 for the handlers of Spring MVC, gRPC and Dubbo. Startup cannot tell which of them will join a transaction, so this
+ * refuses the request before its handler runs. Thread-safe.
+ */
+public final class JoinedHandlerCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JoinedHandlerCheck.class);
+
+    private final ConfigurableListableBeanFactory beans;
+    private final Map<MethodClassKey, Optional<String>> problems = new ConcurrentHashMap<>();
+
+    public JoinedHandlerCheck(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    /**
+     * @param type the class of the bean, without its proxies
+     * @throws IllegalStateException if the handler has an effect that would not be part of the transaction of its request
+     */
+    public void verify(Supplier<Object> bean, Class<?> type, Method handler) {
+        problems.computeIfAbsent(new MethodClassKey(handler, type), key -> problemOf(bean, type, handler))
+                .ifPresent(problem -> {
+                    throw StrayWrite.IN_BODY.refusal(problem);
+                });
+    }
+
+    private Optional<String> problemOf(Supplier<Object> bean, Class<?> type, Method handler) {
+        if (ReachableCode.isLibrary(type)) {
+            return Optional.empty();
+        }
+        try {
+            Object target = AdviceChain.singletonTarget(bean.get());
+            boolean refusesWrites = BodyWrites.areRefused(beans, type, handler);
+            if (AwaitedTaskCheck.isOn(beans)) {
+                ReachableCode code = AwaitedTaskCheck.codeOf(beans, target);
+                AwaitedTaskCheck.verifyBody(code, handler, code.regionOf(handler), refusesWrites);
+            }
+            if (refusesWrites) {
+                UnobservedWriteCheck.verifyHandler(new ReachableCode(beans, target), handler);
+            }
+        } catch (WrongSetupException refusal) {
+            return Optional.of(String.valueOf(refusal.getMessage()));
+        } catch (LinkageError | TypeNotPresentException | IllegalStateException e) {
+            LOG.debug("Handler {} cannot be checked, because it refers to missing classes", handler, e);
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,78 @@
+package io.holdfast.spring.internal.check;
+
+import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.spring.internal.analysis.CodeRegion;
+import io.holdfast.spring.internal.analysis.IndependentCode;
+import io.holdfast.spring.internal.analysis.ReachableCode;
+import io.holdfast.spring.internal.analysis.ReachableCode.Call;
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
+import io.holdfast.spring.internal.analysis.WritingCalls;
+import io.holdfast.spring.internal.jdbc.BodyWrites;
+import io.holdfast.spring.internal.settings.CheckSwitches;
+import io.holdfast.spring.internal.settings.Library;
+import io.holdfast.spring.internal.settings.WrongSetupException;
+import java.lang.reflect.Method;
+import java.sql.Statement;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Check T13 for the writes that nothing observes at run time: those of plain JDBC, and of templates that the code creates itself. */
+final class UnobservedWriteCheck {
+
+    private static final String SPRING_JDBC = "org.springframework.jdbc.core.";
+    private static final Pattern TEMPLATE = Pattern
+            .compile(Pattern.quote(SPRING_JDBC) + ".*(JdbcTemplate|SimpleJdbcInsert)");
+    private static final Set<String> LENDS_CONNECTION = Set.of("doWork", "doReturningWork", "runWithConnection",
+            "callWithConnection", "getConnection", "doGetConnection");
+
+    private UnobservedWriteCheck() {
+    }
+
+    /** @throws WrongSetupException for the first such write */
+    static void verifyBody(ReachableCode code, Class<?> type, Method method, CodeRegion body) {
+        boolean hasOwnTransaction = Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type)
+                && body.calls().stream().noneMatch(OwnConnectionCheck::opensConnection);
+        if (!hasOwnTransaction) {
+            verify(code, method, body, region -> region.calls().stream().filter(WritingCalls::isPlainJdbc).findFirst()
+                    .or(() -> unobservedWrite(region)));
+        }
+    }
+
+    /** As {@link #verifyBody}. It accepts the callbacks of templates, which a request may never reach and which are checked if it does. */
+    static void verifyHandler(ReachableCode code, Method handler) {
+        verify(code, handler, code.regionOf(handler), UnobservedWriteCheck::unobservedWrite);
+    }
+
+    private static void verify(ReachableCode code, Method method, CodeRegion body,
+            Function<CodeRegion, Optional<Call>> firstWrite) {
+        Call write = firstWrite.apply(body).orElse(null);
+        if (write != null && !new IndependentCode(code, method).has(region -> firstWrite.apply(region).isPresent())) {
+            throw new WrongSetupException("[holdfast " + BodyWrites.CODE + "] " + write.path() + " writes with JDBC "
+                    + StrayWrite.IN_BODY.explanation() + ".",
+                    "To allow writes in all transaction bodies:\n\n" + CheckSwitches.SETTING + "=" + BodyWrites.CODE);
+        }
+    }
+
+    private static Optional<Call> unobservedWrite(CodeRegion region) {
+        boolean takesConnection = region.calls().stream()
+                .anyMatch(call -> LENDS_CONNECTION.contains(call.methodName()));
+        boolean readsResults = region.calls().stream().anyMatch(call -> isOfStatement(call, "getResultSet"));
+        boolean createsTemplate = region.created().anyMatch(TEMPLATE.asMatchPredicate())
+                || region.calls().stream().anyMatch(call -> isOfSpringJdbc(call) && call.methodName().equals("create"));
+        return region.calls().stream()
+                .filter(call -> takesConnection
+                        && (WritingCalls.isPlainJdbc(call) || isOfStatement(call, "execute") && !readsResults)
+                        || createsTemplate && isOfSpringJdbc(call) && WritingCalls.includes(call))
+                .findFirst();
+    }
+
+    private static boolean isOfStatement(Call call, String method) {
+        return Statement.class.isAssignableFrom(call.type()) && call.methodName().equals(method);
+    }
+
+    private static boolean isOfSpringJdbc(Call call) {
+        return call.type().getName().startsWith(SPRING_JDBC);
+    }
+}

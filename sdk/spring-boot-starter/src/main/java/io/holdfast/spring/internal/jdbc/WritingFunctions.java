@@ -1,0 +1,98 @@
+package io.holdfast.spring.internal.jdbc;
+
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the stored functions of PostgreSQL, MariaDB and MySQL that change data, by their definitions in the catalog. Thread-safe. */
+final class WritingFunctions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WritingFunctions.class);
+    private static final Pattern CALL = Pattern.compile("(?<![\\p{L}\\w$])([\\p{L}\\w$]++)[`\"]?+\\s*+\\(");
+    private static final Pattern WRITE = Pattern.compile("(?i)\\b(?:(?:insert|replace|merge)(?:\\s++ignore)?\\s++into"
+            + "|delete(?:\\s++[\\w.`]++)?\\s++from|truncate\\s++\\w++|update\\s[^;']*?\\sset)\\b");
+    /** Objects of users have OIDs from 16384 on. */
+    private static final String POSTGRESQL = "select proname, case when prosrc = '' then pg_get_functiondef(oid) else prosrc end"
+            + " from pg_proc where oid >= 16384";
+    private static final String MARIADB = "select routine_name, routine_definition from information_schema.routines"
+            + " where routine_schema <> 'sys' and routine_schema <> 'mysql'";
+    private static final Map<String, String> CATALOGS = Map.of("PostgreSQL", POSTGRESQL, "MariaDB", MARIADB, "MySQL",
+            MARIADB);
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** By JDBC URL, because a router has several databases. */
+    private static final Map<String, Names> KNOWN = new ConcurrentHashMap<>();
+
+    private record Names(Set<String> names, long readNanos) {}
+
+    private WritingFunctions() {
+    }
+
+    /** Cheap. The query of the catalog is exempt, because it may pass the same checks as a statement of the application. */
+    static boolean mayBeCalledBy(String sql) {
+        return sql.indexOf('(') >= 0 && !sql.equals(POSTGRESQL);
+    }
+
+    static boolean areCalledBy(String sql, Connection connection) throws SQLException {
+        DatabaseMetaData database = connection.getMetaData();
+        String catalog = CATALOGS.get(String.valueOf(database.getDatabaseProductName()));
+        if (catalog == null) {
+            return false;
+        }
+        long now = System.nanoTime();
+        KNOWN.values().removeIf(known -> now - known.readNanos() > REFRESH_NANOS);
+        String url = String.valueOf(database.getURL());
+        Names known = KNOWN.get(url);
+        if (known == null) {
+            known = new Names(read(catalog, connection), now);
+            KNOWN.put(url, known);
+        }
+        return !known.names().isEmpty() && !Collections.disjoint(known.names(), callsIn(sql));
+    }
+
+    private static Set<String> read(String catalog, Connection connection) {
+        Map<String, Set<String>> calls = new HashMap<>();
+        Set<String> writing = new HashSet<>();
+        try (Statement statement = connection.createStatement(); ResultSet routines = statement.executeQuery(catalog)) {
+            while (routines.next()) {
+                String name = routines.getString(1).toLowerCase(Locale.ROOT);
+                String definition = String.valueOf(routines.getString(2));
+                calls.computeIfAbsent(name, overloaded -> new HashSet<>()).addAll(callsIn(definition));
+                if (WRITE.matcher(definition).find()) {
+                    writing.add(name);
+                }
+            }
+        } catch (SQLException | RuntimeException e) {
+            LOG.debug("Stored functions cannot be checked, because the catalog is not readable through this connection",
+                    e);
+        }
+        for (int known = 0; known < writing.size();) {
+            known = writing.size();
+            calls.forEach((name, called) -> {
+                if (!Collections.disjoint(writing, called)) {
+                    writing.add(name);
+                }
+            });
+        }
+        return writing;
+    }
+
+    private static Set<String> callsIn(String sql) {
+        return CALL.matcher(sql).results().map(call -> call.group(1).toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
+    }
+}
