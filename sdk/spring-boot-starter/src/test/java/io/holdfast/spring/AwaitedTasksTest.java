@@ -46,6 +46,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.data.repository.Repository;
 import org.springframework.http.HttpMethod;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.SimpleJdbcCall;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -367,6 +368,36 @@ class AwaitedTasksTest {
         }
     }
 
+    record Refill(JdbcTemplate db) implements Callable<Integer> {
+        @Override
+        public Integer call() {
+            return db.update(WRITE);
+        }
+    }
+
+    static class BodyWithANamedTask extends Adapter {
+        @GlobalTransaction
+        public void order() throws ExecutionException, InterruptedException {
+            ForkJoinPool.commonPool().submit(new Refill(db)).get();
+        }
+    }
+
+    static class BodyWithNamedTasks extends Adapter {
+        @GlobalTransaction
+        public void order() {
+            ForkJoinPool.commonPool().invokeAll(Stream.of(1, 2).map(number -> new Refill(db)).toList());
+        }
+    }
+
+    static class BodyWithItsOwnCall {
+        final DataSource database = Databases.fresh();
+
+        @GlobalTransaction
+        public void order() {
+            new SimpleJdbcCall(database).withFunctionName("refill").executeFunction(Integer.class);
+        }
+    }
+
     static class BodyWithAPropagatingField {
         final RestClient bank = RestClient.create();
         final Executor executor = TransactionContext.propagating(ForkJoinPool.commonPool());
@@ -656,7 +687,7 @@ class AwaitedTasksTest {
             BodyWithAStaticDispatcher.class, BodyWithAnAdapter.class,
             WritesThroughTwoAdapters.class, BodyWithAnHttpMethod.class, BodyThatLogsItsGid.class,
             BodyWithADeclarativeClient.class, BodyWithItsOwnHelper.class, BodyWithAWrappingHelper.class,
-            BodyWithATransactionalTask.class})
+            BodyWithATransactionalTask.class, BodyWithANamedTask.class, BodyWithNamedTasks.class})
     void anAwaitedEffectIsRefused(Class<?> bean) {
         application(bean).run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T12]")
                 .hasStackTraceContaining(bean.getSimpleName()));
@@ -675,7 +706,7 @@ class AwaitedTasksTest {
 
     @ParameterizedTest
     @ValueSource(classes = {BodyWithAConnection.class, BodyWithAHibernateConnection.class,
-            BodyWithItsOwnTemplate.class})
+            BodyWithItsOwnTemplate.class, BodyWithItsOwnCall.class})
     void aBodyCannotWriteOnAConnectionOfItsOwn(Class<?> bean) {
         application(bean)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T13]"));

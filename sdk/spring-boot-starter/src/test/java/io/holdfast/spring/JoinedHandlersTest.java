@@ -116,6 +116,20 @@ class JoinedHandlersTest {
         }
     }
 
+    @RestController
+    static class LegacyCounter {
+        private final Map<String, JdbcTemplate> shards;
+
+        LegacyCounter(DataSource database) {
+            shards = Map.of("a", new JdbcTemplate(database));
+        }
+
+        @GetMapping("/shards")
+        void shards() {
+            shards.values().forEach(shard -> shard.update("update visits set n = n + 1"));
+        }
+    }
+
     static class Forwarder {
         @GlobalTransaction
         void inTransaction(Runnable beforeWait) {
@@ -134,7 +148,7 @@ class JoinedHandlersTest {
     @Configuration(proxyBeanMethods = false)
     @EnableWebMvc
     @ImportAutoConfiguration({HoldfastAutoConfiguration.class, JoiningAutoConfiguration.class})
-    @Import({Seller.class, Agent.class, Counter.class, Forwarder.class})
+    @Import({Seller.class, Agent.class, Counter.class, Forwarder.class, LegacyCounter.class})
     static class Application {
         @Bean
         TomcatServletWebServerFactory tomcat() {
@@ -211,14 +225,15 @@ class JoinedHandlersTest {
         return open.getBean(JdbcTemplate.class).query("select n from visits", (row, number) -> row.getInt(1)).get(0);
     }
 
-    @Test
-    void aJoinedRequestCannotWriteOnItsOwnConnection() {
+    @ParameterizedTest
+    @ValueSource(strings = {"connection", "shards"})
+    void aJoinedRequestCannotWriteBesideTheTemplateBeans(String path) {
         int before = visits();
-        assertThatThrownBy(open.getBean(Holdfast.class).tcc().run(() -> request("connection"))::get)
+        assertThatThrownBy(open.getBean(Holdfast.class).tcc().run(() -> request(path))::get)
                 .isInstanceOf(HttpServerErrorException.class);
         assertThat(visits()).isEqualTo(before);
 
-        request("connection");
+        request(path);
         assertThat(visits()).isEqualTo(before + 1);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import io.holdfast.testkit.component.MariaDbServer;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -18,6 +19,27 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 class StoredRoutinesIT {
 
     @Test
+    void postgresFunctionsAreClassifiedWithoutTheirComments() throws Exception {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start()) {
+            DataSource database = postgres.getPostgresDatabase();
+            List.of("create table orders as select 1 as id",
+                    "create function bump() returns int language sql as $$update orders -- the buyer's row\n set id = 2 returning id$$",
+                    "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
+                    .forEach(new JdbcTemplate(database)::execute);
+            Banks.on(database, Shop.class).withPropertyValues("holdfast.fence.create=always")
+                    .withBean(JdbcTemplate.class, () -> new JdbcTemplate(database))
+                    .run(context -> {
+                        Shop shop = context.getBean(Shop.class);
+                        JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
+
+                        assertThatThrownBy(() -> shop.global(() -> jdbc.execute("select bump()")))
+                                .hasMessageContaining("T13");
+                        shop.global(() -> assertThat(jdbc.queryForObject("select peek()", Integer.class)).isEqualTo(1));
+                    });
+        }
+    }
+
+    @Test
     void hiddenWritesAndCommitsAreRefused() throws Exception {
         MariaDbServer.require();
         try (MariaDbServer server = MariaDbServer.start()) {
@@ -26,7 +48,7 @@ class StoredRoutinesIT {
             List.of("create table orders (id int, note text)",
                     "create function save() returns int begin insert into orders values (1, ''); return 1; end",
                     "create function indirectly() returns int return save()",
-                    "create function twice(n int) returns int return 2 * n",
+                    "create function twice(n int) returns int begin # never insert into orders\n return 2 * n; end",
                     "create procedure committing() begin if true then # it's time\n commit; end if; end",
                     "create procedure indirect() begin insert into orders values (2, ''); call `committing`(); end",
                     "create procedure plain() begin insert into orders values (case when true then truncate(3.1, 0) end, '; commit'); end")

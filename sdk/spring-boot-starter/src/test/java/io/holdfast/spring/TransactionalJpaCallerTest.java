@@ -24,6 +24,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.annotation.Transactional;
@@ -97,6 +98,8 @@ class TransactionalJpaCallerTest extends JpaApplication {
                     shop.local(() -> {
                         entities.persist(new Article());
                         Voucher voucher = entities.merge(new Voucher());
+                        // As a mapper does, for the rest of the transaction.
+                        DataSourceUtils.getConnection(pool);
                         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                             @Override
                             public void afterCompletion(int status) {
@@ -108,12 +111,13 @@ class TransactionalJpaCallerTest extends JpaApplication {
                                     articles.hold(30);
                                     entities.merge(voucher);
                                 })));
+                                failures.add(catchThrowable(() -> new JdbcTemplate(pool).execute("select 1")));
                             }
                         });
                     });
 
                     assertThat(failures.get(0)).hasMessageContaining("T16").hasMessageContaining("has ended");
-                    assertThat(failures.get(1)).isNull();
+                    assertThat(failures.subList(1, 3)).containsOnlyNulls();
                     assertThat(new JdbcTemplate(pool.getDataSource())
                             .queryForMap("select free, sold, status from Article, Voucher").values())
                             .containsExactly(70, 30, "paid");

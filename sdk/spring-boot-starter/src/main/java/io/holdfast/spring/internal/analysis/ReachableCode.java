@@ -16,11 +16,14 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,8 @@ public final class ReachableCode {
     private static final int MAX_METHODS = 5_000;
     private static final int MAX_ELEMENTS = 32;
     private static final String MAPPER_FACTORY = "org.mybatis.spring.mapper.MapperFactoryBean";
+    private static final List<Class<?>> TASK_TYPES = List.of(Runnable.class, Callable.class, Supplier.class);
+    private static final Pattern TASK_METHOD = Pattern.compile("(run|call|get)\\(\\).*");
     private static final List<String> LIBRARIES = List.of("java.", "javax.", "jakarta.", "jdk.", "sun.", "com.sun.",
             "kotlin.", "kotlinx.", "org.springframework.", "org.hibernate.", "org.apache.", "org.mybatis.",
             "com.baomidou.",
@@ -200,6 +205,23 @@ public final class ReachableCode {
     /** The code that the methods, constructors and static initializer of a class reach, if their signatures are selected. */
     public CodeRegion regionOf(Class<?> type, Predicate<String> isSelected) {
         return regionIn(type, code.closure(type, code.methods(type).keySet().stream().filter(isSelected).toList()));
+    }
+
+    /** Adds the code of the named task classes among these, which no lambda leads to. */
+    public CodeRegion withTasks(CodeRegion region, Stream<String> classes) {
+        List<CodeRegion> all = Stream.concat(Stream.of(region), classes.distinct().filter(name -> !isLibrary(name))
+                .flatMap(name -> Stream.<Class<?>>ofNullable(code.load(name)))
+                .filter(type -> !type.isAnonymousClass()
+                        && TASK_TYPES.stream().anyMatch(task -> task.isAssignableFrom(type)))
+                .map(type -> regionOf(type, TASK_METHOD.asMatchPredicate()))).toList();
+        return new CodeRegion(all.stream().flatMap(one -> one.calls().stream()).toList(),
+                all.stream().flatMap(one -> one.bodies().stream()).toList());
+    }
+
+    /** The classes of the task objects in the fields that an operation reaches. */
+    public Stream<String> heldTasksOf(Method operation) {
+        return TASK_TYPES.stream().flatMap(type -> fieldsOf(operation, type).stream()).map(UsedField::value)
+                .filter(Objects::nonNull).map(task -> ClassUtils.getUserClass(task).getName());
     }
 
     /** The code that a method reaches after a call. */

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,15 +75,27 @@ record AwaitedTask(Lambdas lambdas, Handoff handoff, CodeRegion region) {
             if (handoff == null) {
                 continue;
             }
-            if (!handoff.isAsynchronous() || waitsInHelper(lambdas, all)) {
-                tasks.add(new AwaitedTask(code, lambdas, handoff));
-            } else if (Handoff.waits(lambdas.context()) || code.futuresOf(method).isAwaited(lambdas.entry())) {
-                boolean isUntraced = handoff == Handoff.TASK && !isTraceable(lambdas)
-                        && !mayCarry(lambdas.task(), code, method);
-                tasks.add(new AwaitedTask(code, lambdas, isUntraced ? Handoff.UNTRACED_TASK : handoff));
+            boolean isAwaitedAtOnce = !handoff.isAsynchronous() || waitsInHelper(lambdas, all);
+            if (isAwaitedAtOnce || Handoff.waits(lambdas.context())
+                    || code.futuresOf(method).isAwaited(lambdas.entry())) {
+                CodeRegion own = code.regionOf(lambdas);
+                CodeRegion region = handoff.isAsynchronous()
+                        ? code.withTasks(own, taskClasses(lambdas, own, code, method))
+                        : own;
+                boolean isTraceable = region.bodies().size() == own.bodies().size()
+                        && (isAwaitedAtOnce || isTraceable(lambdas));
+                boolean isUntraced = handoff == Handoff.TASK && !isTraceable && !mayCarry(lambdas.task(), code, method);
+                tasks.add(new AwaitedTask(lambdas, isUntraced ? Handoff.UNTRACED_TASK : handoff, region));
             }
         }
         return tasks;
+    }
+
+    /** An argument that is not a lambda may have been created anywhere in the operation, or be held in a field. */
+    private static Stream<String> taskClasses(Lambdas lambdas, CodeRegion own, ReachableCode code, Method method) {
+        return lambdas.task().entry().calls().isEmpty()
+                ? Stream.concat(code.regionOf(method).created(), code.heldTasksOf(method))
+                : own.created();
     }
 
     /** At run time, a task is traced only if it is a lambda whose enclosing method is still running when the body waits. */

@@ -8,6 +8,7 @@ import io.holdfast.spring.internal.analysis.ReachableCode.Call;
 import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.analysis.WritingCalls;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
+import io.holdfast.spring.internal.jdbc.GuardedTemplates;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.WrongSetupException;
@@ -17,13 +18,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.springframework.core.NativeDetector;
 
-/** Check T13 for the writes that nothing observes at run time: those of plain JDBC, and of templates that the code creates itself. */
+/** Check T13 for the writes that nothing observes at run time: those of plain JDBC, and of templates that the code creates or that no field shows. */
 final class UnobservedWriteCheck {
 
-    private static final String SPRING_JDBC = "org.springframework.jdbc.core.";
     private static final Pattern TEMPLATE = Pattern
-            .compile(Pattern.quote(SPRING_JDBC) + ".*(JdbcTemplate|SimpleJdbcInsert)");
+            .compile(
+                    "org\\.springframework\\.jdbc\\..*(Jdbc(Template|Operations|Insert|Call)(Operations)?|SqlUpdate|StoredProcedure)");
+    private static final Pattern TEMPLATE_WRITE = Pattern.compile("update.*|batchUpdate|execute.*");
+    private static final String JDBC_CLIENT = "org.springframework.jdbc.core.simple.JdbcClient";
     private static final Set<String> LENDS_CONNECTION = Set.of("doWork", "doReturningWork", "runWithConnection",
             "callWithConnection", "getConnection", "doGetConnection");
 
@@ -32,6 +36,7 @@ final class UnobservedWriteCheck {
 
     /** @throws WrongSetupException for the first such write */
     static void verifyBody(ReachableCode code, Class<?> type, Method method, CodeRegion body) {
+        guardTemplates(body);
         boolean hasOwnTransaction = Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type)
                 && body.calls().stream().noneMatch(OwnConnectionCheck::opensConnection);
         if (!hasOwnTransaction) {
@@ -42,7 +47,9 @@ final class UnobservedWriteCheck {
 
     /** As {@link #verifyBody}. It accepts the callbacks of templates, which a request may never reach and which are checked if it does. */
     static void verifyHandler(ReachableCode code, Method handler) {
-        verify(code, handler, code.regionOf(handler), UnobservedWriteCheck::unobservedWrite);
+        CodeRegion body = code.regionOf(handler);
+        guardTemplates(body);
+        verify(code, handler, body, UnobservedWriteCheck::unobservedWrite);
     }
 
     private static void verify(ReachableCode code, Method method, CodeRegion body,
@@ -55,24 +62,34 @@ final class UnobservedWriteCheck {
         }
     }
 
+    /** Guards the templates that the code holds, so that only their actual writes are refused. */
+    private static void guardTemplates(CodeRegion region) {
+        if (Library.JDBC.isPresent() && !NativeDetector.inNativeImage()) {
+            region.calls().forEach(call -> GuardedTemplates.guard(call.receiver()));
+        }
+    }
+
     private static Optional<Call> unobservedWrite(CodeRegion region) {
         boolean takesConnection = region.calls().stream()
                 .anyMatch(call -> LENDS_CONNECTION.contains(call.methodName()));
         boolean readsResults = region.calls().stream().anyMatch(call -> isOfStatement(call, "getResultSet"));
         boolean createsTemplate = region.created().anyMatch(TEMPLATE.asMatchPredicate())
-                || region.calls().stream().anyMatch(call -> isOfSpringJdbc(call) && call.methodName().equals("create"));
+                || region.calls().stream().anyMatch(
+                        call -> call.type().getName().equals(JDBC_CLIENT) && call.methodName().equals("create"));
         return region.calls().stream()
                 .filter(call -> takesConnection
                         && (WritingCalls.isPlainJdbc(call) || isOfStatement(call, "execute") && !readsResults)
-                        || createsTemplate && isOfSpringJdbc(call) && WritingCalls.includes(call))
+                        || (createsTemplate || call.receiver() == null) && isTemplateWrite(call)
+                        || createsTemplate && call.type().getName().startsWith(JDBC_CLIENT)
+                                && WritingCalls.includes(call))
                 .findFirst();
+    }
+
+    private static boolean isTemplateWrite(Call call) {
+        return TEMPLATE.matcher(call.type().getName()).matches() && TEMPLATE_WRITE.matcher(call.methodName()).matches();
     }
 
     private static boolean isOfStatement(Call call, String method) {
         return Statement.class.isAssignableFrom(call.type()) && call.methodName().equals(method);
-    }
-
-    private static boolean isOfSpringJdbc(Call call) {
-        return call.type().getName().startsWith(SPRING_JDBC);
     }
 }

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SimpleConnectionHandle;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
 /** Changes the connection that JdbcTemplate and MyBatis get in an open transaction. */
@@ -16,13 +17,24 @@ public final class BoundConnections {
             .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "currentConnection"));
     private static final Field HANDLE = Objects
             .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "connectionHandle"));
+    private static final Field ACTIVE = Objects
+            .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "transactionActive"));
 
     static {
+        ReflectionUtils.makeAccessible(ACTIVE);
         ReflectionUtils.makeAccessible(HANDLE);
         ReflectionUtils.makeAccessible(CONNECTION);
     }
 
     private BoundConnections() {
+    }
+
+    /** Whether a transaction manager has bound a connection to this thread. It does so until the last listener has returned. */
+    public static boolean isHeldByManager() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .anyMatch(resource -> resource instanceof ConnectionHolder holder
+                        && (!holder.isSynchronizedWithTransaction()
+                                || Boolean.TRUE.equals(ReflectionUtils.getField(ACTIVE, holder))));
     }
 
     /** The holder keeps the replacement while its connection is requested. */

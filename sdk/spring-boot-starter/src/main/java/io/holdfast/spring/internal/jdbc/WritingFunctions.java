@@ -24,7 +24,9 @@ final class WritingFunctions {
     private static final Logger LOG = LoggerFactory.getLogger(WritingFunctions.class);
     private static final Pattern CALL = Pattern.compile("(?<![\\p{L}\\w$])([\\p{L}\\w$]++)[`\"]?+\\s*+\\(");
     private static final Pattern WRITE = Pattern.compile("(?i)\\b(?:(?:insert|replace|merge)(?:\\s++ignore)?\\s++into"
-            + "|delete(?:\\s++[\\w.`]++)?\\s++from|truncate\\s++\\w++|update\\s[^;']*?\\sset)\\b");
+            + "|delete(?:\\s++[\\w.`]++)?\\s++from|truncate\\s++\\w++|update\\s[^;]*?\\sset)\\b");
+    /** Literals stay, because a function may execute them. */
+    private static final Pattern LITERAL_OR_COMMENT = Pattern.compile("(?s)'[^']*+'|--[^\\n]*+|/\\*.*?\\*/");
     /** Objects of users have OIDs from 16384 on. */
     private static final String POSTGRESQL = "select proname, case when prosrc = '' then pg_get_functiondef(oid) else prosrc end"
             + " from pg_proc where oid >= 16384";
@@ -70,7 +72,11 @@ final class WritingFunctions {
         try (Statement statement = connection.createStatement(); ResultSet routines = statement.executeQuery(catalog)) {
             while (routines.next()) {
                 String name = routines.getString(1).toLowerCase(Locale.ROOT);
-                String definition = String.valueOf(routines.getString(2));
+                String text = String.valueOf(routines.getString(2));
+                String definition = catalog.equals(MARIADB)
+                        ? SqlText.withoutComments(text)
+                        : LITERAL_OR_COMMENT.matcher(text)
+                                .replaceAll(part -> part.group().startsWith("'") ? "$0" : " ");
                 calls.computeIfAbsent(name, overloaded -> new HashSet<>()).addAll(callsIn(definition));
                 if (WRITE.matcher(definition).find()) {
                     writing.add(name);

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.jpa;
 
+import io.holdfast.spring.internal.jdbc.BoundConnections;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceException;
@@ -28,6 +29,10 @@ public final class OpenSessions {
 
     /** @param resources what Spring has bound to the thread, which has no database transaction */
     public static void giveBackConnections(Collection<Object> resources) {
+        // After a listener's own transaction, Spring reports none, although other libraries still share the connection of the ended one.
+        if (BoundConnections.isHeldByManager()) {
+            return;
+        }
         for (Object resource : resources) {
             if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()) {
                 giveBackConnection(holder.getEntityManager());

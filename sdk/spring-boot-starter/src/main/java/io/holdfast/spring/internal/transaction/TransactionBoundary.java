@@ -5,6 +5,7 @@ import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.caller.LocalTransaction.FollowUp;
 import io.holdfast.client.internal.caller.LocalTransaction.UnknownCommit;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.listener.TransactionProgress;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,7 +143,8 @@ public final class TransactionBoundary extends TransactionInterceptor {
     }
 
     private static void run(FollowUp work) {
-        boolean holdsConnection = TransactionSynchronizationManager.isActualTransactionActive();
+        boolean holdsConnection = TransactionSynchronizationManager.isActualTransactionActive()
+                || BoundConnections.isHeldByManager();
         boolean hasPermit = holdsConnection && WAITING_WITH_CONNECTION.tryAcquire();
         try {
             work.run(!holdsConnection || hasPermit);
