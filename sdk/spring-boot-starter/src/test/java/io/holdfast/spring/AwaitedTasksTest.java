@@ -40,6 +40,7 @@ import org.hibernate.Session;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
@@ -389,6 +390,15 @@ class AwaitedTasksTest {
         }
     }
 
+    static class BodyWithACopy {
+        final DataSource database = Databases.fresh();
+
+        @GlobalTransaction
+        public void order() throws SQLException {
+            database.getConnection().unwrap(PGConnection.class).getCopyAPI().copyIn("copy stock from stdin");
+        }
+    }
+
     static class BodyWithItsOwnCall {
         final DataSource database = Databases.fresh();
 
@@ -706,7 +716,7 @@ class AwaitedTasksTest {
 
     @ParameterizedTest
     @ValueSource(classes = {BodyWithAConnection.class, BodyWithAHibernateConnection.class,
-            BodyWithItsOwnTemplate.class, BodyWithItsOwnCall.class})
+            BodyWithItsOwnTemplate.class, BodyWithItsOwnCall.class, BodyWithACopy.class})
     void aBodyCannotWriteOnAConnectionOfItsOwn(Class<?> bean) {
         application(bean)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T13]"));

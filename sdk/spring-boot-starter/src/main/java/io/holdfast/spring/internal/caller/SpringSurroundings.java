@@ -20,6 +20,7 @@ import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.participant.ParticipantFences;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.Library;
+import io.holdfast.spring.internal.transaction.CommittedConnection;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.spring.internal.transaction.DynamicTransactions;
 import io.holdfast.spring.internal.transaction.LocalTry;
@@ -93,11 +94,18 @@ public final class SpringSurroundings extends TenantSurroundings {
             return TransactionProgress.isBetweenTransactions() ? afterCompletion(transaction) : transaction.get();
         }
         clearMapperCaches();
+        releaseCommittedConnection();
         List<TransactionSynchronization> synchronizations = ThreadResources.suspendSynchronizations();
         try {
             return transaction.get();
         } finally {
             ThreadResources.resumeSynchronizations(synchronizations);
+        }
+    }
+
+    private static void releaseCommittedConnection() {
+        if (Library.JDBC.isPresent()) {
+            CommittedConnection.release();
         }
     }
 
@@ -110,6 +118,7 @@ public final class SpringSurroundings extends TenantSurroundings {
     /** Spring keeps the connection of a transaction bound until its last callback has returned. */
     private static <T> T afterCompletion(Supplier<T> transaction) {
         requireNoLostEntity();
+        releaseCommittedConnection();
         Runnable resume = ThreadResources.suspend();
         TransactionSynchronizationManager.setActualTransactionActive(false);
         try {

@@ -27,6 +27,8 @@ final class UnobservedWriteCheck {
             .compile(
                     "org\\.springframework\\.jdbc\\..*(Jdbc(Template|Operations|Insert|Call)(Operations)?|SqlUpdate|StoredProcedure)");
     private static final Pattern TEMPLATE_WRITE = Pattern.compile("update.*|batchUpdate|execute.*");
+    private static final Pattern DRIVER_WRITE = Pattern.compile("java\\.sql\\.ResultSet\\.(insert|update|delete)Row"
+            + "|org\\.postgresql\\..*\\.(copyIn|writeToCopy|createLO|unlink|delete|truncate(64)?)|org\\.postgresql\\..*(CopyOutputStream|LargeObject)\\.write");
     private static final String JDBC_CLIENT = "org.springframework.jdbc.core.simple.JdbcClient";
     private static final Set<String> LENDS_CONNECTION = Set.of("doWork", "doReturningWork", "runWithConnection",
             "callWithConnection", "getConnection", "doGetConnection");
@@ -78,11 +80,16 @@ final class UnobservedWriteCheck {
                         call -> call.type().getName().equals(JDBC_CLIENT) && call.methodName().equals("create"));
         return region.calls().stream()
                 .filter(call -> takesConnection
-                        && (WritingCalls.isPlainJdbc(call) || isOfStatement(call, "execute") && !readsResults)
+                        && (WritingCalls.isPlainJdbc(call) || isDriverWrite(call)
+                                || isOfStatement(call, "execute") && !readsResults)
                         || (createsTemplate || call.receiver() == null) && isTemplateWrite(call)
                         || createsTemplate && call.type().getName().startsWith(JDBC_CLIENT)
                                 && WritingCalls.includes(call))
                 .findFirst();
+    }
+
+    private static boolean isDriverWrite(Call call) {
+        return DRIVER_WRITE.matcher(call.type().getName() + "." + call.methodName()).matches();
     }
 
     private static boolean isTemplateWrite(Call call) {

@@ -19,8 +19,11 @@ public final class BoundConnections {
             .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "connectionHandle"));
     private static final Field ACTIVE = Objects
             .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "transactionActive"));
+    private static final Field REFERENCES = Objects
+            .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "referenceCount"));
 
     static {
+        ReflectionUtils.makeAccessible(REFERENCES);
         ReflectionUtils.makeAccessible(ACTIVE);
         ReflectionUtils.makeAccessible(HANDLE);
         ReflectionUtils.makeAccessible(CONNECTION);
@@ -35,6 +38,16 @@ public final class BoundConnections {
                 .anyMatch(resource -> resource instanceof ConnectionHolder holder
                         && (!holder.isSynchronizedWithTransaction()
                                 || Boolean.TRUE.equals(ReflectionUtils.getField(ACTIVE, holder))));
+    }
+
+    /** How many users have requested its connection and not released it. */
+    public static int references(ConnectionHolder holder) {
+        return (Integer) Objects.requireNonNull(ReflectionUtils.getField(REFERENCES, holder));
+    }
+
+    /** The holder of a JPA transaction manager then asks its session again. */
+    public static void forget(ConnectionHolder holder) {
+        ReflectionUtils.setField(CONNECTION, holder, null);
     }
 
     /** The holder keeps the replacement while its connection is requested. */

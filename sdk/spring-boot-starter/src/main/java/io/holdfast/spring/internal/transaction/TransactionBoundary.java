@@ -7,6 +7,7 @@ import io.holdfast.client.internal.caller.LocalTransaction.UnknownCommit;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.listener.TransactionProgress;
+import io.holdfast.spring.internal.settings.Library;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -79,6 +80,9 @@ public final class TransactionBoundary extends TransactionInterceptor {
         Call outer = CURRENT.get();
         Call call = new Call();
         call.needsNewTransaction = wouldJoinEndedTransaction(invocation);
+        if (call.needsNewTransaction && Library.JDBC.isPresent()) {
+            CommittedConnection.release();
+        }
         CURRENT.set(call);
         try {
             return super.invoke(invocation);

@@ -162,6 +162,7 @@ public final class TransactionGuard implements BeanPostProcessor {
                 SuspendedSessions.ended(transaction);
             }
             if (Library.JDBC.isPresent()) {
+                CommittedConnection.end(transaction);
                 DatabaseTransaction.requireKnownOutcome(transaction, failure);
             }
         }
