@@ -77,6 +77,11 @@ public final class AbortedTransactions {
         return state == DriverState.FAILED || state == DriverState.IDLE;
     }
 
+    /** Whether the PostgreSQL driver knows that the open transaction has failed. */
+    public static boolean hasFailed(Connection transaction) {
+        return DriverState.of(transaction) == DriverState.FAILED;
+    }
+
     /** Whether PostgreSQL has refused a statement because an earlier one has failed. */
     public static boolean isConsequence(SQLException error) {
         return SqlErrors.isAborted(error);

@@ -7,10 +7,11 @@ import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.fence.Fence;
+import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.spring.internal.analysis.LaterWrites;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
-import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.jpa.EntitiesInBody;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.StaleEntities;
@@ -20,10 +21,11 @@ import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.participant.ParticipantFences;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.Library;
-import io.holdfast.spring.internal.transaction.CommittedConnection;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.spring.internal.transaction.DynamicTransactions;
+import io.holdfast.spring.internal.transaction.ListenerConnections;
 import io.holdfast.spring.internal.transaction.LocalTry;
+import io.holdfast.spring.internal.transaction.LostListenerWork;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
 import io.holdfast.spring.internal.transaction.ThreadResources;
 import io.holdfast.spring.internal.transaction.TransactionGuard;
@@ -65,7 +67,10 @@ public final class SpringSurroundings extends TenantSurroundings {
             return LocalTry.run(fence, work);
         }
         requireNoDatabaseTransaction("it is called");
-        return ThreadResources.without(work);
+        return Library.JDBC.isPresent()
+                ? ListenerConnections.withAnother(CallerConnection.databaseOf(fence),
+                        () -> ThreadResources.without(work))
+                : ThreadResources.without(work);
     }
 
     @Override
@@ -90,11 +95,13 @@ public final class SpringSurroundings extends TenantSurroundings {
     /** With the propagation {@code NOT_SUPPORTED} or {@code SUPPORTS}, Spring keeps connections and sessions without a transaction. */
     @Override
     public <T> T around(Supplier<T> transaction) {
+        if (isBetweenTransactions()) {
+            return afterCompletion(transaction);
+        }
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
-            return TransactionProgress.isBetweenTransactions() ? afterCompletion(transaction) : transaction.get();
+            return transaction.get();
         }
         clearMapperCaches();
-        releaseCommittedConnection();
         List<TransactionSynchronization> synchronizations = ThreadResources.suspendSynchronizations();
         try {
             return transaction.get();
@@ -103,10 +110,11 @@ public final class SpringSurroundings extends TenantSurroundings {
         }
     }
 
-    private static void releaseCommittedConnection() {
-        if (Library.JDBC.isPresent()) {
-            CommittedConnection.release();
-        }
+    /** Spring clears its flag when a listener has called a transactional method, although the ended transaction is still bound. */
+    private static boolean isBetweenTransactions() {
+        return (TransactionSynchronizationManager.isActualTransactionActive()
+                || Library.JDBC.isPresent() && BoundConnections.isHeldByManager())
+                && TransactionProgress.isBetweenTransactions();
     }
 
     private static void clearMapperCaches() {
@@ -117,21 +125,15 @@ public final class SpringSurroundings extends TenantSurroundings {
 
     /** Spring keeps the connection of a transaction bound until its last callback has returned. */
     private static <T> T afterCompletion(Supplier<T> transaction) {
-        requireNoLostEntity();
-        releaseCommittedConnection();
-        Runnable resume = ThreadResources.suspend();
+        LostListenerWork.refuse();
+        boolean wasActive = TransactionSynchronizationManager.isActualTransactionActive();
+        Runnable resume = Library.JDBC.isPresent() ? ListenerConnections.suspend() : ThreadResources.suspend();
         TransactionSynchronizationManager.setActualTransactionActive(false);
         try {
             return transaction.get();
         } finally {
-            TransactionSynchronizationManager.setActualTransactionActive(true);
+            TransactionSynchronizationManager.setActualTransactionActive(wasActive);
             resume.run();
-        }
-    }
-
-    private static void requireNoLostEntity() {
-        if (Library.HIBERNATE.isPresent()) {
-            EntitiesAfterCommit.beforeRemoteEffect();
         }
     }
 
@@ -210,11 +212,9 @@ public final class SpringSurroundings extends TenantSurroundings {
             throw new IllegalStateException(what + " while a @DSTransactional transaction is open: it would commit"
                     + " after the decision. Remove @DSTransactional from the calling method");
         }
-        if (TransactionSynchronizationManager.isActualTransactionActive()) {
-            if (TransactionProgress.isBetweenTransactions()) {
-                requireNoLostEntity();
-                return;
-            }
+        if (isBetweenTransactions()) {
+            LostListenerWork.refuse();
+        } else if (TransactionSynchronizationManager.isActualTransactionActive()) {
             String name = TransactionSynchronizationManager.getCurrentTransactionName();
             if (ClientRuntime.operation() == null
                     && TransactionProgress.ofCurrentThread() == TransactionProgress.COMPLETED) {

@@ -4,6 +4,9 @@ import java.lang.reflect.Field;
 import java.sql.Connection;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -19,11 +22,8 @@ public final class BoundConnections {
             .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "connectionHandle"));
     private static final Field ACTIVE = Objects
             .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "transactionActive"));
-    private static final Field REFERENCES = Objects
-            .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "referenceCount"));
 
     static {
-        ReflectionUtils.makeAccessible(REFERENCES);
         ReflectionUtils.makeAccessible(ACTIVE);
         ReflectionUtils.makeAccessible(HANDLE);
         ReflectionUtils.makeAccessible(CONNECTION);
@@ -35,19 +35,29 @@ public final class BoundConnections {
     /** Whether a transaction manager has bound a connection to this thread. It does so until the last listener has returned. */
     public static boolean isHeldByManager() {
         return TransactionSynchronizationManager.getResourceMap().values().stream()
-                .anyMatch(resource -> resource instanceof ConnectionHolder holder
-                        && (!holder.isSynchronizedWithTransaction()
-                                || Boolean.TRUE.equals(ReflectionUtils.getField(ACTIVE, holder))));
+                .anyMatch(BoundConnections::isOfManager);
     }
 
-    /** How many users have requested its connection and not released it. */
-    public static int references(ConnectionHolder holder) {
-        return (Integer) Objects.requireNonNull(ReflectionUtils.getField(REFERENCES, holder));
+    /** The same for one data source. */
+    public static boolean isHeldByManager(DataSource database) {
+        return isOfManager(TransactionSynchronizationManager.getResource(database));
     }
 
-    /** The holder of a JPA transaction manager then asks its session again. */
-    public static void forget(ConnectionHolder holder) {
-        ReflectionUtils.setField(CONNECTION, holder, null);
+    private static boolean isOfManager(@Nullable Object resource) {
+        return resource instanceof ConnectionHolder holder
+                && (!holder.isSynchronizedWithTransaction() || isOfJdbcManager(holder));
+    }
+
+    private static boolean isOfJdbcManager(ConnectionHolder holder) {
+        return Boolean.TRUE.equals(ReflectionUtils.getField(ACTIVE, holder));
+    }
+
+    /** The connections of this thread's JDBC transaction managers. The statements of listeners continue in a transaction there. */
+    public static Stream<Connection> ofJdbcManagers() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .filter(ConnectionHolder.class::isInstance)
+                .map(ConnectionHolder.class::cast).filter(BoundConnections::isOfJdbcManager)
+                .map(ConnectionHolder::getConnection);
     }
 
     /** The holder keeps the replacement while its connection is requested. */

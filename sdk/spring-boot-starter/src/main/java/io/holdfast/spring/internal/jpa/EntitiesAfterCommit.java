@@ -48,6 +48,11 @@ public final class EntitiesAfterCommit {
         }
     }
 
+    /** Called before such a listener calls a transactional caller. That saves only the entities which it merges. */
+    public static void beforeNewTransaction() {
+        OpenSessions.ofThread().forEach(session -> note(session, Effect.REMOTE));
+    }
+
     /** Called when a listener has returned. Its effect cannot be refused any more, but Spring logs the exception. */
     public static void afterListener() {
         if (OpenSessions.ofThread().stream().anyMatch(session -> EFFECTS.get(session) == Effect.REMOTE)) {

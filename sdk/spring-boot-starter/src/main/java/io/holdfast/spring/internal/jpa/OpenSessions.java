@@ -5,7 +5,6 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceException;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -37,17 +36,6 @@ public final class OpenSessions {
         for (Object resource : resources) {
             if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()) {
                 giveBackConnection(holder.getEntityManager());
-            }
-        }
-    }
-
-    /** For the sessions of a committed transaction. A connection without auto-commit may have writes of its listeners. */
-    public static void giveBackIdleConnections() throws SQLException {
-        for (SharedSessionContractImplementor session : ofThread()) {
-            LogicalConnectionImplementor connection = session.getJdbcCoordinator().getLogicalConnection();
-            if (!session.isTransactionInProgress() && connection.isPhysicallyConnected()
-                    && connection.getPhysicalConnection().getAutoCommit()) {
-                giveBackConnection((EntityManager) session);
             }
         }
     }

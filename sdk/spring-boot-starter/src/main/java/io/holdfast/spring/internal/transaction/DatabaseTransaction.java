@@ -487,9 +487,6 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
             }
         }
         end(0, ending);
-        if (ending == Ending.COMMITTED && !(database instanceof SmartDataSource)) {
-            CommittedConnection.begin((DefaultTransactionStatus) status, database, holder);
-        }
     }
 
     private void end(int first, Ending ending) {

@@ -20,6 +20,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.interceptor.DelegatingTransactionAttribute;
@@ -80,9 +81,6 @@ public final class TransactionBoundary extends TransactionInterceptor {
         Call outer = CURRENT.get();
         Call call = new Call();
         call.needsNewTransaction = wouldJoinEndedTransaction(invocation);
-        if (call.needsNewTransaction && Library.JDBC.isPresent()) {
-            CommittedConnection.release();
-        }
         CURRENT.set(call);
         try {
             return super.invoke(invocation);
@@ -110,10 +108,25 @@ public final class TransactionBoundary extends TransactionInterceptor {
     protected TransactionInfo createTransactionIfNecessary(@Nullable PlatformTransactionManager manager,
             @Nullable TransactionAttribute declared, String method) {
         Call call = CURRENT.get();
-        boolean isReplaced = call != null && call.needsNewTransaction && declared != null
-                && declared.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRED;
-        return super.createTransactionIfNecessary(manager,
-                isReplaced && declared != null ? new RequiresNew(declared) : declared, method);
+        if (call == null || !call.needsNewTransaction || manager == null || declared == null) {
+            return super.createTransactionIfNecessary(manager, declared, method);
+        }
+        LostListenerWork.refuseUnlessMergeable();
+        TransactionAttribute own = declared.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRED
+                ? new RequiresNew(declared)
+                : declared;
+        if (!Library.JDBC.isPresent()
+                || own.getPropagationBehavior() != TransactionDefinition.PROPAGATION_REQUIRES_NEW) {
+            return super.createTransactionIfNecessary(manager, own, method);
+        }
+        try {
+            return ListenerConnections.withAnother(TransactionGuard.databaseOf(manager),
+                    () -> super.createTransactionIfNecessary(manager, own, method));
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new CannotCreateTransactionException("Cannot determine the size of the connection pool", e);
+        }
     }
 
     private static final class RequiresNew extends DelegatingTransactionAttribute {

@@ -162,7 +162,6 @@ public final class TransactionGuard implements BeanPostProcessor {
                 SuspendedSessions.ended(transaction);
             }
             if (Library.JDBC.isPresent()) {
-                CommittedConnection.end(transaction);
                 DatabaseTransaction.requireKnownOutcome(transaction, failure);
             }
         }

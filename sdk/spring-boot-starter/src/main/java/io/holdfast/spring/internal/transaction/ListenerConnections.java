@@ -1,0 +1,78 @@
+package io.holdfast.spring.internal.transaction;
+
+import io.holdfast.fence.internal.HikariAccess;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Keeps the listeners of ended transactions from deadlocking a pool. Spring holds their connections until they return, and releasing one
+ * earlier would drop its locks and session state. So the last listener that the pool can hold must not wait for a second one. Thread-safe.
+ */
+public final class ListenerConnections {
+
+    /** By pool: the listeners that hold one of its connections, and need or have another. */
+    private static final Map<DataSource, Integer> NEEDING_SECOND = new ConcurrentHashMap<>();
+
+    /** The data sources whose connections this thread holds, while they are hidden from Spring. */
+    private static final ThreadLocal<List<DataSource>> SUSPENDED = ThreadLocal.withInitial(List::of);
+
+    private ListenerConnections() {
+    }
+
+    /** As {@link ThreadResources#suspend}, for the global transaction of a listener. */
+    public static Runnable suspend() {
+        List<DataSource> outer = SUSPENDED.get();
+        SUSPENDED.set(Stream.concat(outer.stream(), TransactionSynchronizationManager.getResourceMap().keySet().stream()
+                .filter(DataSource.class::isInstance).map(DataSource.class::cast)
+                .filter(BoundConnections::isHeldByManager)).toList());
+        Runnable resume = ThreadResources.suspend();
+        return () -> {
+            SUSPENDED.set(outer);
+            resume.run();
+        };
+    }
+
+    /**
+     * Runs work that takes a connection beside any transaction of this thread.
+     *
+     * @throws IllegalStateException if it would never get one
+     */
+    public static <T extends @Nullable Object> T withAnother(@Nullable DataSource database, Callable<T> work)
+            throws Exception {
+        HikariAccess pool = database != null
+                && (SUSPENDED.get().contains(database) || BoundConnections.isHeldByManager(database))
+                        ? HikariAccess.behind(database)
+                        : null;
+        if (pool == null) {
+            return work.call();
+        }
+        admit(pool);
+        try {
+            return work.call();
+        } finally {
+            NEEDING_SECOND.computeIfPresent(pool.pool(), (same, count) -> count == 1 ? null : count - 1);
+        }
+    }
+
+    private static void admit(HikariAccess pool) throws SQLException {
+        int size = pool.size();
+        NEEDING_SECOND.compute(pool.pool(), (same, others) -> {
+            int count = others == null ? 1 : others + 1;
+            if (count >= size) {
+                throw new IllegalStateException(
+                        "this transactional listener needs a second connection, but such listeners hold all "
+                                + size
+                                + " connections of the pool. Send a message before the commit instead, or make the listener @Async");
+            }
+            return count;
+        });
+    }
+}
