@@ -30,7 +30,7 @@ public final class DialectDetection {
         return switch (product) {
             case "PostgreSQL" -> Dialect.POSTGRESQL;
             case "MariaDB", "MySQL" -> {
-                requireNoReplay(String.valueOf(database.getURL()));
+                requireNoReplay(DatabaseUrls.of(database));
                 yield Dialect.MARIADB;
             }
             case "H2" -> Dialect.H2;

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.jdbc;
 
+import io.holdfast.fence.internal.DatabaseUrls;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
@@ -57,7 +58,7 @@ final class WritingFunctions {
         }
         long now = System.nanoTime();
         KNOWN.values().removeIf(known -> now - known.readNanos() > REFRESH_NANOS);
-        String url = String.valueOf(database.getURL());
+        String url = DatabaseUrls.of(database);
         Names known = KNOWN.get(url);
         if (known == null) {
             known = new Names(read(catalog, connection), now);
