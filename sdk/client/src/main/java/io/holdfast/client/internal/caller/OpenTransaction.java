@@ -341,7 +341,8 @@ public final class OpenTransaction {
         }
         try {
             boolean isNew = client.link().begin(new NewTransaction(gid, false, terms.deadline(), labels, branches,
-                    terms.limit()).withCallTimeout(callTimeout).traced(trace.context(), trace.parentGid())).changed();
+                    terms.limit()).withCallTimeout(callTimeout).withFirstAttempt(!terms.isNamed())
+                    .traced(trace.context(), trace.parentGid())).changed();
             // The answer to an earlier send of this request may have been lost. Without a name no other attempt has this gid.
             boolean isFirst = isNew || !terms.isNamed()
                     || !attempt.isEmpty() && attempt.equals(firstAttempt(planned.size()));

@@ -14,9 +14,11 @@ import java.util.Map;
  * @param limit    how long to wait for the answer
  * @param parentGid the enclosing transaction; empty for none
  * @param callTimeout the timeout of each call that the coordinator makes
+ * @param isFirstAttempt whether the gid was generated for this request, so that the coordinator cannot know it
  */
 public record NewTransaction(String gid, boolean isSaga, Duration deadline, Map<String, String> labels,
-        List<NewBranch> branches, Duration limit, TraceContext trace, String parentGid, Duration callTimeout) {
+        List<NewBranch> branches, Duration limit, TraceContext trace, String parentGid, Duration callTimeout,
+        boolean isFirstAttempt) {
     public NewTransaction {
         labels = Map.copyOf(labels);
         branches = List.copyOf(branches);
@@ -24,16 +26,23 @@ public record NewTransaction(String gid, boolean isSaga, Duration deadline, Map<
 
     public NewTransaction(String gid, boolean isSaga, Duration deadline, Map<String, String> labels,
             List<NewBranch> branches, Duration limit) {
-        this(gid, isSaga, deadline, labels, branches, limit, TraceContext.NONE, "", Link.DEFAULT_CALL_TIMEOUT);
+        this(gid, isSaga, deadline, labels, branches, limit, TraceContext.NONE, "", Link.DEFAULT_CALL_TIMEOUT, false);
     }
 
     public NewTransaction traced(TraceContext context, String parent) {
         return context.isEmpty() && parent.isEmpty()
                 ? this
-                : new NewTransaction(gid, isSaga, deadline, labels, branches, limit, context, parent, callTimeout);
+                : new NewTransaction(gid, isSaga, deadline, labels, branches, limit, context, parent, callTimeout,
+                        isFirstAttempt);
     }
 
     public NewTransaction withCallTimeout(Duration timeout) {
-        return new NewTransaction(gid, isSaga, deadline, labels, branches, limit, trace, parentGid, timeout);
+        return new NewTransaction(gid, isSaga, deadline, labels, branches, limit, trace, parentGid, timeout,
+                isFirstAttempt);
+    }
+
+    public NewTransaction withFirstAttempt(boolean isFirst) {
+        return new NewTransaction(gid, isSaga, deadline, labels, branches, limit, trace, parentGid, callTimeout,
+                isFirst);
     }
 }

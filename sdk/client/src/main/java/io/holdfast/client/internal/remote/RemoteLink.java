@@ -9,6 +9,7 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Operation;
 import io.holdfast.api.State;
+import io.holdfast.api.internal.MessageLabels;
 import io.holdfast.api.internal.StreamFeatures;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
@@ -62,6 +63,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +108,7 @@ public final class RemoteLink implements Link {
     private @Nullable RequestStream retiring;
     private volatile long streamEndedNanos = System.nanoTime() - NEW_STREAM_NANOS;
     private volatile int preferred;
+    private final BeginBacklog backlog = new BeginBacklog(System::nanoTime);
     private final Patience patience = new Patience(System::nanoTime);
 
     public RemoteLink(RemoteSettings settings) {
@@ -424,12 +427,19 @@ public final class RemoteLink implements Link {
                 ? request.setTracestate(trace.tracestate()).setBaggage(trace.baggage()).setXTraceId(trace.xTraceId())
                         .setParentGid(transaction.parentGid()).build()
                 : plain;
-        TransactionStatus begun = status(transaction.limit(), StreamRequest.newBuilder().setBegin(begin),
+        Supplier<TransactionStatus> send = () -> status(transaction.limit(), StreamRequest.newBuilder().setBegin(begin),
                 stub -> traceSupport.send(begin, plain, stub::begin));
+        TransactionStatus begun = isNewWork(transaction) ? backlog.send(send) : send.get();
         if (!transaction.isSaga()) {
             heartbeats.begun(transaction.gid(), transaction.deadline());
         }
         return begun;
+    }
+
+    /** The exemptions are those of the coordinator's overload control. */
+    private static boolean isNewWork(NewTransaction transaction) {
+        return !transaction.isSaga() && transaction.parentGid().isEmpty() && transaction.isFirstAttempt()
+                && !transaction.labels().containsKey(MessageLabels.AFTER_COMMIT);
     }
 
     private static Branch branch(NewBranch branch, boolean isSaga) {
