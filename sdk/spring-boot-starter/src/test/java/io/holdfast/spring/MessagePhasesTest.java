@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -185,6 +186,68 @@ class MessagePhasesTest {
                 assertDelivered("paid");
                 assertThat(db.queryForList("select what from audit", String.class)).containsExactly("paid");
             });
+        }
+    }
+
+    private static void afterCommit(boolean isLastCallback, Runnable callback) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                if (!isLastCallback) {
+                    callback.run();
+                }
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                if (isLastCallback) {
+                    callback.run();
+                }
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, false", "false, true, false", "true, true, true", "false, false, true"})
+    void aCallbackKeepsItsRowLocksWhenItSends(boolean autoCommit, boolean isLastCallback, boolean joins) {
+        try (HikariDataSource pool = pool(3, autoCommit)) {
+            PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+            TransactionTemplate transaction = new TransactionTemplate(manager);
+            JdbcTemplate db = new JdbcTemplate(pool);
+            db.execute("create table counter as select 0 n");
+            List<Throwable> rivals = new ArrayList<>();
+            run(pool, manager, context -> {
+                Sender sender = context.getBean(Sender.class);
+                transaction.executeWithoutResult(outer -> afterCommit(isLastCallback, () -> {
+                    Integer count = db.queryForObject("select n from counter for update", Integer.class);
+                    if (joins) {
+                        transaction.executeWithoutResult(joined -> sender.send("counted"));
+                    } else {
+                        sender.send("counted");
+                    }
+                    rivals.add(catchThrowable(() -> CompletableFuture
+                            .runAsync(() -> db.queryForList("select n from counter for update nowait")).join()));
+                    db.update("update counter set n = ? + 1", count);
+                }));
+                assertThat(rivals).singleElement().asString().contains("Timeout trying to lock");
+                assertDelivered("counted");
+                assertThat(db.queryForObject("select n from counter", Integer.class)).isOne();
+            });
+        }
+    }
+
+    @Test
+    void aCallbackWithLocksCannotSendIfItsManagerIsNoBean() {
+        try (HikariDataSource pool = pool(3, true)) {
+            JdbcTemplate db = new JdbcTemplate(pool);
+            db.execute("create table counter as select 0 n");
+            run(pool, new DataSourceTransactionManager(pool), context -> assertThatThrownBy(
+                    () -> new TransactionTemplate(new DataSourceTransactionManager(pool))
+                            .executeWithoutResult(outer -> afterCommit(false, () -> {
+                                db.queryForList("select n from counter for update");
+                                context.getBean(Sender.class).send("counted");
+                            })))
+                    .hasMessageContaining("would release their locks"));
         }
     }
 

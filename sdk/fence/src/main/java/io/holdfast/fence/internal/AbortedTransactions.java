@@ -4,7 +4,9 @@ import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a transaction without a fence row whose commit would succeed although its writes are lost: on PostgreSQL after any caught error, and
@@ -30,9 +32,9 @@ public final class AbortedTransactions {
         refuse(transaction, "the transaction before " + listener);
     }
 
-    /** As {@link #refuse}, for what a listener has written after a message that has committed on its own. */
+    /** As {@link #refuse}, for what a listener has written on the connection of its message. */
     public static void refuseAfterMessage(Connection transaction) {
-        refuse(transaction, "the work that a listener did after sending its message");
+        refuse(transaction, "the work of a listener that sent a message");
     }
 
     private static void refuse(Connection transaction, String subject) {
@@ -80,6 +82,11 @@ public final class AbortedTransactions {
     /** Whether the PostgreSQL driver knows that the open transaction has failed. */
     public static boolean hasFailed(Connection transaction) {
         return DriverState.of(transaction) == DriverState.FAILED;
+    }
+
+    /** A savepoint from which PostgreSQL can continue after an error; null on the other databases, which need none. */
+    public static @Nullable Savepoint savepointAgainstFailure(Connection transaction) throws SQLException {
+        return DriverState.of(transaction) == DriverState.OPEN ? transaction.setSavepoint() : null;
     }
 
     /** Whether PostgreSQL has refused a statement because an earlier one has failed. */

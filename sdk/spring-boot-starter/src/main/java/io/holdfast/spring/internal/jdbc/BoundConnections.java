@@ -43,6 +43,10 @@ public final class BoundConnections {
         return isOfManager(TransactionSynchronizationManager.getResource(database));
     }
 
+    /**
+     * The auto-commit mode does not tell: a pool may switch it off, and Spring also binds connections that it never commits, when they are
+     * used in a transaction on another database. It flags those as synchronized, which the JPA and Hibernate managers do not.
+     */
     private static boolean isOfManager(@Nullable Object resource) {
         return resource instanceof ConnectionHolder holder
                 && (!holder.isSynchronizedWithTransaction() || isOfJdbcManager(holder));

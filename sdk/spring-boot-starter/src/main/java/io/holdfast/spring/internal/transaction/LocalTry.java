@@ -6,6 +6,7 @@ import io.holdfast.fence.internal.IntentFence;
 import io.holdfast.fence.internal.TransactionalFence;
 import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.ReadingConnection;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.OpenSessions;
@@ -39,7 +40,7 @@ public final class LocalTry {
         this.fence = fence;
         TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
             if (key instanceof DataSource database && resource instanceof ConnectionHolder holder
-                    && SpringCommits.isBoundByManager(database)) {
+                    && BoundConnections.isHeldByManager(database)) {
                 held.put(database, holder);
             }
         });

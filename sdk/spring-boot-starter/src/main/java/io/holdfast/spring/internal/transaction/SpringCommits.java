@@ -3,6 +3,8 @@ package io.holdfast.spring.internal.transaction;
 import io.holdfast.client.internal.message.Commits;
 import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.fence.internal.MessageMarkers;
+import io.holdfast.fence.internal.PendingWork;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.listener.RunningListeners;
 import io.holdfast.spring.internal.listener.TransactionProgress;
@@ -18,7 +20,6 @@ import java.util.Set;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.TransactionExecution;
@@ -53,7 +54,7 @@ public final class SpringCommits implements Commits {
         }
         // After the completion, an earlier callback that has joined the transaction has cleared this flag.
         if (!TransactionSynchronizationManager.isActualTransactionActive()
-                && !(progress == TransactionProgress.COMPLETED && isBoundByManager(database))) {
+                && !(progress == TransactionProgress.COMPLETED && BoundConnections.isHeldByManager(database))) {
             throw new IllegalStateException("no database transaction is open, and a message is sent only when one"
                     + " commits. Add @Transactional to the sending method, and call it from another bean. It must"
                     + " not be a suspending function"
@@ -62,7 +63,7 @@ public final class SpringCommits implements Commits {
         if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             throw new IllegalStateException("a read-only transaction cannot send a message. Remove readOnly = true");
         }
-        if (!isBoundByManager(database) && !isEnlisted()) {
+        if (!BoundConnections.isHeldByManager(database) && !isEnlisted()) {
             throw otherDatabase();
         }
         MyBatisBatches.register();
@@ -150,16 +151,6 @@ public final class SpringCommits implements Commits {
         }
     }
 
-    /**
-     * The auto-commit mode does not tell: a pool may switch it off, and Spring also binds connections that it never commits, when they are
-     * used in a transaction on another database. It flags those as synchronized, which the JPA and Hibernate managers do not.
-     */
-    static boolean isBoundByManager(DataSource database) {
-        return TransactionSynchronizationManager
-                .getResource(database) instanceof ConnectionHolder holder
-                && (new JdbcTransactions(database).isActive() || !holder.isSynchronizedWithTransaction());
-    }
-
     /** JTA binds no connection. JDBC lets a connection in a distributed transaction refuse auto-commit mode. */
     private boolean isEnlisted() {
         try (Connection connection = database.getConnection()) {
@@ -218,11 +209,12 @@ public final class SpringCommits implements Commits {
     }
 
     /**
-     * The connection still belongs to a transaction that has ended, so the marker is committed before this returns. If the callback has
+     * The connection still belongs to a transaction that has ended, so the marker is committed before this returns, or
+     * together with the earlier statements of the callback. If the callback has
      * joined that transaction or begun a new one, the marker shares the fate of what it writes, when the innermost scope ends.
      */
     private String afterCompletion(Sender sender, Connection connection) throws SQLException {
-        boolean hasJpaEnded = Library.JPA.isPresent() && isBoundByManager(database) && !jdbc.isActive()
+        boolean hasJpaEnded = Library.JPA.isPresent() && BoundConnections.isHeldByManager(database) && !jdbc.isActive()
                 && (EntityTransactions.hasEnded(database)
                         || Library.HIBERNATE.isPresent() && CallAfterCommit.isRunning());
         if (hasJpaEnded && TransactionProgress.isInScopeOfCallback()) {
@@ -243,17 +235,48 @@ public final class SpringCommits implements Commits {
                 && !TransactionProgress.isBetweenTransactions()) {
             return withLateCommit(sender, connection);
         }
-        String gid = commitAtOnce(sender, connection);
-        WritesAfterMessages.sent(connection);
-        return gid;
+        ListenerCommits.Work work = ListenerCommits.on(database, connection);
+        if (!PendingWork.isPossibleOn(connection)) {
+            return commitAtOnce(sender, connection);
+        }
+        if (work == null) {
+            throw new IllegalStateException("this callback has run statements after the end of its transaction, and"
+                    + " committing the message would release their locks. Declare the transaction manager as a bean,"
+                    + " or send in a transaction with REQUIRES_NEW");
+        }
+        return commitWith(work, sender, connection);
+    }
+
+    private static String commitWith(ListenerCommits.Work work, Sender sender, Connection connection)
+            throws SQLException {
+        VersionConflicts.sending();
+        Savepoint before = connection.setSavepoint("holdfast_own_message");
+        Part message = null;
+        try {
+            message = sender.write(connection, Phase.CALLBACK);
+            MessageMarkers.requireAtomic(message.gid(), connection);
+            work.add(message);
+            return message.gid();
+        } catch (SQLException | RuntimeException e) {
+            // The listener's other work commits later, and must not take the marker of a refused message with it.
+            try {
+                connection.rollback(before);
+            } catch (SQLException ended) {
+                e.addSuppressed(ended);
+            }
+            if (message != null) {
+                message.ended();
+            }
+            throw e;
+        }
     }
 
     /** Nothing may roll this scope back, so a message that is refused removes its marker itself. */
-    private static String withLateCommit(Sender sender, Connection connection) throws SQLException {
+    private String withLateCommit(Sender sender, Connection connection) throws SQLException {
         requireNoLostWrite(connection);
         Savepoint before = connection.setSavepoint("holdfast_late_message");
         Part message = sender.write(connection, Phase.CALLBACK);
-        LateCommit commit = new LateCommit(message, connection);
+        LateCommit commit = new LateCommit(message, connection, database);
         TransactionSynchronizationManager.registerSynchronization(commit);
         try {
             commit.requireAtomic();
@@ -269,8 +292,6 @@ public final class SpringCommits implements Commits {
     private static String commitAtOnce(Sender sender, Connection connection) throws SQLException {
         VersionConflicts.sending();
         boolean autoCommit = connection.getAutoCommit();
-        // What a listener has written commits later, and must not take the marker of a refused message with it.
-        Savepoint before = autoCommit ? null : connection.setSavepoint("holdfast_own_message");
         connection.setAutoCommit(false);
         try {
             Part message = sender.write(connection, Phase.CALLBACK);
@@ -283,11 +304,7 @@ public final class SpringCommits implements Commits {
             return message.gid();
         } catch (SQLException | RuntimeException e) {
             try {
-                if (before == null) {
-                    connection.rollback();
-                } else {
-                    connection.rollback(before);
-                }
+                connection.rollback();
             } catch (SQLException ended) {
                 e.addSuppressed(ended);
             }
@@ -362,8 +379,11 @@ public final class SpringCommits implements Commits {
         /** Whether the marker may have been removed on purpose. */
         private boolean isWithdrawn;
 
-        LateCommit(Part message, Connection connection) {
+        private final DataSource database;
+
+        LateCommit(Part message, Connection connection, DataSource database) {
             super(message, connection);
+            this.database = database;
         }
 
         /** Before other callbacks can use the connection. */
@@ -392,8 +412,20 @@ public final class SpringCommits implements Commits {
 
         @Override
         public void afterCompletion(int status) {
+            boolean isHandedOver = false;
             try {
                 if (connection.isClosed() || connection.getAutoCommit()) {
+                    return;
+                }
+                // The listener that has called a joined scope may hold locks.
+                ListenerCommits.Work work = isCommitted && status != STATUS_COMMITTED
+                        ? ListenerCommits.on(database, connection)
+                        : null;
+                if (work != null) {
+                    isHandedOver = !isWithdrawn;
+                    if (isHandedOver) {
+                        work.add(message);
+                    }
                     return;
                 }
                 // A rollback would also erase what earlier callbacks have written. The marker shares the fate of all that.
@@ -404,7 +436,9 @@ public final class SpringCommits implements Commits {
                 LOG.error("Message {} was sent in a transaction callback, and its commit failed. Query the"
                         + " coordinator to see whether it is delivered", message.gid(), e);
             } finally {
-                message.ended();
+                if (!isHandedOver) {
+                    message.ended();
+                }
             }
         }
 

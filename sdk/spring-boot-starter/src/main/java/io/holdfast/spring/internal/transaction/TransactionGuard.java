@@ -105,6 +105,7 @@ public final class TransactionGuard implements BeanPostProcessor {
             if (failure == null && transaction.isNewTransaction() && transaction instanceof TransactionStatus status
                     && manager instanceof PlatformTransactionManager platform) {
                 UnfinishedTransactions.begun(platform, status);
+                ListenerCommits.begun(status);
             }
             if (Library.JPA.isPresent() && failure == null && transaction.isNewTransaction()) {
                 SuspendedSessions.begun(transaction);
@@ -158,6 +159,7 @@ public final class TransactionGuard implements BeanPostProcessor {
         }
 
         private static void ended(TransactionExecution transaction, @Nullable Throwable failure) {
+            ListenerCommits.ended(transaction);
             if (Library.JPA.isPresent()) {
                 SuspendedSessions.ended(transaction);
             }

@@ -110,7 +110,7 @@ public final class TransactionalListeners implements BeanDefinitionRegistryPostP
         @Override
         public void processEvent(ApplicationEvent event) {
             RunningListeners.run(getTransactionPhase(),
-                    () -> WritesAfterMessages
+                    () -> ListenerCommits
                             .inListener(() -> VersionConflicts.inListener(() -> super.processEvent(event))));
             if (Library.HIBERNATE.isPresent() && getTransactionPhase() != TransactionPhase.BEFORE_COMMIT
                     && TransactionSynchronizationManager.isActualTransactionActive()) {
