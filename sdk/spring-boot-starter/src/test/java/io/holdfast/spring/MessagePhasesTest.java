@@ -47,6 +47,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -248,6 +249,108 @@ class MessagePhasesTest {
                                 context.getBean(Sender.class).send("counted");
                             })))
                     .hasMessageContaining("would release their locks"));
+        }
+    }
+
+    @Test
+    void aMessageDoesNotCommitATransactionThatSpringHasLeftOpen() {
+        try (HikariDataSource pool = pool(3, false)) {
+            PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+            JdbcTemplate db = new JdbcTemplate(pool);
+            db.execute("create table orders (id int)");
+            List<Throwable> refusals = new ArrayList<>();
+            run(pool, manager, context -> {
+                assertThatThrownBy(() -> new TransactionTemplate(manager).executeWithoutResult(status -> {
+                    db.update("insert into orders values (1)");
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void beforeCommit(boolean isReadOnly) {
+                            throw new TransactionTimedOutException("too late");
+                        }
+                    });
+                    afterCommit(true,
+                            () -> refusals.add(catchThrowable(() -> context.getBean(Sender.class).send("failed"))));
+                })).hasMessage("too late");
+                assertThat(refusals).singleElement().asString().contains("writes of a failed transaction");
+                assertThat(db.queryForList("select id from orders")).isEmpty();
+            });
+        }
+    }
+
+    @Test
+    void aMessageDoesNotCommitTheWritesOfAFailedListenerThatThePoolDiscards() {
+        try (HikariDataSource pool = pool(3, false)) {
+            PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+            TransactionTemplate transaction = new TransactionTemplate(manager);
+            JdbcTemplate db = new JdbcTemplate(pool);
+            db.execute("create table debits (id int)");
+            List<Throwable> refusals = new ArrayList<>();
+            run(pool, manager, context -> {
+                transaction.executeWithoutResult(status -> {
+                    afterCommit(true, () -> transaction.executeWithoutResult(joined -> {
+                        db.update("insert into debits values (1)");
+                        throw new IllegalStateException("no credit");
+                    }));
+                    afterCommit(true,
+                            () -> refusals.add(catchThrowable(() -> context.getBean(Sender.class).send("paid"))));
+                });
+                assertThat(refusals).singleElement().asString().contains("writes of a failed listener");
+                assertThat(db.queryForList("select id from debits")).isEmpty();
+            });
+        }
+    }
+
+    @Test
+    void aTransactionDoesNotCommitAfterACaughtDeadlockOfItsMessage() {
+        DataSource database = new DelegatingDataSource(Databases.fresh()) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                ProxyFactory proxy = new ProxyFactory(Connection.class, (MethodInterceptor) call -> {
+                    if (call.getMethod().getName().equals("setSavepoint")) {
+                        throw new SQLException("deadlock", "40001");
+                    }
+                    return call.proceed();
+                });
+                proxy.setTarget(super.getConnection());
+                return (Connection) proxy.getProxy();
+            }
+        };
+        JdbcTemplate db = new JdbcTemplate(database);
+        db.execute("create table orders (id int)");
+        PlatformTransactionManager manager = new DataSourceTransactionManager(database);
+        run(database, manager, context -> {
+            assertThatThrownBy(() -> new TransactionTemplate(manager).executeWithoutResult(status -> {
+                assertThat(catchThrowable(() -> context.getBean(Sender.class).send("second", "victim"))).isNotNull();
+                db.update("insert into orders values (1)");
+            })).hasMessageContaining("cannot record the message");
+            assertThat(db.queryForList("select id from orders")).isEmpty();
+        });
+    }
+
+    @Test
+    void aListenersTransactionRollsBackIfItsMessageFailsBeforeCompletion() {
+        try (HikariDataSource pool = pool(3, true)) {
+            PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+            TransactionTemplate transaction = new TransactionTemplate(manager);
+            transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            JdbcTemplate db = new JdbcTemplate(pool);
+            db.execute("create table orders (id int)");
+            run(pool, manager, context -> {
+                Sender sender = context.getBean(Sender.class);
+                assertThatThrownBy(() -> transaction.executeWithoutResult(outer -> {
+                    sender.send("tea", "order-1");
+                    afterCommit(false, () -> transaction.executeWithoutResult(inner -> {
+                        db.update("insert into orders values (1)");
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void beforeCompletion() {
+                                sender.send("milk", "order-1");
+                            }
+                        });
+                    }));
+                })).hasMessageContaining("different content");
+                assertThat(db.queryForList("select id from orders")).isEmpty();
+            });
         }
     }
 
@@ -510,11 +613,11 @@ class MessagePhasesTest {
         run(database, manager, context -> {
             Sender sender = context.getBean(Sender.class);
             TransactionTemplate transaction = new TransactionTemplate(manager);
-            transaction.executeWithoutResult(status -> {
+            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
                 assertThatThrownBy(() -> new JdbcTemplate(database).execute("call signal('40001', 'deadlock')"))
                         .hasStackTraceContaining("deadlock");
                 assertThatThrownBy(() -> sender.send("lost")).hasMessageContaining("rolled back its earlier writes");
-            });
+            })).isInstanceOf(IllegalStateException.class).hasMessageContaining("rolled back its earlier writes");
             transaction.executeWithoutResult(status -> sender.send("next"));
             assertDelivered("next");
         });

@@ -4,9 +4,7 @@ import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.sql.Statement;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a transaction without a fence row whose commit would succeed although its writes are lost: on PostgreSQL after any caught error, and
@@ -84,9 +82,12 @@ public final class AbortedTransactions {
         return DriverState.of(transaction) == DriverState.FAILED;
     }
 
-    /** A savepoint from which PostgreSQL can continue after an error; null on the other databases, which need none. */
-    public static @Nullable Savepoint savepointAgainstFailure(Connection transaction) throws SQLException {
-        return DriverState.of(transaction) == DriverState.OPEN ? transaction.setSavepoint() : null;
+    /** Whether the database is known to have rolled back or aborted the open transaction. */
+    public static boolean hasLostWrites(Connection transaction) {
+        DriverState state = DriverState.of(transaction);
+        return state == DriverState.UNKNOWN
+                ? RollbackObserver.rollbackOf(transaction) != null
+                : state == DriverState.FAILED;
     }
 
     /** Whether PostgreSQL has refused a statement because an earlier one has failed. */

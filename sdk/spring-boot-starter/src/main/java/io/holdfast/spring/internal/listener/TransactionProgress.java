@@ -64,7 +64,7 @@ public enum TransactionProgress {
                 .filter(TransactionAspectSupport.class.getName()::equals).isPresent());
     }
 
-    static boolean isRollingBack() {
+    public static boolean isRollingBack() {
         return StackWalker.getInstance().walk(frames -> frames
                 .anyMatch(frame -> frame.getClassName().equals(MANAGER) && ROLLBACKS.contains(frame.getMethodName())));
     }

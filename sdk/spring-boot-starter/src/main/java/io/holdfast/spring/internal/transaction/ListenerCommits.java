@@ -3,10 +3,10 @@ package io.holdfast.spring.internal.transaction;
 import io.holdfast.client.internal.message.Commits;
 import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.fence.internal.MessageMarkers;
+import io.holdfast.fence.internal.PendingWork;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -23,50 +23,98 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Commits the connection of an ended transaction after a listener has sent a message on it. A commit in {@code send()} would release the locks
- * that the listener still relies on, so it happens when the annotated listener returns, or else after the last callback. Belongs to one thread.
+ * that the listener still relies on, so it happens when the annotated listener returns, or else after the last callback. An instance is the
+ * scope of one transaction or listener, and belongs to one thread.
  */
 final class ListenerCommits {
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerCommits.class);
     private static final ThreadLocal<@Nullable ListenerCommits> INNERMOST = new ThreadLocal<>();
 
+    private record Observed(TransactionExecution execution, EndOfTransaction end) {}
+
     private @Nullable ListenerCommits outer = INNERMOST.get();
     /** Null for an annotated listener. */
-    private final @Nullable TransactionExecution transaction;
-    private final Predicate<Object> outlivesHolder;
+    private final @Nullable Observed transaction;
+    /** Whether this scope ends before Spring releases the connection of a holder. */
+    private final Predicate<Object> coversHolder;
     private @Nullable Map<Object, Work> work;
 
-    private ListenerCommits(@Nullable TransactionExecution transaction, Predicate<Object> outlivesHolder) {
+    private ListenerCommits(@Nullable Observed transaction, Predicate<Object> coversHolder) {
         this.transaction = transaction;
-        this.outlivesHolder = outlivesHolder;
-        INNERMOST.set(this);
+        this.coversHolder = coversHolder;
     }
 
     static void inListener(Runnable listener) {
-        ListenerCommits scope = new ListenerCommits(null,
-                List.copyOf(TransactionSynchronizationManager.getResourceMap().values())::contains);
+        List<Object> holders = List.copyOf(TransactionSynchronizationManager.getResourceMap().values());
+        ListenerCommits scope = new ListenerCommits(null, holders::contains);
+        INNERMOST.set(scope);
+        boolean hasReturned = false;
         try {
             listener.run();
+            hasReturned = true;
         } finally {
+            for (int i = 0; !hasReturned && i < holders.size(); i++) {
+                EndOfTransaction end = endOf(holders.get(i));
+                if (end != null) {
+                    end.listenerFailed();
+                }
+            }
             scope.close();
         }
     }
 
     /** A new transaction has begun. */
     static void begun(TransactionExecution transaction) {
-        if (Library.JDBC.isPresent() && transaction instanceof DefaultTransactionStatus status
+        if (Library.JDBC.isPresent() && TransactionSynchronizationManager.isSynchronizationActive()
+                && transaction instanceof DefaultTransactionStatus status
                 && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc && jdbc.hasConnectionHolder()) {
-            new ListenerCommits(transaction, jdbc.getConnectionHolder()::equals);
+            EndOfTransaction end = new EndOfTransaction(jdbc);
+            TransactionSynchronizationManager.registerSynchronization(end);
+            INNERMOST.set(new ListenerCommits(new Observed(transaction, end), jdbc.getConnectionHolder()::equals));
+        }
+    }
+
+    /** The manager commits or rolls back next. */
+    static void ending(TransactionExecution transaction) {
+        ListenerCommits scope = scopeOf(transaction);
+        if (scope != null && scope.transaction != null) {
+            scope.transaction.end().ending();
         }
     }
 
     /** The last callback of a transaction has returned, and its connection is released next. */
     static void ended(TransactionExecution transaction) {
-        for (ListenerCommits scope = INNERMOST.get(); scope != null; scope = scope.outer) {
-            if (transaction.equals(scope.transaction)) {
-                scope.close();
-                return;
+        ListenerCommits scope = scopeOf(transaction);
+        if (scope != null) {
+            scope.close();
+        }
+    }
+
+    private static @Nullable ListenerCommits scopeOf(TransactionExecution transaction) {
+        ListenerCommits scope = INNERMOST.get();
+        while (scope != null && (scope.transaction == null || !scope.transaction.execution().equals(transaction))) {
+            scope = scope.outer;
+        }
+        return scope;
+    }
+
+    private static @Nullable EndOfTransaction endOf(@Nullable Object holder) {
+        for (ListenerCommits scope = INNERMOST.get(); scope != null && holder != null; scope = scope.outer) {
+            if (scope.transaction != null && scope.coversHolder.test(holder)) {
+                return scope.transaction.end();
             }
+        }
+        return null;
+    }
+
+    /** @throws IllegalStateException if the commit of a message would also commit writes that have failed */
+    static void requireNoFailedWork(DataSource database, Connection connection) throws SQLException {
+        EndOfTransaction end = endOf(TransactionSynchronizationManager.getResource(database));
+        if (end != null && (end.isLeftOpen() || end.discardsListenerWrites()) && PendingWork.isPossibleOn(connection)) {
+            throw new IllegalStateException("the connection of this listener has uncommitted writes of a failed "
+                    + (end.isLeftOpen() ? "transaction" : "listener") + ", and the message would commit them. Send"
+                    + " with @Transactional(propagation = REQUIRES_NEW)");
         }
     }
 
@@ -75,7 +123,7 @@ final class ListenerCommits {
         Object holder = TransactionSynchronizationManager.getResource(database);
         ListenerCommits owner = null;
         for (ListenerCommits scope = INNERMOST.get(); scope != null && holder != null; scope = scope.outer) {
-            if (scope.outlivesHolder.test(holder)) {
+            if (scope.coversHolder.test(holder)) {
                 // The outermost listener, because one can publish the event of another.
                 owner = scope.transaction == null || owner == null ? scope : owner;
                 if (scope.transaction != null) {
@@ -89,7 +137,7 @@ final class ListenerCommits {
         if (owner.work == null) {
             owner.work = new IdentityHashMap<>(1);
         }
-        return owner.work.computeIfAbsent(holder, same -> new Work(connection));
+        return owner.work.computeIfAbsent(holder, same -> new Work(connection, endOf(holder)));
     }
 
     private void close() {
@@ -107,21 +155,21 @@ final class ListenerCommits {
         }
     }
 
-    /** What listeners have done on one connection. A pool without auto-commit would drop it. */
+    /** What listeners have done on one connection, with their messages. It commits as a whole or not at all. */
     static final class Work {
 
         private final Connection connection;
+        private final @Nullable EndOfTransaction end;
         private final List<Commits.Part> messages = new ArrayList<>(1);
-        private @Nullable Savepoint afterLastMessage;
 
-        private Work(Connection connection) {
+        private Work(Connection connection, @Nullable EndOfTransaction end) {
             this.connection = connection;
+            this.end = end;
         }
 
         /** Takes over a message whose marker is written and not committed. */
-        void add(Commits.Part message) throws SQLException {
+        void add(Commits.Part message) {
             messages.add(message);
-            afterLastMessage = AbortedTransactions.savepointAgainstFailure(connection);
         }
 
         /** Never throws: the caller's own transaction has ended, and it must learn that outcome. */
@@ -131,9 +179,8 @@ final class ListenerCommits {
                     commitOpen();
                 }
             } catch (SQLException | IllegalStateException e) {
-                LOG.error(
-                        "The work of a listener that sent a message was not committed in full. Query the coordinator to"
-                                + " see whether these messages are delivered: {}",
+                LOG.error("The work of a listener that sent a message was not committed. Query the coordinator to see"
+                        + " whether these messages are delivered: {}",
                         messages.stream().map(Commits.Part::gid).toList(), e);
             } finally {
                 messages.forEach(Commits.Part::ended);
@@ -141,9 +188,9 @@ final class ListenerCommits {
         }
 
         private void commitOpen() throws SQLException {
-            if (afterLastMessage != null && AbortedTransactions.hasFailed(connection)) {
-                connection.rollback(afterLastMessage);
-                LOG.error("A listener continued after an SQL error, so its writes after the last message are lost");
+            if (end != null && end.discardsListenerWrites()) {
+                connection.rollback();
+                throw new IllegalStateException("a listener has failed, and the pool has auto-commit disabled");
             }
             AbortedTransactions.refuseAfterMessage(connection);
             for (Commits.Part message : messages) {

@@ -76,7 +76,12 @@ public final class SpringCommits implements Commits {
                     ? afterCompletion(sender, connection)
                     : beforeCompletion(sender, connection, progress);
         } catch (SQLException e) {
-            throw notTaken(e);
+            IllegalStateException failure = notTaken(e);
+            UnsentMessage.record(failure, connection);
+            throw failure;
+        } catch (RuntimeException e) {
+            UnsentMessage.record(e, connection);
+            throw e;
         } finally {
             DataSourceUtils.releaseConnection(connection, database);
         }
@@ -191,13 +196,7 @@ public final class SpringCommits implements Commits {
         requireNoLostWrite(connection);
         boolean canDefer = progress == TransactionProgress.RUNNING
                 && TransactionSynchronizationManager.isSynchronizationActive();
-        Part message;
-        try {
-            message = sender.write(connection, canDefer ? Phase.BODY : Phase.CALLBACK);
-        } catch (RuntimeException e) {
-            UnsentMessage.record(e);
-            throw e;
-        }
+        Part message = sender.write(connection, canDefer ? Phase.BODY : Phase.CALLBACK);
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             TransactionSynchronizationManager.registerSynchronization(new Submission(message, connection));
             MyBatisCaches.register(false);
@@ -214,6 +213,7 @@ public final class SpringCommits implements Commits {
      * joined that transaction or begun a new one, the marker shares the fate of what it writes, when the innermost scope ends.
      */
     private String afterCompletion(Sender sender, Connection connection) throws SQLException {
+        ListenerCommits.requireNoFailedWork(database, connection);
         boolean hasJpaEnded = Library.JPA.isPresent() && BoundConnections.isHeldByManager(database) && !jdbc.isActive()
                 && (EntityTransactions.hasEnded(database)
                         || Library.HIBERNATE.isPresent() && CallAfterCommit.isRunning());

@@ -146,6 +146,7 @@ public final class TransactionGuard implements BeanPostProcessor {
             if (Library.JDBC.isPresent()) {
                 DatabaseTransaction.prepare(transaction);
             }
+            ListenerCommits.ending(transaction);
         }
 
         @Override
@@ -170,6 +171,7 @@ public final class TransactionGuard implements BeanPostProcessor {
 
         @Override
         public void beforeRollback(TransactionExecution transaction) {
+            ListenerCommits.ending(transaction);
             if (Library.JDBC.isPresent() && transaction.isNewTransaction()) {
                 SeparateTransactions.beforeRollback(manager);
             }

@@ -1,0 +1,69 @@
+package io.holdfast.spring.internal.transaction;
+
+import io.holdfast.spring.internal.listener.TransactionProgress;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
+import org.springframework.transaction.support.TransactionSynchronization;
+
+/** Tracks whether the connection of one transaction has failed work on it while the callbacks run, which a message must not commit. */
+final class EndOfTransaction implements TransactionSynchronization {
+
+    private static final String RESTORES_AUTO_COMMIT = "mustRestoreAutoCommit";
+
+    private final JdbcTransactionObjectSupport transaction;
+    private final ConnectionHolder holder;
+    private boolean isEnding;
+    private boolean hasCallbacks;
+    private boolean isLeftOpen;
+    private boolean wasRollbackOnly;
+    private boolean hasFailedListener;
+
+    EndOfTransaction(JdbcTransactionObjectSupport transaction) {
+        this.transaction = transaction;
+        this.holder = transaction.getConnectionHolder();
+    }
+
+    /** The manager commits or rolls back next. */
+    void ending() {
+        isEnding = true;
+    }
+
+    void listenerFailed() {
+        hasFailedListener = true;
+    }
+
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void afterCommit() {
+        hasCallbacks = true;
+    }
+
+    /** Spring neither commits nor rolls back if a callback before the commit throws a {@code TransactionException}. */
+    @Override
+    public void afterCompletion(int status) {
+        if (!hasCallbacks) {
+            hasCallbacks = true;
+            wasRollbackOnly = holder.isRollbackOnly();
+            isLeftOpen = !isEnding && !TransactionProgress.isRollingBack();
+        }
+    }
+
+    boolean isLeftOpen() {
+        return isLeftOpen;
+    }
+
+    /** Whether a listener has failed, and Spring alone would discard its writes. A pool with auto-commit commits them. */
+    boolean discardsListenerWrites() {
+        if (!hasCallbacks || !hasFailedListener && (wasRollbackOnly || !holder.isRollbackOnly())) {
+            return false;
+        }
+        DirectFieldAccessor fields = new DirectFieldAccessor(transaction);
+        return !fields.isReadableProperty(RESTORES_AUTO_COMMIT)
+                || Boolean.FALSE.equals(fields.getPropertyValue(RESTORES_AUTO_COMMIT));
+    }
+}
