@@ -3,12 +3,18 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.holdfast.client.Messages;
 import io.holdfast.spring.TransactionalCallerTest.Code;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import io.holdfast.spring.TransactionalJpaCallerTest.Article;
 import io.holdfast.spring.TransactionalJpaCallerTest.Articles;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -73,6 +79,59 @@ class ListenerConnectionsTest extends JpaApplication {
                         }
                     }
                 });
+    }
+
+    static class OrderingTill extends Banks.Till {
+        static final BlockingQueue<Optional<Throwable>> ENDS = new LinkedBlockingQueue<>();
+        private final Shop shop;
+        private final Banks.Money money;
+
+        OrderingTill(DataSource db, Shop shop, Banks.Money money) {
+            super(db);
+            this.shop = shop;
+            this.money = money;
+        }
+
+        @Override
+        public void pay(int amount) {
+            super.pay(amount);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    ENDS.add(Optional.ofNullable(catchThrowable(() -> shop.order(() -> money.hold(20)))));
+                }
+            });
+        }
+    }
+
+    @Test
+    void theListenerOfABranchCanRunATransactionalCaller() {
+        Banks.with(Shop.class, Banks.Bank.class, OrderingTill.class).run(context -> {
+            Banks.pay(context, 10);
+            assertThat(OrderingTill.ENDS.poll(30, TimeUnit.SECONDS)).isEmpty();
+            assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
+        });
+    }
+
+    @Test
+    void aCallerCannotDecideInAnotherSchemaWithAFenceTable() {
+        Banks.with(Shop.class, Banks.Bank.class, Banks.Till.class).run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            JdbcTemplate jdbc = new JdbcTemplate(context.getBean("db", DataSource.class));
+            jdbc.execute("create schema acme; create table acme.holdfast_fence as select * from holdfast_fence");
+            Code message = () -> context.getBean(Messages.class).then(context.getBean(Banks.Payment.class)::pay, 1)
+                    .send();
+            for (Code work : List.of(message, () -> shop.order(() -> {
+                jdbc.execute("set schema public");
+                context.getBean(Banks.Money.class).hold(1);
+                jdbc.execute("set schema acme");
+            }))) {
+                assertThat(catchThrowable(() -> shop.local(() -> {
+                    jdbc.execute("set schema acme");
+                    work.run();
+                }))).hasStackTraceContaining("has switched to schema ACME");
+            }
+        });
     }
 
     /** Null if the listener succeeds. */

@@ -31,6 +31,7 @@ public final class FenceDatabase<R extends OwnTable> {
     private final RoutingTargets targets = new RoutingTargets(this);
     private volatile @Nullable R rows;
     private volatile @Nullable String defaultId;
+    private volatile @Nullable TableLocation location;
 
     public FenceDatabase(DataSource db, FenceSettings settings, Function<Dialect, R> layout) {
         this.db = db;
@@ -153,7 +154,9 @@ public final class FenceDatabase<R extends OwnTable> {
      */
     public String id() throws SQLException {
         if (isFixed) {
-            return idOf(rows(), this::alone);
+            R table = rows();
+            location = this.<@Nullable TableLocation>alone(connection -> TableLocation.of(table.table(), connection));
+            return idOf(table, this::alone);
         }
         String known = defaultId;
         if (known == null) {
@@ -168,6 +171,12 @@ public final class FenceDatabase<R extends OwnTable> {
             defaultId = known;
         }
         return known;
+    }
+
+    /** Known once {@link #id} has been read. Null if no transaction can mean another table, or a router checks that. */
+    @Nullable
+    TableLocation location() {
+        return location;
     }
 
     /** Whether a data source has no target for a thread. A pool that cannot connect has an {@link SQLException} as its cause. */

@@ -58,6 +58,26 @@ public final class MessageMarkers {
         return TimedConnection.of(transaction, System.nanoTime() + remaining.toNanos());
     }
 
+    /** @throws IllegalStateException if the transaction has switched to a schema in which the commit check does not look */
+    public void requireOwnTable(Connection transaction) throws SQLException {
+        TableLocation location = location();
+        if (location != null) {
+            location.require(transaction);
+        }
+    }
+
+    /** As {@link #requireOwnTable}, for the hot path. It can miss a table that was created in the last few seconds. */
+    public void requireOwnTableIfAmbiguous(Connection transaction) throws SQLException {
+        TableLocation location = location();
+        if (location != null) {
+            location.requireIfAmbiguous(transaction);
+        }
+    }
+
+    private @Nullable TableLocation location() {
+        return fence instanceof InDatabase<?> local ? local.database.location() : null;
+    }
+
     /** Writes the marker of a message whose gid is unique. */
     public void write(String gid, Connection transaction) throws SQLException {
         fence.enter(new BranchCall(gid, BRANCH_ID, Operation.TRY), transaction);

@@ -11,6 +11,7 @@ import io.holdfast.client.Tcc;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.TryCall.Planned;
 import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.propagation.Strays;
@@ -106,8 +107,11 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
             return join(met, body);
         }
         refuseStray();
-        LocalTransaction local = scope == null ? client.surroundings().localTransaction() : null;
+        LocalTransaction local = scope == null || isInListenerOfBranch(scope)
+                ? client.surroundings().localTransaction()
+                : null;
         if (local != null) {
+            WorkflowRules.refuse("a TCC");
             return decideByCommit(local, body);
         }
         requireNothingOpen();
@@ -116,6 +120,11 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
         Outcome<T> outcome = client.awaited(transaction.gid(), Mode.TCC, () -> execute(transaction, body, hasValue));
         transaction.afterOutcome(outcome);
         return outcome;
+    }
+
+    /** The transaction of the branch has ended, so the one that is open belongs to the listener alone. */
+    private boolean isInListenerOfBranch(Scope scope) {
+        return scope instanceof BranchScope && client.surroundings().listenerPhase() != ListenerPhase.NONE;
     }
 
     private <T extends @Nullable Object> Outcome<T> decideByCommit(LocalTransaction local, Callable<T> body) {

@@ -99,7 +99,9 @@ public final class CommitCheck implements Participant, Messages {
 
     /** Where the coordinator reaches the check for a marker in this transaction. */
     public String addressWithin(Connection transaction) throws SQLException {
-        return access.addressWithin(transaction).toString();
+        String address = access.addressWithin(transaction).toString();
+        markers.requireOwnTableIfAmbiguous(transaction);
+        return address;
     }
 
     public DecisionMarker decisionMarker(String gid, Connection transaction) {
@@ -122,7 +124,9 @@ public final class CommitCheck implements Participant, Messages {
      */
     NewBranch step(String digest, Connection transaction) throws SQLException {
         String payload = (ClientRuntime.operation() == Operation.TRY ? FROM_TRY : "\"") + digest + "\"";
-        return new NewBranch(STEP, addressWithin(transaction),
+        String address = access.addressWithin(transaction).toString();
+        markers.requireOwnTable(transaction);
+        return new NewBranch(STEP, address,
                 payload.getBytes(StandardCharsets.UTF_8), List.of());
     }
 

@@ -96,7 +96,7 @@ public final class TransactionBoundary extends TransactionInterceptor {
     /** Spring lets a method that an after-commit listener calls join the ended transaction, which can decide nothing. */
     private static boolean wouldJoinEndedTransaction(MethodInvocation invocation) {
         Object target = invocation.getThis();
-        return target != null && !CurrentScope.isActive()
+        return target != null && !CurrentScope.isInBody()
                 && !TransactionSynchronizationManager.getResourceMap().isEmpty()
                 && AnnotatedElementUtils.hasAnnotation(
                         AopUtils.getMostSpecificMethod(invocation.getMethod(), AopUtils.getTargetClass(target)),

@@ -1,0 +1,80 @@
+package io.holdfast.fence.internal;
+
+import io.holdfast.fence.Dialect;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The schema in which the connections of a pool find a fence table. A transaction that has switched to another schema with such a table would
+ * write its marker where no commit check looks. No query reads the table, which would fix the snapshot of the transaction. Thread-safe.
+ */
+final class TableLocation {
+
+    private static final long NAMESAKES_VALID_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final String table;
+    private final Dialect dialect;
+    private final @Nullable String schema;
+    private volatile boolean hasNamesake;
+    private volatile long countedNanos = System.nanoTime() - NAMESAKES_VALID_NANOS;
+
+    private TableLocation(String table, Connection pooled) throws SQLException {
+        this.table = table;
+        this.dialect = DialectDetection.of(pooled);
+        this.schema = schemaOn(pooled);
+    }
+
+    /** Null if the name means the same table in every transaction. */
+    static @Nullable TableLocation of(String table, Connection pooled) throws SQLException {
+        return table.contains(".") || ShardedConnections.isSharded(pooled) ? null : new TableLocation(table, pooled);
+    }
+
+    /** @throws IllegalStateException if the transaction would use another table */
+    void require(Connection transaction) throws SQLException {
+        String used = schemaOn(transaction);
+        if (schema != null && used != null && !used.equals(schema)) {
+            throw new IllegalStateException("this transaction has switched to schema " + used + ", but its commit"
+                    + " check reads " + schema + "." + table + ". Qualify the table name (holdfast.fence.table), or"
+                    + " use a routing data source");
+        }
+    }
+
+    /** Saves the query while no other schema has such a table. */
+    void requireIfAmbiguous(Connection transaction) throws SQLException {
+        if (System.nanoTime() - countedNanos >= NAMESAKES_VALID_NANOS) {
+            String count = query(transaction,
+                    "select count(*) from information_schema.tables where table_name in (?, ?, ?)", table,
+                    table.toLowerCase(Locale.ROOT), table.toUpperCase(Locale.ROOT));
+            hasNamesake = !"1".equals(count);
+            countedNanos = System.nanoTime();
+        }
+        if (hasNamesake) {
+            require(transaction);
+        }
+    }
+
+    private @Nullable String schemaOn(Connection connection) throws SQLException {
+        return switch (dialect) {
+            case POSTGRESQL -> query(connection,
+                    "select relnamespace::regnamespace::text from pg_class where oid = to_regclass(?)", table);
+            case MARIADB -> query(connection, "select database()");
+            case H2 -> connection.getSchema();
+        };
+    }
+
+    private static @Nullable String query(Connection connection, String sql, String... values) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement(sql)) {
+            for (int i = 0; i < values.length; i++) {
+                select.setString(i + 1, values[i]);
+            }
+            try (ResultSet row = select.executeQuery()) {
+                return row.next() ? row.getString(1) : null;
+            }
+        }
+    }
+}
