@@ -2,6 +2,7 @@ package io.holdfast.core;
 
 import io.holdfast.api.Operation;
 import io.holdfast.api.internal.BranchAddress;
+import io.holdfast.core.lock.RowLocks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +23,13 @@ import org.jspecify.annotations.Nullable;
  * @param step                   the workflow step that this branch records; null in other kinds
  * @param forwardSummary         the attempts of Confirm or action; null if none are recorded
  * @param backwardSummary        the attempts of Cancel or compensation; null if none are recorded
+ * @param resource               null unless a connected resource manager completes it
  */
 public record Branch(String branchId, String forwardUrl, String backwardUrl, int payloadBytes, int payloadCrc32c,
         int tryResultBytes,
         Progress forward, Progress backward, boolean alreadyDone, String lastError, long forwardDoneWallMillis,
         long backwardDoneWallMillis, @Nullable WorkflowStep step, @Nullable CallSummary forwardSummary,
-        @Nullable CallSummary backwardSummary) {
+        @Nullable CallSummary backwardSummary, @Nullable Resource resource) {
 
     /** Try has returned nothing, or its result was not given. */
     public static final int NO_RESULT = -1;
@@ -44,7 +46,7 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
         OWED,
         /** Answered with success, or there was nothing to call. */
         DONE,
-        /** Action only: answered with failure. */
+        /** Answered with failure: a rejected action, or a resource that is blocked until an operator retries it. */
         FAILED,
         /** Action only: given up while owed; it may have run. */
         ABANDONED
@@ -55,7 +57,7 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
             int tryResultBytes, Progress forward, Progress backward, boolean alreadyDone, String lastError,
             long forwardDoneWallMillis, long backwardDoneWallMillis) {
         this(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward, backward,
-                alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, null, null, null);
+                alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, null, null, null, null);
     }
 
     static Branch of(BranchSpec spec, boolean awaitsTry, SharedTexts texts) {
@@ -107,6 +109,16 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
         return operation.isForward() ? forwardSummary : backwardSummary;
     }
 
+    /** The rows that it holds. */
+    public RowLocks locks() {
+        return resource == null ? RowLocks.NONE : resource.locks();
+    }
+
+    /** See {@link Resource#canBlock}. */
+    public boolean canBlock() {
+        return resource != null && resource.canBlock();
+    }
+
     /** Where an operation is called. */
     public String url(Operation operation) {
         return operation.isForward() ? forwardUrl : backwardUrl;
@@ -115,13 +127,15 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
     Branch withForward(Progress progress, long doneWallMillis) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, progress,
                 backward,
-                alreadyDone, lastError, doneWallMillis, backwardDoneWallMillis, step, forwardSummary, backwardSummary);
+                alreadyDone, lastError, doneWallMillis, backwardDoneWallMillis, step, forwardSummary, backwardSummary,
+                resource);
     }
 
     Branch withBackward(Progress progress, long doneWallMillis) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
                 progress,
-                alreadyDone, lastError, forwardDoneWallMillis, doneWallMillis, step, forwardSummary, backwardSummary);
+                alreadyDone, lastError, forwardDoneWallMillis, doneWallMillis, step, forwardSummary, backwardSummary,
+                resource);
     }
 
     Branch with(Operation operation, Progress progress, long doneWallMillis) {
@@ -131,31 +145,45 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
     Branch withUrls(String newForwardUrl, String newBackwardUrl) {
         return new Branch(branchId, newForwardUrl, newBackwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
                 backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, step, forwardSummary,
-                backwardSummary);
+                backwardSummary, resource);
     }
 
     Branch withTryResultBytes(int bytes) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, bytes, forward, backward,
                 alreadyDone,
-                lastError, forwardDoneWallMillis, backwardDoneWallMillis, step, forwardSummary, backwardSummary);
+                lastError, forwardDoneWallMillis, backwardDoneWallMillis, step, forwardSummary, backwardSummary,
+                resource);
     }
 
     Branch withOutcomeNote(boolean nowAlreadyDone, String error) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
                 backward,
                 nowAlreadyDone, error, forwardDoneWallMillis, backwardDoneWallMillis, step, forwardSummary,
-                backwardSummary);
+                backwardSummary, resource);
     }
 
     Branch withSummary(Operation operation, CallSummary summary) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
                 backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, step,
-                operation.isForward() ? summary : forwardSummary, operation.isForward() ? backwardSummary : summary);
+                operation.isForward() ? summary : forwardSummary, operation.isForward() ? backwardSummary : summary,
+                resource);
+    }
+
+    Branch withPayload(Payload payload) {
+        return new Branch(branchId, forwardUrl, backwardUrl, payload.sizeBytes(), payload.crc32c(), tryResultBytes,
+                forward, backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, step,
+                forwardSummary, backwardSummary, resource);
+    }
+
+    Branch withResource(Resource changed) {
+        return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
+                backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, step, forwardSummary,
+                backwardSummary, changed);
     }
 
     Branch withStep(WorkflowStep recorded) {
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes, forward,
                 backward, alreadyDone, lastError, forwardDoneWallMillis, backwardDoneWallMillis, recorded,
-                forwardSummary, backwardSummary);
+                forwardSummary, backwardSummary, resource);
     }
 }

@@ -26,7 +26,8 @@ final class CallCommands {
         if (!Owed.isOwed(transaction, answered.branchIndex(), answered.operation())) {
             return new Reply.Done(transaction, false);
         }
-        if (!answered.success() && answered.operation() != Operation.ACTION) {
+        if (!answered.success() && answered.operation() != Operation.ACTION
+                && !transaction.branches().get(answered.branchIndex()).canBlock()) {
             return Reply.refused(ErrorCode.INVALID, "only an action can be rejected", transaction);
         }
         Draft draft = ledger.draft(live);
@@ -38,7 +39,7 @@ final class CallCommands {
             draft.replaceBranch(answered.branchIndex(),
                     draft.branch(answered.branchIndex()).withSummary(answered.operation(), summary));
         }
-        if (answered.success()) {
+        if (answered.success() || answered.operation() != Operation.ACTION) {
             Protocol.of(transaction.mode()).advance(draft);
         } else {
             draft.apply(Event.ACTION_FAILED, answered.detail().isEmpty()

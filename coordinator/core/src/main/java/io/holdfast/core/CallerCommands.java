@@ -66,7 +66,9 @@ final class CallerCommands {
                     null);
         }
         if (begin.neededVersion() > activeVersion) {
-            return Reply.refused(ErrorCode.UNSUPPORTED, "the active rules do not support imports", null);
+            return Reply.refused(ErrorCode.UNSUPPORTED, begin.imported() == null
+                    ? "the active rules do not support this kind of transaction"
+                    : "the active rules do not support imports", null);
         }
         problem = shapeProblem(begin);
         if (!problem.isEmpty()) {
@@ -109,7 +111,8 @@ final class CallerCommands {
                     "gid " + known.gid() + " is a transaction of mode " + known.mode(), known);
         }
         // The kind of a Saga is only descriptive, and earlier clients do not declare it.
-        if (known.mode() == Mode.TCC && known.kind() != begin.kindTerms().kind()) {
+        if (known.mode() == Mode.TCC && known.kind() != begin.kindTerms().kind()
+                || known.hasResources() != begin.kindTerms() instanceof KindTerms.OfResources) {
             return KindCheck.conflict(known);
         }
         String key = begin.attributes().businessKey();
@@ -354,6 +357,10 @@ final class CallerCommands {
         }
         if (!begin.kindTerms().canBegin(begin.mode())) {
             return "mode " + begin.mode() + " does not support the kind " + begin.kindTerms().kind().wireName();
+        }
+        if (begin.kindTerms() instanceof KindTerms.OfResources
+                && (!begin.branches().isEmpty() || begin.imported() != null)) {
+            return "a transaction of resources begins without branches";
         }
         String twice = namedTwice(begin.branches());
         if (twice != null) {

@@ -36,6 +36,14 @@ public sealed interface Command {
         }
     }
 
+    /** A command about a transaction whose branches are resources. */
+    sealed interface OfResources extends OfKind {
+        @Override
+        default int neededVersion() {
+            return Resource.SINCE_VERSION;
+        }
+    }
+
     /**
      * Begins a transaction; a Saga runs at once. Natural key: gid.
      *
@@ -90,6 +98,9 @@ public sealed interface Command {
 
         @Override
         public int neededVersion() {
+            if (kindTerms instanceof KindTerms.OfResources) {
+                return Resource.SINCE_VERSION;
+            }
             return Math.max(imported == null ? 1 : Imported.SINCE_VERSION,
                     order.reversed() ? SagaOrder.REVERSE_SINCE_VERSION : 1);
         }
@@ -256,6 +267,36 @@ public sealed interface Command {
     record RecordStep(String gid, WorkflowStep step, Payload result) implements OfOwner {}
 
     /**
+     * Registers a branch together with its row locks. If they are taken, the branch becomes a {@link LockRequest}, or the reply is a
+     * {@link Reply.LockConflict}. Natural key: gid and branch id.
+     *
+     * @param waitMillis how long it may wait for its locks; 0 for not at all
+     */
+    record Enlist(String gid, BranchSpec branch, Resource resource, int waitMillis) implements OfResources {}
+
+    /**
+     * Records what a resource manager reports about phase 1. The last report counts.
+     *
+     * @param payload replaces the payload of the branch, unless it is empty
+     */
+    record Report(String gid, String branchId, PhaseOne outcome, Payload payload) implements OfResources {}
+
+    /** What a {@link Report} says about its branch. */
+    enum PhaseOne {
+        UNCHANGED,
+        /** For an XA branch, a later confirm becomes a cancel. */
+        FAILED,
+        /** The XA branch has ended without a write, and needs no phase 2. */
+        READ_ONLY
+    }
+
+    /** Decides a {@link KindTerms.Managed} transaction. Natural key: gid and decision. */
+    record Conclude(String gid, Decision decision) implements OfResources {}
+
+    /** Makes the callback of a {@link KindTerms.StateMachine} due. The last direction counts. */
+    record Recover(String gid, RecoveryDirection direction) implements OfResources {}
+
+    /**
      * The caller's changes to the calls that follow its decision.
      *
      * @param requestTimeoutMillis bound on one call; 0 keeps the value of begin
@@ -277,7 +318,8 @@ public sealed interface Command {
     /**
      * A participant's definite answer. Natural key: gid, branch and operation; the first one counts.
      *
-     * @param success     {@code false} means FAILURE, which only an {@link Operation#ACTION} may answer
+     * @param success     {@code false} means FAILURE, which only an {@link Operation#ACTION} may answer, or a resource that
+     *                    {@linkplain Resource#canBlock can block}
      * @param alreadyDone the participant had done the work before
      * @param detail      for a failure, what the participant said
      * @param summary     null under rules that do not store it
@@ -340,7 +382,7 @@ public sealed interface Command {
 
     /** The orders of an operator. No order changes a decision. */
     enum OperatorAction {
-        /** Skip the back-off of everything that is owed. */
+        /** Skip the back-off of everything that is owed, and call blocked resources again. */
         RETRY,
         /** Stop calling participants; a deadline still decides. */
         PAUSE,

@@ -5,6 +5,8 @@ import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.core.Outcome.Obligation;
 import io.holdfast.core.TimerWheel.Timer;
+import io.holdfast.core.lock.LockHolder;
+import io.holdfast.core.lock.RowLocks;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class Core {
 
     /** The rules by which this build applies entries. */
-    public static final int VERSION = 7;
+    public static final int VERSION = 8;
 
     /** The rules of a log that activates none: those before there were others. */
     private static final int FIRST_VERSION = 1;
@@ -40,6 +42,8 @@ public final class Core {
     private final WorkflowSteps steps = new WorkflowSteps(ledger);
     private final CallCommands call = new CallCommands(ledger);
     private final OperatorCommands operator = new OperatorCommands(ledger);
+    private final LockQueue lockQueue = new LockQueue(ledger);
+    private final ResourceCommands resources = new ResourceCommands(ledger, lockQueue);
     private final ValueTable values = new ValueTable(ledger);
 
     private long bootNumber;
@@ -58,9 +62,11 @@ public final class Core {
         ledger.begin(entry);
         for (Command command : entry.commands()) {
             ledger.changes.reply(apply(command));
+            lockQueue.settle();
         }
         for (Timer timer : ledger.dueTimers()) {
             fire(timer);
+            lockQueue.settle();
         }
         return ledger.end();
     }
@@ -88,6 +94,9 @@ public final class Core {
             case Command.Prepare prepare -> owner.prepare(prepare, activeVersion);
             case Command.Resolve resolve -> owner.resolve(resolve);
             case Command.RecordStep record -> steps.record(record);
+            case Command.OfResources ofResources -> activeVersion < Resource.SINCE_VERSION
+                    ? Reply.refused(ErrorCode.UNSUPPORTED, "the active rules do not support this command", null)
+                    : resources.apply(ofResources);
             case Command.Answered answered -> call.answered(answered, activeVersion);
             case Command.AttemptFailed failed -> call.attemptFailed(failed);
             case Command.ErrorNoted noted -> call.errorNoted(noted);
@@ -129,6 +138,7 @@ public final class Core {
         timersFired++;
         Transaction transaction = live.now;
         Draft draft = ledger.draft(live);
+        LockQueue.expire(draft, ledger.nowMillis());
         boolean knowsKinds = activeVersion >= KindTerms.SINCE_VERSION;
         if (knowsKinds && transaction.isPrepared()) {
             // Earlier rules gave messages a deadline, but only the owner decides.
@@ -219,6 +229,16 @@ public final class Core {
     public @Nullable Transaction findByBusinessKey(String businessKey) {
         Live live = ledger.liveOfKey(businessKey);
         return live == null ? null : live.now;
+    }
+
+    /** The transactions other than {@code gid} that hold any of these rows. */
+    public List<LockHolder> lockHolders(String gid, RowLocks rows) {
+        return ledger.locks.table.holders(gid, rows);
+    }
+
+    /** @param most the maximum number of listed transactions */
+    public LockSummary locks(int most) {
+        return ledger.locks.summary(most);
     }
 
     /** Stored values of a namespace in the order of their keys, from {@code firstKey} on. */

@@ -126,6 +126,9 @@ final class Draft {
             finishedWallMillis = wallMillis;
             paused = "";
         }
+        if (event == Event.DEADLINE_PASSED && terms.kindTerms() instanceof KindTerms.Managed managed) {
+            terms = terms.with(managed.expired());
+        }
         Protocol.of(terms.mode()).advance(this);
     }
 

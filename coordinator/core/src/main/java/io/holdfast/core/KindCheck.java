@@ -15,6 +15,10 @@ public final class KindCheck {
         KindTerms terms = transaction.terms().kindTerms();
         boolean isOwned = terms instanceof KindTerms.Owned;
         boolean applies = switch (command) {
+            case Command.Conclude conclude -> terms instanceof KindTerms.Managed;
+            case Command.Recover recover -> terms instanceof KindTerms.StateMachine;
+            case Command.OfResources other -> terms instanceof KindTerms.OfResources;
+            case Command.OfKind other when terms instanceof KindTerms.Managed -> false;
             case Command.Register register -> !isOwned && isExpected(register.kind(), terms);
             case Command.Decide decide -> !isOwned && isExpected(decide.kind(), terms);
             case Command.Bind bind -> !isOwned;
@@ -39,7 +43,9 @@ public final class KindCheck {
                 "gid " + transaction.gid() + " belongs to a transaction of kind " + transaction.kind().wireName()
                         + (transaction.terms().kindTerms() instanceof KindTerms.Owned
                                 ? ", which only the client that prepared it can change or decide"
-                                : ""),
+                                : transaction.terms().kindTerms() instanceof KindTerms.Managed
+                                        ? ", which only a client of its own protocol can change or decide"
+                                        : ""),
                 transaction);
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.core;
 
 import io.holdfast.api.Mode;
 import io.holdfast.api.TransactionKind;
+import java.util.List;
 
 /** The kind of a transaction, with the terms that only this kind has. */
 public sealed interface KindTerms {
@@ -27,6 +28,8 @@ public sealed interface KindTerms {
             case PreparedTcc tcc -> false;
             case Message message -> mode == Mode.TCC;
             case Workflow workflow -> mode == Mode.TCC;
+            case Managed managed -> mode == Mode.TCC && !managed.hasExpired() && managed.waiting().isEmpty();
+            case StateMachine machine -> mode == Mode.TCC && !machine.callback().url().isEmpty();
         };
     }
 
@@ -36,6 +39,52 @@ public sealed interface KindTerms {
     /** Only the owner knows the decision, so neither a deadline nor another client can make it. */
     sealed interface Owned extends KindTerms {
         Callback callback();
+    }
+
+    /** Every branch is a {@link Resource}, and only {@link Command.Enlist} adds one. */
+    sealed interface OfResources extends KindTerms {}
+
+    /**
+     * A transaction that its caller or its deadline decides, and that resource managers complete.
+     *
+     * @param isSequential whether all branches are called one at a time, instead of only those that can affect each other
+     * @param hasExpired   whether the deadline has decided it
+     * @param waiting      the branches that wait for row locks
+     */
+    record Managed(boolean isSequential, boolean hasExpired, List<LockRequest> waiting) implements OfResources {
+
+        public Managed {
+            waiting = List.copyOf(waiting);
+        }
+
+        /** For a begin. */
+        public Managed(boolean isSequential) {
+            this(isSequential, false, List.of());
+        }
+
+        @Override
+        public TransactionKind kind() {
+            return TransactionKind.TCC;
+        }
+
+        Managed withWaiting(List<LockRequest> requests) {
+            return new Managed(isSequential, hasExpired, requests);
+        }
+
+        Managed expired() {
+            return new Managed(isSequential, true, waiting);
+        }
+    }
+
+    /**
+     * A Saga that runs and compensates in its owner. It can change its direction, so it is undecided until it has ended. The callback recovers
+     * it, and its owner is the resource id of the application.
+     */
+    record StateMachine(Callback callback, RecoveryDirection direction) implements Owned, OfResources {
+        @Override
+        public TransactionKind kind() {
+            return TransactionKind.SAGA;
+        }
     }
 
     /** A TCC after {@link Command.Prepare}. The response to the callback is the decision. */

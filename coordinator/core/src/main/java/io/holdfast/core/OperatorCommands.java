@@ -41,7 +41,10 @@ final class OperatorCommands {
         Draft draft = ledger.draft(live);
         draft.audit(order.action(), Text.clip(order.actor()), Text.clip(order.reason()));
         switch (order.action()) {
-            case RETRY -> ledger.changes.nudge(order.gid());
+            case RETRY -> {
+                ledger.changes.nudge(order.gid());
+                ResourceProtocol.unblock(draft, live);
+            }
             case PAUSE ->
                 draft.pause(
                         order.reason().isBlank() ? Text.clip("paused by " + order.actor()) : Text.clip(order.reason()));

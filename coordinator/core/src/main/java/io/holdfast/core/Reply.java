@@ -53,6 +53,24 @@ public sealed interface Reply {
     record Value(@Nullable StoredValue now, boolean changed) implements Reply {}
 
     /**
+     * The branch was not registered, because it can neither get its row locks nor wait for them.
+     *
+     * @param blocker a transaction that holds one of the rows, or that has waited for it longer
+     */
+    record LockConflict(String blocker, Cause cause) implements Reply {
+
+        /** Why the branch does not wait. */
+        public enum Cause {
+            /** It may not, or too many of its transaction do. */
+            BUSY,
+            /** The rollback of the holder needs the database lock of the requesting client. */
+            ROLLBACK,
+            /** The blocker waits for this transaction. */
+            DEADLOCK
+        }
+    }
+
+    /**
      * The search of the archive for this begin is out of date and must be repeated. Changed nothing; never leaves the
      * engine.
      */

@@ -1,5 +1,6 @@
 package io.holdfast.core;
 
+import io.holdfast.core.lock.Row;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -152,6 +153,13 @@ final class StateHash {
         } else if (terms instanceof KindTerms.Workflow workflow) {
             put(workflow.result());
             put(workflow.resumed() ? 1 : 0);
+        } else if (terms instanceof KindTerms.StateMachine machine) {
+            put(machine.direction());
+        } else if (terms instanceof KindTerms.Managed managed) {
+            put(managed.isSequential() ? 1 : 0);
+            put(managed.hasExpired() ? 1 : 0);
+            put(managed.waiting().size());
+            managed.waiting().forEach(this::lockRequest);
         }
         for (Branch branch : transaction.branches()) {
             WorkflowStep step = branch.step();
@@ -177,6 +185,36 @@ final class StateHash {
         put(branch.backwardDoneWallMillis());
         summary("forward", branch.forwardSummary());
         summary("backward", branch.backwardSummary());
+        resource(branch.resource());
+    }
+
+    private void lockRequest(LockRequest request) {
+        put(request.ticket());
+        put(request.untilMillis());
+        put(request.branch().branchId());
+        put(request.branch().forwardUrl());
+        put(request.branch().backwardUrl());
+        resource(request.resource());
+    }
+
+    private void resource(@Nullable Resource resource) {
+        if (resource == null) {
+            return;
+        }
+        put(resource.type());
+        put(resource.id());
+        put(resource.client().application());
+        put(resource.client().node());
+        put(resource.client().host());
+        put(resource.client().port());
+        put(resource.hasFailed() ? 1 : 0);
+        put(resource.locks().aliases().size());
+        resource.locks().names().forEach(this::put);
+        put(resource.locks().rows().size());
+        for (Row row : resource.locks().rows()) {
+            put(row.table());
+            put(row.key());
+        }
     }
 
     /** An absent summary adds nothing, so earlier releases compute the same hash under their rules. */

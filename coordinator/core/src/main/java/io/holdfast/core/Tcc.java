@@ -16,6 +16,10 @@ final class Tcc implements Protocol {
 
     @Override
     public void advance(Draft draft) {
+        if (draft.terms.kindTerms() instanceof KindTerms.OfResources) {
+            ResourceProtocol.advance(draft);
+            return;
+        }
         switch (draft.state()) {
             case CONFIRMING -> advance(draft, Operation.CONFIRM, Event.FORWARD_DONE);
             case CANCELLING -> advance(draft, Operation.CANCEL, Event.BACKWARD_DONE);

@@ -78,6 +78,29 @@ public record Transaction(TransactionSpec terms, State state, List<Branch> branc
         return null;
     }
 
+    /** Whether its branches are {@linkplain Resource resources}. */
+    public boolean hasResources() {
+        return terms.kindTerms() instanceof KindTerms.OfResources;
+    }
+
+    /** The branches that wait for row locks, oldest first. */
+    public List<LockRequest> lockRequests() {
+        return terms.kindTerms() instanceof KindTerms.Managed managed ? managed.waiting() : List.of();
+    }
+
+    /** The request of the branch with this id; null if it does not wait. */
+    public @Nullable LockRequest lockRequest(String branchId) {
+        return lockRequests().stream().filter(request -> request.branch().branchId().equals(branchId)).findFirst()
+                .orElse(null);
+    }
+
+    /** Whether phase 2 of a resource has stopped until an operator retries it. */
+    public boolean isBlocked() {
+        Operation operation = state.operation();
+        return operation != null && hasResources()
+                && branches.stream().anyMatch(branch -> branch.progress(operation) == Branch.Progress.FAILED);
+    }
+
     public boolean isPaused() {
         return !paused.isEmpty();
     }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class TransactionTable {
 
     final Changes changes = new Changes();
+    final LockIndex locks = new LockIndex();
 
     private final Map<String, Live> byGid = new HashMap<>();
     /** Only transactions that have a business key. */
@@ -104,7 +105,9 @@ final class TransactionTable {
 
     void commit(Live live, Draft draft) {
         changes.touch(live);
+        Transaction before = live.now;
         live.now = draft.freeze();
+        locks.update(before, live);
         settle(live);
     }
 
@@ -178,7 +181,13 @@ final class TransactionTable {
         }
         long deadlineAt = transaction.terms().deadlineAtMillis();
         long decideAt = transaction.state().isUndecided() && deadlineAt != 0 ? deadlineAt : Long.MAX_VALUE;
-        return Math.min(decideAt, attentionAt(transaction));
+        long wakeAt = Math.min(decideAt, attentionAt(transaction));
+        if (transaction.terms().kindTerms() instanceof KindTerms.Managed managed) {
+            for (LockRequest request : managed.waiting()) {
+                wakeAt = Math.min(wakeAt, request.untilMillis());
+            }
+        }
+        return wakeAt;
     }
 
     /** When a transaction without progress needs attention. */
@@ -228,6 +237,14 @@ final class TransactionTable {
         }
         for (Branch branch : transaction.branches()) {
             bytes += 160 + branch.branchId().length() + branch.forwardUrl().length() + branch.backwardUrl().length();
+            Resource resource = branch.resource();
+            bytes += resource == null ? 0 : resource.estimatedBytes();
+        }
+        if (transaction.terms().kindTerms() instanceof KindTerms.Managed managed) {
+            for (LockRequest request : managed.waiting()) {
+                // It also occupies a queue for each row.
+                bytes += 2 * request.resource().estimatedBytes();
+            }
         }
         return bytes;
     }
@@ -271,6 +288,7 @@ final class TransactionTable {
         Check.that(!from.transaction().state().isFinished(), "the snapshot holds finished %s as unfinished",
                 from.transaction().gid());
         Live live = restored(from.transaction(), from.ordinal());
+        locks.update(null, live);
         live.inSnapshot = true;
         live.liveBytes = estimateBytes(live.now);
         liveBytes += live.liveBytes;

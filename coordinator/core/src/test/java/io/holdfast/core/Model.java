@@ -232,6 +232,9 @@ final class Model {
             // BindTest has a model of its own.
             case Command.Bind bind -> {
             }
+            // ResourcesTest and the simulator cover these.
+            case Command.OfResources ofResources -> {
+            }
             case Command.ErrorNoted noted -> {
             }
             case Command.WaitPlanned planned -> {

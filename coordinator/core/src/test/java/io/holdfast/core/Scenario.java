@@ -224,7 +224,7 @@ final class Scenario {
         List<Event> byBoth = new ArrayList<>(eventsOf(command));
         byBoth.addAll(byTimer);
         // A confirm becomes a cancel if a Try is missing.
-        List<Event> byGap = command instanceof Command.Decide
+        List<Event> byGap = command instanceof Command.Decide || command instanceof Command.Conclude
                 ? List.of(Event.CANCEL_DECIDED, Event.BACKWARD_DONE)
                 : List.of();
         for (List<Event> events : List.of(eventsOf(command), byTimer, byBoth, byGap)) {
@@ -273,6 +273,9 @@ final class Scenario {
             case Command.Heartbeat beat -> List.of();
             case Command.Boot boot -> List.of();
             case Command.Bind bind -> List.of();
+            case Command.Conclude conclude ->
+                eventsOf(new Command.Decide(conclude.gid(), conclude.decision(), "", List.of()));
+            case Command.OfResources other -> List.of();
             case Command.Activate activate -> List.of();
             case Command.PutValue put -> List.of();
         };

@@ -5,11 +5,14 @@ import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Command;
 import io.holdfast.core.Finished;
+import io.holdfast.core.LockSummary;
 import io.holdfast.core.Outcome.Obligation;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.lock.LockHolder;
+import io.holdfast.core.lock.RowLocks;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -91,6 +94,12 @@ public interface Coordinator {
      * @param most     how many at most
      */
     CompletableFuture<List<StoredValue>> values(String namespace, String firstKey, int most);
+
+    /** The transactions other than {@code gid} that hold any of these rows. It locks nothing. */
+    CompletableFuture<List<LockHolder>> lockHolders(String gid, RowLocks rows);
+
+    /** The row locks, with at most this many transactions. */
+    CompletableFuture<LockSummary> locks(int most);
 
     /** Completes with the transaction when it is finished; null at once if it is unknown. Callers bound their wait. */
     CompletableFuture<@Nullable Transaction> whenFinished(String gid);

@@ -36,7 +36,7 @@ final class DispatchAgent implements Agent {
     void takeOver(long boot, List<Outcome.Obligation> owed) {
         tell(() -> {
             dispatcher.boot(boot);
-            dispatcher.owe(owed);
+            dispatcher.inherit(owed);
         });
     }
 

@@ -71,7 +71,8 @@ final class EarlierRules {
     private static int neededVersion(Command command) {
         boolean isTranslated = command instanceof Command.Resolve || command instanceof Command.RecordStep
                 || command instanceof Command.Begin begin && begin.imported() == null
-                        && begin.kindTerms() instanceof KindTerms.Owned;
+                        && begin.kindTerms() instanceof KindTerms.Owned
+                        && !(begin.kindTerms() instanceof KindTerms.OfResources);
         return isTranslated ? MESSAGES_SINCE_VERSION : command.neededVersion();
     }
 

@@ -6,6 +6,7 @@ import io.holdfast.core.Command;
 import io.holdfast.core.Core;
 import io.holdfast.core.Finished;
 import io.holdfast.core.Healing;
+import io.holdfast.core.LockSummary;
 import io.holdfast.core.Outcome;
 import io.holdfast.core.Outcome.StoredPayload;
 import io.holdfast.core.Payload;
@@ -14,6 +15,8 @@ import io.holdfast.core.Snapshot;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.Unfinished;
+import io.holdfast.core.lock.LockHolder;
+import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.dispatch.Dispatcher;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -503,6 +506,20 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
     @Override
     public CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex) {
         return storeAgent.ask(from -> bodies.tryResult(gid, branchIndex));
+    }
+
+    @Override
+    public CompletableFuture<List<LockHolder>> lockHolders(String gid, RowLocks rows) {
+        CompletableFuture<List<LockHolder>> found = new CompletableFuture<>();
+        ask(found, () -> found.complete(core.lockHolders(gid, rows)));
+        return found;
+    }
+
+    @Override
+    public CompletableFuture<LockSummary> locks(int most) {
+        CompletableFuture<LockSummary> found = new CompletableFuture<>();
+        ask(found, () -> found.complete(core.locks(most)));
+        return found;
     }
 
     @Override

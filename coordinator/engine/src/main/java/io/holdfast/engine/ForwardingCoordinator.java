@@ -1,10 +1,13 @@
 package io.holdfast.engine;
 
 import io.holdfast.core.Command;
+import io.holdfast.core.LockSummary;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.lock.LockHolder;
+import io.holdfast.core.lock.RowLocks;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -67,6 +70,16 @@ public abstract class ForwardingCoordinator implements Coordinator {
     @Override
     public CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex) {
         return next.tryResult(gid, branchIndex);
+    }
+
+    @Override
+    public CompletableFuture<List<LockHolder>> lockHolders(String gid, RowLocks rows) {
+        return next.lockHolders(gid, rows);
+    }
+
+    @Override
+    public CompletableFuture<LockSummary> locks(int most) {
+        return next.locks(most);
     }
 
     @Override

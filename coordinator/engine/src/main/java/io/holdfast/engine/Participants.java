@@ -85,9 +85,17 @@ public interface Participants {
      * @param traceparent W3C trace context of the transaction; empty for none
      * @param wire        the protocol by which the transaction arrived; the call follows its conventions
      * @param epoch       orders attempts over restarts and takeovers: boot number, dot, sequence
+     * @param mayBeRepetition whether an earlier attempt may have taken effect without a definite response
      */
     record Call(String gid, Mode mode, String branchId, Operation operation, String url, Payload body,
-            List<Header> headers, int timeoutMillis, String traceparent, String wire, String epoch) {
+            List<Header> headers, int timeoutMillis, String traceparent, String wire, String epoch,
+            boolean mayBeRepetition) {
+
+        /** An attempt whose predecessors are unknown. */
+        public Call(String gid, Mode mode, String branchId, Operation operation, String url, Payload body,
+                List<Header> headers, int timeoutMillis, String traceparent, String wire, String epoch) {
+            this(gid, mode, branchId, operation, url, body, headers, timeoutMillis, traceparent, wire, epoch, true);
+        }
 
         /** Whether it asks the owner of a prepared TCC for its decision. A TCC has no other action. */
         public boolean isCommitCheck() {
@@ -97,7 +105,7 @@ public interface Participants {
         /** The same attempt at another address. */
         public Call at(String address) {
             return new Call(gid, mode, branchId, operation, address, body, headers, timeoutMillis, traceparent, wire,
-                    epoch);
+                    epoch, mayBeRepetition);
         }
     }
 
@@ -106,7 +114,7 @@ public interface Participants {
         /** Done; {@code alreadyDone} if the participant said that an earlier call had done it. */
         record Success(boolean alreadyDone) implements Result {}
 
-        /** A definite no. Meaningful for actions only; from any other operation it counts as unknown. */
+        /** A definite no. It rejects an action, or blocks a resource that can block. Otherwise it counts as unknown. */
         record Failure(String detail) implements Result {}
 
         /** Not done yet: ask again after {@code askAgainMillis}; 0 for the interval of the transaction. */
@@ -140,6 +148,11 @@ public interface Participants {
         /** The payload cannot be read from the store: nothing was sent. */
         NO_BODY,
         /** The worker that had the call has not answered; the result at the participant is unknown. */
-        WORKER_LOST
+        WORKER_LOST;
+
+        /** Whether the participant may have received the call. */
+        public boolean mayHaveArrived() {
+            return this != NOT_CONNECTED && this != NOT_ALLOWED && this != NO_BODY;
+        }
     }
 }

@@ -42,6 +42,12 @@ final class CommandDecoder {
                 var s = from.getRecordStep();
                 yield new Command.RecordStep(s.getGid(), KindCodec.step(s.getStep()), payload(s.getResult()));
             }
+            case ENLIST -> ResourceCodec.enlist(from.getEnlist());
+            case REPORT -> ResourceCodec.report(from.getReport());
+            case CONCLUDE ->
+                new Command.Conclude(from.getConclude().getGid(), decision(from.getConclude().getDecision()));
+            case RECOVER -> new Command.Recover(from.getRecover().getGid(),
+                    ResourceCodec.direction(from.getRecover().getDirection()));
             case ANSWERED -> {
                 var a = from.getAnswered();
                 yield new Command.Answered(a.getGid(), a.getBranchIndex(), operation(a.getOperation()), a.getSuccess(),

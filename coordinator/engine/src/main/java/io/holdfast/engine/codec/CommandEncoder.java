@@ -62,6 +62,7 @@ public final class CommandEncoder {
             case Command.RecordStep record ->
                 to.setRecordStep(io.holdfast.wire.log.v1.RecordStep.newBuilder().setGid(record.gid())
                         .setStep(KindCodec.encode(record.step())).setResult(bytes(record.result())));
+            case Command.OfResources ofResources -> ResourceCodec.encode(ofResources, to);
             case Command.Answered answered -> to.setAnswered(answered(answered));
             case Command.AttemptFailed failed -> to.setAttemptFailed(io.holdfast.wire.log.v1.AttemptFailed.newBuilder()
                     .setGid(failed.gid()).setBranchIndex(failed.branchIndex()).setDetail(failed.detail()));
@@ -157,7 +158,7 @@ public final class CommandEncoder {
         return to.build();
     }
 
-    private static io.holdfast.wire.log.v1.BranchSpec branch(BranchSpec spec) {
+    static io.holdfast.wire.log.v1.BranchSpec branch(BranchSpec spec) {
         var to = io.holdfast.wire.log.v1.BranchSpec.newBuilder().setBranchId(spec.branchId())
                 .setForwardUrl(spec.forwardUrl()).setBackwardUrl(spec.backwardUrl());
         if (spec.payload().sizeBytes() > 0) {

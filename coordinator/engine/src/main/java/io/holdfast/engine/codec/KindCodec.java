@@ -44,6 +44,9 @@ final class KindCodec {
         var to = io.holdfast.wire.log.v1.KindTerms.newBuilder().setKind(encode(terms.kind()));
         return (switch (terms) {
             case KindTerms.Plain plain -> to;
+            case KindTerms.Managed managed -> to.setManaged(ResourceCodec.encode(managed));
+            case KindTerms.StateMachine machine ->
+                to.setCallback(encode(machine.callback())).setDirection(ResourceCodec.encode(machine.direction()));
             case KindTerms.PreparedTcc tcc -> to.setCallback(encode(tcc.callback()));
             case KindTerms.Message message ->
                 to.setCallback(encode(message.callback())).setDelayMillis(message.delayMillis())
@@ -56,6 +59,9 @@ final class KindCodec {
     static KindTerms terms(byte[] bytes) throws InvalidProtocolBufferException {
         var from = io.holdfast.wire.log.v1.KindTerms.parseFrom(bytes);
         TransactionKind kind = kind(from.getKindValue());
+        if (from.hasManaged()) {
+            return ResourceCodec.managed(from.getManaged());
+        }
         if (!from.hasCallback()) {
             return new KindTerms.Plain(kind);
         }
@@ -65,7 +71,8 @@ final class KindCodec {
             case MESSAGE ->
                 new KindTerms.Message(callback, from.getDelayMillis(), from.getFingerprint(), from.getDueWallMillis());
             case WORKFLOW -> new KindTerms.Workflow(callback, from.getResult(), from.getResumed());
-            case SAGA, XA -> throw CommandDecoder.unknown("prepared kind");
+            case SAGA -> new KindTerms.StateMachine(callback, ResourceCodec.direction(from.getDirection()));
+            case XA -> throw CommandDecoder.unknown("prepared kind");
         };
     }
 

@@ -14,6 +14,7 @@ import io.holdfast.core.KindTerms;
 import io.holdfast.core.LegacyKinds;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
+import io.holdfast.core.Resource;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Snapshot;
 import io.holdfast.core.StoredValue;
@@ -220,6 +221,7 @@ public final class StoredDecoder {
         WorkflowStep step = null;
         CallSummary forwardSummary = null;
         CallSummary backwardSummary = null;
+        Resource resource = null;
         for (int field = in.nextField(); field != 0; field = in.nextField()) {
             switch (field) {
                 case StoredBranch.BRANCH_ID_FIELD_NUMBER -> branchId = in.repeatedText();
@@ -240,6 +242,8 @@ public final class StoredDecoder {
                 case StoredBranch.BACKWARD_DONE_WALL_MILLIS_FIELD_NUMBER -> backwardDoneWallMillis = in.int64();
                 case StoredBranch.FORWARD_SUMMARY_FIELD_NUMBER -> forwardSummary = summary();
                 case StoredBranch.BACKWARD_SUMMARY_FIELD_NUMBER -> backwardSummary = summary();
+                case StoredBranch.RESOURCE_FIELD_NUMBER ->
+                    resource = ResourceCodec.resource(io.holdfast.wire.log.v1.Resource.parseFrom(in.bytes()));
                 case StoredBranch.STEP_FIELD_NUMBER ->
                     step = KindCodec.step(io.holdfast.wire.log.v1.WorkflowStep.parseFrom(in.bytes()));
                 default -> in.skip();
@@ -248,7 +252,7 @@ public final class StoredDecoder {
         in.leave(outer);
         return new Branch(branchId, forwardUrl, backwardUrl, payloadBytes, payloadCrc32c, tryResultBytes,
                 progress(forward), progress(backward), alreadyDone, lastError, forwardDoneWallMillis,
-                backwardDoneWallMillis, step, forwardSummary, backwardSummary);
+                backwardDoneWallMillis, step, forwardSummary, backwardSummary, resource);
     }
 
     private CallSummary summary() throws IOException {

@@ -10,6 +10,7 @@ import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.Finished;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Limits;
+import io.holdfast.core.Resource;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Snapshot;
 import io.holdfast.core.StoredValue;
@@ -168,6 +169,10 @@ public final class StoredEncoder {
         to.flag(StoredBranch.OF_EARLIER_RUN_FIELD_NUMBER, branch.tryResultBytes() == Branch.OF_EARLIER_RUN);
         summary(StoredBranch.FORWARD_SUMMARY_FIELD_NUMBER, branch.forwardSummary());
         summary(StoredBranch.BACKWARD_SUMMARY_FIELD_NUMBER, branch.backwardSummary());
+        Resource resource = branch.resource();
+        if (resource != null) {
+            to.bytes(StoredBranch.RESOURCE_FIELD_NUMBER, ResourceCodec.encode(resource).toByteArray());
+        }
         to.end(begin);
     }
 

@@ -4,6 +4,8 @@ import io.holdfast.core.Attributes;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
+import io.holdfast.core.Resource;
+import io.holdfast.core.lock.Row;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,9 @@ public final class WellFormed {
                 yield problem == null ? headers(resolve.calls().headers()) : problem;
             }
             case Command.RecordStep record -> first("gid", record.gid(), "step id", record.step().id());
+            case Command.Enlist enlist -> enlist(enlist);
+            case Command.Report report -> first("gid", report.gid(), "branch id", report.branchId());
+            case Command.OfResources other -> first("gid", other.gid());
             case Command.Answered answered -> first("gid", answered.gid(), "detail", answered.detail());
             case Command.AttemptFailed failed -> first("gid", failed.gid(), "detail", failed.detail());
             case Command.ErrorNoted noted -> first("gid", noted.gid(), "detail", noted.detail());
@@ -52,7 +57,7 @@ public final class WellFormed {
                 attributes.customData(), "traceparent", attributes.traceparent(), "wire", attributes.wire());
         problem = problem == null ? headers(attributes.headers()) : problem;
         if (problem == null && begin.kindTerms() instanceof KindTerms.Owned owned) {
-            problem = first("callback URL", owned.callback().url());
+            problem = first("callback URL", owned.callback().url(), "owner", owned.callback().owner());
         }
         if (problem == null && begin.imported() != null) {
             problem = first("reason", begin.imported().reason());
@@ -95,6 +100,17 @@ public final class WellFormed {
             problem = first("branch id", register.tried().get(i).branchId());
         }
         return problem;
+    }
+
+    private static @Nullable String enlist(Command.Enlist enlist) {
+        Resource resource = enlist.resource();
+        String problem = first("gid", enlist.gid(), "resource id", resource.id(), "application",
+                resource.client().application(), "node", resource.client().node(), "host", resource.client().host(),
+                "database", String.join(" ", resource.locks().names()));
+        for (Row row : resource.locks().rows()) {
+            problem = problem == null ? first("table", row.table(), "row key", row.key()) : problem;
+        }
+        return problem == null ? branch(enlist.branch()) : problem;
     }
 
     private static @Nullable String decide(Command.Decide decide) {

@@ -31,6 +31,9 @@ final class Callbacks {
     }
 
     private static String cancelReason(Transaction prepared) {
+        if (prepared.kind() == TransactionKind.SAGA) {
+            return "its state machine has failed or was compensated";
+        }
         return prepared.kind() == TransactionKind.TCC
                 ? "the caller's database transaction was rolled back"
                 : "its sender has not committed it";

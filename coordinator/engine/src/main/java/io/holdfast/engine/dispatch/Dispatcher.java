@@ -136,6 +136,12 @@ public final class Dispatcher {
         }
     }
 
+    /** Adds the calls that an earlier leader may have made. */
+    public void inherit(List<Obligation> obligations) {
+        owe(obligations);
+        byGid.values().forEach(tasks -> tasks.forEach(task -> task.mayHaveArrived = true));
+    }
+
     /** See {@link ConfirmWait#attach}. */
     public void awaitConfirms(Transaction decided, Runnable delivered) {
         ConfirmWait.attach(decided, byGid.getOrDefault(decided.gid(), List.of()), delivered);
@@ -192,7 +198,7 @@ public final class Dispatcher {
         }
         if (callback.phase != Task.Phase.IN_FLIGHT) {
             stopWaiting(callback);
-            schedule.add(callback, callback.callback().afterMillis());
+            schedule.add(callback, Objects.requireNonNull(workflow.callback()).afterMillis());
         }
     }
 
@@ -206,6 +212,7 @@ public final class Dispatcher {
         withdraw(task);
         Task moved = newTask(new Obligation(task.transaction, task.branchIndex, task.operation));
         moved.attempts = task.attempts;
+        moved.mayHaveArrived = task.mayHaveArrived;
         moved.firstStartedWallMillis = task.firstStartedWallMillis;
         moved.startedAtNanos = task.startedAtNanos;
         moved.lastError = task.lastError;
@@ -526,7 +533,7 @@ public final class Dispatcher {
                 new Participants.Call(task.gid(), task.transaction.mode(), task.branchId(), task.sentOperation(),
                         task.url(), body, CallHeaders.of(task.transaction), policy.requestTimeoutMillis(),
                         attributes.traceparent(), attributes.wire(),
-                        bootNumber + "." + ++epochSequence),
+                        bootNumber + "." + ++epochSequence, task.mayHaveArrived),
                 result -> outbox.ended(task, result));
         return true;
     }
@@ -535,6 +542,7 @@ public final class Dispatcher {
     public void ended(Object ticket, Result result) {
         Task task = (Task) ticket;
         recorder.ended(task, result);
+        task.mayHaveArrived |= result instanceof Result.Unknown unknown && unknown.trouble().mayHaveArrived();
         inFlight--;
         if (task.target.concurrencyLimit != null) {
             task.target.concurrencyLimit.ended(this::enterRound);
@@ -621,7 +629,7 @@ public final class Dispatcher {
         switch (result) {
             case Result.Success success -> answer(task, true, success.alreadyDone(), "");
             case Result.Failure failure -> {
-                if (task.operation == Operation.ACTION) {
+                if (task.operation == Operation.ACTION || task.branch().canBlock()) {
                     answer(task, false, false, loggable(failure.detail()));
                 } else {
                     // Phase 2 cannot fail: the decision stands, whatever the participant answers.
@@ -655,7 +663,7 @@ public final class Dispatcher {
                 storesSummaries()
                         ? new CallSummary(task.attempts, task.firstStartedWallMillis, task.tookMillis)
                         : null);
-        if (task.confirmWait != null) {
+        if (success && task.confirmWait != null) {
             outbox.proposeSoon(answered);
             task.confirmWait.confirmed();
         } else if (success && task.endsUnawaitedSaga()) {

@@ -60,6 +60,8 @@ final class Task {
     /** Grows when the due time changes, which invalidates older positions in the queue of due times. */
     int timing;
     boolean fresh = true;
+    /** Whether an attempt, also of an earlier leader, may have taken effect without a definite response. */
+    boolean mayHaveArrived;
     /** Whether the call under way is the probe of an open breaker. */
     boolean probe;
     /** Null unless the caller waits for this Confirm. */

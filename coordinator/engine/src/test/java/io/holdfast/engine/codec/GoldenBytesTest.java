@@ -15,8 +15,14 @@ import io.holdfast.core.Imported;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
+import io.holdfast.core.RecoveryDirection;
+import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceClient;
+import io.holdfast.core.ResourceType;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.WorkflowStep;
+import io.holdfast.core.lock.Row;
+import io.holdfast.core.lock.RowLocks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -125,6 +131,16 @@ class GoldenBytesTest {
                 begin.continuing(new Imported(5, Decision.CANCEL, "r", 3,
                         List.of(new Imported.BranchProgress(true, false, true, null), new Imported.BranchProgress(false,
                                 true, false, new WorkflowStep("01", WorkflowStep.Phase.ROLLBACK, true))))));
+        meant.put("begin-managed", begin.as(new KindTerms.Managed(true)));
+        meant.put("begin-state-machine",
+                begin.as(new KindTerms.StateMachine(callback, RecoveryDirection.AFTER_TIMEOUT)));
+        meant.put("enlist", new Command.Enlist("g", new BranchSpec("7", "f", "b", Payload.EMPTY),
+                new Resource(ResourceType.AT, "id", new ResourceClient("app", "n1", "host", 80),
+                        new RowLocks("db", List.of("alias"), List.of(new Row("t", "1"), new Row("t", "2"))), true),
+                100));
+        meant.put("report", new Command.Report("g", "7", Command.PhaseOne.READ_ONLY, payload("r")));
+        meant.put("conclude", new Command.Conclude("g", Decision.CANCEL));
+        meant.put("recover", new Command.Recover("g", RecoveryDirection.BACKWARD));
         meant.put("register-xa", new Command.Register("g", List.of(), false, List.of(), TransactionKind.XA));
         meant.put("decide-saga", new Command.Decide("g", Decision.CANCEL, "", List.of(), Command.CallChanges.NONE,
                 List.of(), TransactionKind.SAGA));

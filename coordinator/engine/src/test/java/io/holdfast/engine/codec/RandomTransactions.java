@@ -75,7 +75,8 @@ final class RandomTransactions {
         return new Branch(text(), text(), text(), random.nextInt(2) * random.nextInt(1 << 20),
                 random.nextInt(2) * random.nextInt(), random.nextInt(300) - 1, pick(Branch.Progress.values()),
                 pick(Branch.Progress.values()), random.nextBoolean(), text(), number(), number(),
-                random.nextBoolean() ? null : kinds().step(), summary(), summary());
+                random.nextBoolean() ? null : kinds().step(), summary(), summary(),
+                random.nextInt(4) == 0 ? kinds().resource() : null);
     }
 
     private @Nullable CallSummary summary() {
