@@ -30,6 +30,7 @@
     <module>coordinator/protocol</module>
     <module>coordinator/discovery</module>
     <module>coordinator/console</module>
+    <module>coordinator/seata</module>
     <module>coordinator/server</module>
     <module>tools/simulator</module>
     <module>tools/local-servers</module>
@@ -142,6 +143,7 @@
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-seata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-raft</artifactId><version>${project.version}</version></dependency>

@@ -16,6 +16,7 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-config</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-protocol</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-discovery</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-seata</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-console</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-etcd</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-log</artifactId></dependency>

@@ -1,6 +1,7 @@
 package io.holdfast.discovery;
 
 import io.holdfast.config.ConfigException;
+import io.holdfast.config.ConfigKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,10 +26,10 @@ public final class DiscoveryConfig {
     final List<String> endpoints;
     private final String targetText;
 
-    private DiscoveryConfig(String driver, String target, @Nullable String endpoint) {
-        this.driver = Driver.parse(driver);
-        this.target = RegistryTarget.parse(this.driver, target);
-        this.targetText = target;
+    private DiscoveryConfig(Driver driver, RegistryTarget target, String targetText, @Nullable String endpoint) {
+        this.driver = driver;
+        this.target = target;
+        this.targetText = targetText;
         this.endpoints = endpoint == null ? List.of() : endpoints(this.driver, endpoint);
         if (endpoint != null && this.target.name().isEmpty()) {
             throw new ConfigException("discovery.endpoint requires a service name in discovery.target, such as "
@@ -53,7 +54,25 @@ public final class DiscoveryConfig {
             throw new ConfigException("service discovery requires both discovery.driver (--discovery-driver) and"
                     + " discovery.target (--discovery-target or " + TARGET_VARIABLE + ")");
         }
-        return new DiscoveryConfig(driver, target, endpoint);
+        Driver parsed = Driver.parse(driver);
+        return new DiscoveryConfig(parsed, RegistryTarget.parse(parsed, target), target, endpoint);
+    }
+
+    /**
+     * The Nacos entry that Seata's clients look for, with the defaults of its Spring Boot starter.
+     *
+     * @param setting named in errors
+     * @throws ConfigException if the target is invalid
+     */
+    public static DiscoveryConfig ofSeata(ConfigKey setting, String target, String endpoint) {
+        try {
+            return new DiscoveryConfig(Driver.SPRING_CLOUD, RegistryTarget.parse(Driver.SPRING_CLOUD, target)
+                    .withDefaults("seata-server", Map.of("group", "SEATA_GROUP", "cluster", "default")), target,
+                    endpoint);
+        } catch (ConfigException e) {
+            throw new ConfigException(String.valueOf(e.getMessage()).replace("discovery.target", setting.key()),
+                    setting);
+        }
     }
 
     private static List<String> endpoints(Driver driver, String text) {

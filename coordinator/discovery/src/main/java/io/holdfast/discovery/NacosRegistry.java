@@ -77,7 +77,16 @@ final class NacosRegistry implements Registry {
     /** Includes all clusters, which clients may use, and unhealthy instances, which can recover at any time. */
     @Override
     public List<ServiceEndpoint> foreignInstances() throws IOException {
-        return query(new ServiceName(own.name(), own.group(), List.of())).stream()
+        return foreign(new ServiceName(own.name(), own.group(), List.of()));
+    }
+
+    /** For clients that use only the configured cluster. */
+    List<ServiceEndpoint> foreignInstancesOfCluster() throws IOException {
+        return foreign(own);
+    }
+
+    private List<ServiceEndpoint> foreign(ServiceName service) throws IOException {
+        return query(service).stream()
                 .filter(one -> one.isEnabled() && !one.containsMetadata(MARKER)).flatMap(one -> endpoint(one).stream())
                 .toList();
     }

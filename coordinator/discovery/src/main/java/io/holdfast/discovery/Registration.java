@@ -18,8 +18,16 @@ final class Registration {
     /** An unavailable registry delays a shutdown by this long at most. The entry then expires. */
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Registry registry;
-    private final NameWatch name;
+    /** The entry of this process. One thread calls it. */
+    interface Entry {
+
+        /** Publishes, renews or restores it. */
+        void register() throws IOException;
+
+        void deregister() throws IOException;
+    }
+
+    private final Entry entry;
     private final BooleanSupplier ready;
     private final Duration interval;
     private final CountDownLatch leaving = new CountDownLatch(1);
@@ -33,8 +41,22 @@ final class Registration {
     }
 
     Registration(Registry registry, NameWatch name, BooleanSupplier ready, Duration interval) {
-        this.registry = registry;
-        this.name = name;
+        this(new Entry() {
+            @Override
+            public void register() throws IOException {
+                registry.register();
+                name.update(registry.foreignInstances());
+            }
+
+            @Override
+            public void deregister() throws IOException {
+                registry.deregister();
+            }
+        }, ready, interval);
+    }
+
+    Registration(Entry entry, BooleanSupplier ready, Duration interval) {
+        this.entry = entry;
         this.ready = ready;
         this.interval = interval;
     }
@@ -75,11 +97,10 @@ final class Registration {
     private void update(State wanted) {
         try {
             if (wanted == State.REGISTERED) {
-                registry.register();
-                name.update(registry.foreignInstances());
+                entry.register();
                 registered.complete(null);
             } else if (state != State.ABSENT) {
-                registry.deregister();
+                entry.deregister();
             }
             if (state != wanted) {
                 LOG.info(wanted == State.REGISTERED

@@ -86,6 +86,13 @@ record RegistryTarget(String scheme, List<ServiceEndpoint> hosts, List<ServiceEn
         return new ConfigException("discovery.target " + problem + "; allowed: " + allowed);
     }
 
+    /** The same target, with a name and parameters for those that it omits. */
+    RegistryTarget withDefaults(String defaultName, Map<String, String> defaults) {
+        Map<String, String> all = new HashMap<>(defaults);
+        all.putAll(parameters);
+        return new RegistryTarget(scheme, hosts, aliases, name.isEmpty() ? defaultName : name, Map.copyOf(all));
+    }
+
     /** Credentials that the target omits come from the environment. */
     EtcdAddress toEtcdAddress() {
         String credentials = parameters.containsKey("user") ? encoded("user") + ":" + encoded("password") + "@" : "";

@@ -8,6 +8,7 @@ import com.linecorp.armeria.server.ServiceConfig;
 import io.grpc.BindableService;
 import io.holdfast.config.AccessPolicy;
 import io.holdfast.config.ConfigException;
+import io.holdfast.config.Principal;
 import io.holdfast.config.tls.ServerCertificate;
 import io.holdfast.console.ConsoleFiles;
 import io.holdfast.engine.Coordinator;
@@ -65,6 +66,7 @@ import io.holdfast.server.ops.OpsEndpoints;
 import io.holdfast.server.ops.SettingsEndpoints;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.process.OpenFiles;
+import io.holdfast.server.seata.RelayEndpoints;
 import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.tenant.Tenants;
 import io.holdfast.server.trace.Tracing;
@@ -127,6 +129,7 @@ public final class HttpServer implements AutoCloseable {
 
     private final ClusterEndpoints cluster = new ClusterEndpoints();
     private final MemberEndpoints members;
+    private final RelayEndpoints seataRelay = new RelayEndpoints();
     private final Monitoring monitoring;
     private final HealthReporter health;
     private final AccessControl access;
@@ -223,6 +226,9 @@ public final class HttpServer implements AutoCloseable {
         X509TrustManager trust = group == null ? null : group.trust();
         members = new MemberEndpoints(config.token(), trust);
         members.bind(builder, traffic, bodies, metrics);
+        if (config.seata() != null && group != null) {
+            seataRelay.bind(builder);
+        }
         new TopicEndpoints().bind(builder, entrance);
         new TenantEndpoints(settings, tenants, flow).bind(builder, entrance);
         SettingsCredentials credentials = settings.isConfigured()
@@ -368,6 +374,15 @@ public final class HttpServer implements AutoCloseable {
     public int port() {
         // Not the framework's "local" port, which is missing for an address that is neither loopback nor the wildcard.
         return Objects.requireNonNull(server.activePort(), "not started").localAddress().getPort();
+    }
+
+    /** The engine as a caller sees it who does not come through this port. Called after {@link #serve}. */
+    Coordinator coordinatorOf(Principal principal) {
+        return Objects.requireNonNull(access.coordinatorOf(principal));
+    }
+
+    RelayEndpoints seataRelay() {
+        return seataRelay;
     }
 
     /** The routes of all endpoints. */

@@ -7,6 +7,7 @@ import io.holdfast.engine.StorageException;
 import io.holdfast.server.cluster.MissingSettingsGuard;
 import io.holdfast.server.cluster.SettingsCatchUp;
 import io.holdfast.server.config.ConfigLoader;
+import io.holdfast.server.config.SeataConfig;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.config.Setting;
 import io.holdfast.server.dtm.DtmCallbacks;
@@ -17,11 +18,14 @@ import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.participant.AllowList;
 import io.holdfast.server.participant.HttpParticipants;
 import io.holdfast.server.participant.NameResolver;
+import io.holdfast.server.participant.TraceContext;
 import io.holdfast.server.process.OpenFiles;
 import io.holdfast.server.process.OwnerOnly;
 import io.holdfast.server.process.StandardStreams;
 import io.holdfast.server.process.StopSignal;
 import io.holdfast.server.process.Version;
+import io.holdfast.server.seata.SeataParticipants;
+import io.holdfast.server.seata.SeataServer;
 import io.holdfast.server.settings.LiveSettings;
 import io.holdfast.server.settings.SettingsReloader;
 import io.holdfast.server.settings.SettingsReloader.InvalidSettingsException;
@@ -75,6 +79,19 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Option(names = "--dtm-grpc-port", paramLabel = "PORT", description = "Additional API port for dtm clients, which expect gRPC on 36790 (default: none).")
     private @Nullable String dtmGrpcPort;
+
+    @Option(names = "--seata", paramLabel = "PORT", description = "Port for Seata's clients, which expect 8091 (default: none).")
+    private @Nullable String seataPort;
+
+    @Option(names = "--seata-advertise", paramLabel = "IP:PORT", description = "Address at which Seata's clients reach this server (default: the bind address).")
+    private @Nullable String seataAdvertise;
+
+    @Option(names = "--seata-registry", paramLabel = "URL", description = "Nacos registry for Seata's clients, such as nacos://HOST:PORT. Alternatively, set "
+            + SeataConfig.REGISTRY_VARIABLE + ".")
+    private @Nullable String seataRegistry;
+
+    @Option(names = "--seata-predecessors", paramLabel = "HOST:PORT", split = ",", description = "Seata servers that must have stopped before AT branches are accepted.")
+    private @Nullable List<String> seataPredecessors;
 
     @Option(names = "--config", paramLabel = "FILE", description = "YAML configuration file. Command-line options take precedence.")
     private @Nullable Path config;
@@ -162,6 +179,12 @@ public final class ServerCommand implements Callable<Integer> {
         put(options, Setting.PORT, port);
         put(options, Setting.LISTEN, listen);
         put(options, Setting.DTM_GRPC_PORT, dtmGrpcPort);
+        put(options, Setting.SEATA_PORT, seataPort);
+        put(options, Setting.SEATA_ADVERTISE, seataAdvertise);
+        put(options, Setting.SEATA_REGISTRY, seataRegistry());
+        if (seataPredecessors != null) {
+            options.put(Setting.SEATA_PREDECESSORS, seataPredecessors);
+        }
         put(options, Setting.TLS_CERTIFICATE, tlsCertificate);
         put(options, Setting.TLS_KEY, tlsKey);
         put(options, Setting.BACKUP_DIRECTORY, backups);
@@ -184,6 +207,11 @@ public final class ServerCommand implements Callable<Integer> {
             options.put(Setting.ALLOW, allow);
         }
         return options;
+    }
+
+    private @Nullable String seataRegistry() {
+        String variable = System.getenv(SeataConfig.REGISTRY_VARIABLE);
+        return seataRegistry != null || variable == null || variable.isEmpty() ? seataRegistry : variable;
     }
 
     private static void put(Map<Setting, List<String>> options, Setting setting, @Nullable String value) {
@@ -221,10 +249,11 @@ public final class ServerCommand implements Callable<Integer> {
                 LOG.warn(
                         "the server is paused: participant calls are suspended until it is restarted without --paused");
             }
+            SeataParticipants resources = new SeataParticipants(workers);
             FutureTask<RunningEngine> starting = new FutureTask<>(
                     () -> engine.start(settings,
                             tracing.around(new DtmCallbacks(
-                                    RepeatedXaCalls.around(workers, settings.dtmCalls().xaRepeatMillis())))));
+                                    RepeatedXaCalls.around(resources, settings.dtmCalls().xaRepeatMillis())))));
             Thread.ofPlatform().name("holdfast-start").start(starting);
             try (HttpServer server = open(settings, metrics, guard, workers, tracing, live, starting);
                     RunningEngine running = await(starting);
@@ -246,25 +275,21 @@ public final class ServerCommand implements Callable<Integer> {
                     reloader.refresh();
                     readAgain(settings, server);
                 });
-                PrintWriter out = commandLine().getOut();
-                out.println("holdfast " + Version.CURRENT + " listening on " + server.url() + " data="
-                        + settings.data().toAbsolutePath().normalize());
-                if (settings.console().isEnabled()) {
-                    out.println("console: " + server.consoleUrl());
-                }
-                out.flush();
-                watch.start();
-                branches.start(() -> running.figures().thenApply(figures -> figures.calls().branchBacklog()));
-                discovery.register(server::hasLeader);
+                try (SeataServer seata = openSeata(settings, server, running, resources, tracing, metrics)) {
+                    announce(settings, server);
+                    watch.start();
+                    branches.start(() -> running.figures().thenApply(figures -> figures.calls().branchBacklog()));
+                    discovery.register(server::hasLeader);
 
-                if (scaling != null) {
-                    scaling.start();
+                    if (scaling != null) {
+                        scaling.start();
+                    }
+                    var unused = missingSettings.refusal().thenRun(stop::tell);
+                    int exitCode = untilTold(stop, server, running, discovery, seata);
+                    return missingSettings.refusal().isDone()
+                            ? complain(USAGE, missingSettings.refusal().join())
+                            : exitCode;
                 }
-                var unused = missingSettings.refusal().thenRun(stop::tell);
-                int exitCode = untilTold(stop, server, running, discovery);
-                return missingSettings.refusal().isDone()
-                        ? complain(USAGE, missingSettings.refusal().join())
-                        : exitCode;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -275,6 +300,29 @@ public final class ServerCommand implements Callable<Integer> {
             LOG.atError().setCause(e).log("the server failed");
             return complain(FAILED, e.getMessage() == null ? e.toString() : e.getMessage());
         }
+    }
+
+    private static @Nullable SeataServer openSeata(ServerConfig settings, HttpServer server, RunningEngine running,
+            SeataParticipants resources, Tracing tracing, ServerMetrics metrics) {
+        SeataConfig seata = settings.seata();
+        return seata == null
+                ? null
+                : new SeataServer(settings, seata, new SeataServer.Host(running.coordinator(),
+                        caller -> tracing.forRequest(server.coordinatorOf(caller), TraceContext.NONE),
+                        running.cluster(), resources, server.seataRelay(), metrics.registry()));
+    }
+
+    private void announce(ServerConfig settings, HttpServer server) {
+        PrintWriter out = commandLine().getOut();
+        out.println("holdfast " + Version.CURRENT + " listening on " + server.url() + " data="
+                + settings.data().toAbsolutePath().normalize());
+        if (settings.console().isEnabled()) {
+            out.println("console: " + server.consoleUrl());
+        }
+        if (settings.seata() != null) {
+            out.println("seata: " + settings.seata().advertised());
+        }
+        out.flush();
     }
 
     /** Reads replaced tokens and certificates. */
@@ -332,7 +380,8 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     /** Waits until the engine fails or the process is asked to stop. */
-    private int untilTold(StopSignal stop, HttpServer server, RunningEngine running, Discovery discovery)
+    private int untilTold(StopSignal stop, HttpServer server, RunningEngine running, Discovery discovery,
+            @Nullable SeataServer seata)
             throws InterruptedException {
         var unused = running.failure().whenComplete((nothing, failure) -> {
             if (failure != null) {
@@ -346,7 +395,13 @@ public final class ServerCommand implements Callable<Integer> {
             return complain(FAILED, "the engine failed: " + failure);
         }
         discovery.deregister();
+        if (seata != null) {
+            seata.deregister();
+        }
         running.handOver();
+        if (seata != null) {
+            seata.drain();
+        }
         LOG.info("stopping: new requests are rejected");
         // A request that waits for the end of a transaction needs the calls to participants, so the interfaces are drained before the
         // engine.

@@ -62,7 +62,7 @@ class HttpServerTest {
         ServerConfig config = new ServerConfig(Path.of("unused"), "127.0.0.1", 0, AllowList.LOOPBACK, null, null, false,
                 Limits.DEFAULT, SnapshotOptions.DEFAULT, 1 << 20, 0, null, null, WorkersConfig.NONE, false, null,
                 second, DtmCalls.DEFAULT, TrustedNetworks.NONE, null, ConsoleConfig.DEFAULT, DispatchOptions.DEFAULT,
-                0);
+                0, null);
         try (ServerMetrics metrics = new ServerMetrics();
                 AddressGuard guard = new AddressGuard(AllowList.parse(AllowList.LOOPBACK), NameResolver.SYSTEM);
                 HttpServer server = new HttpServer(config, metrics, guard, NO_WORKERS);

@@ -45,6 +45,13 @@ final class Recorder {
                 Exchange<Response.ToDecide> exchange = invoke(resolve.gid(), new Request.Decide(resolve.decision()));
                 yield reply -> complete(exchange, CoreReplies.toDecide(resolve.gid(), reply));
             }
+            case Command.Conclude conclude -> {
+                // A failed XA branch turns a confirm into a cancel, as a missing Try does.
+                Exchange<Response.ToDecide> exchange = invoke(conclude.gid(),
+                        new Request.Decide(conclude.decision(), true));
+                yield reply -> complete(exchange, CoreReplies.toDecide(conclude.gid(), reply));
+            }
+            case Command.OfResources other -> observed(other.gid());
             case Command.Prepare prepare -> observed(prepare.gid());
             case Command.RecordStep record -> observed(record.gid());
             case Command.Operate order when order.action() == Command.OperatorAction.SETTLE -> {

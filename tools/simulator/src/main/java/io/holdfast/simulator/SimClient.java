@@ -186,6 +186,7 @@ final class SimClient {
                 }
                 case Reply.Noted noted -> throw new Violation("a decision is not a note");
                 case Reply.Value value -> throw new Violation("a decision is no value");
+                case Reply.LockConflict conflict -> throw new Violation("a lock conflict without locks");
                 case Reply.LookAgain again -> throw new Violation("the engine looks again by itself");
                 case Reply.Alive alive -> throw new Violation("a decision is no heartbeat");
             }

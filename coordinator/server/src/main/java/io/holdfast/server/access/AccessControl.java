@@ -66,8 +66,8 @@ public final class AccessControl {
         streams.forEach(StreamGuard::scheduleCheck);
     }
 
-    @Nullable
-    Coordinator coordinatorOf(Principal principal) {
+    /** Null while the server is starting. */
+    public @Nullable Coordinator coordinatorOf(Principal principal) {
         Map<Principal, Coordinator> stacks = generation.stacks();
         Coordinator cached = stacks.get(principal);
         if (cached != null) {

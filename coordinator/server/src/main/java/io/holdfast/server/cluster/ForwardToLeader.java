@@ -341,11 +341,8 @@ public final class ForwardToLeader implements RequestFilter {
         // The gate of this node has compared the origin with its own name.
         sent.removeAndThen(HttpHeaderNames.CONNECTION).removeAndThen(HttpHeaderNames.ORIGIN)
                 .authority(to.api().getRawAuthority());
-        GroupId own = group.get();
-        if (own.isKnown()) {
-            sent.set(GroupHeaders.GROUP, own.value().toString());
-        }
-        return sent.scheme(to.api().getScheme()).set(FORWARDED_BY, node).set(GroupHeaders.NODE, to.node()).build();
+        GroupHeaders.address(sent, to.node(), group.get());
+        return sent.scheme(to.api().getScheme()).set(FORWARDED_BY, node).build();
     }
 
     private static HttpResponse noLeader(RequestHeaders request, String why) {

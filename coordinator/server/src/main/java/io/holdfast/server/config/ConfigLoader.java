@@ -2,6 +2,7 @@ package io.holdfast.server.config;
 
 import io.holdfast.config.AccessToken;
 import io.holdfast.config.ConfigException;
+import io.holdfast.config.ListenAddress;
 import io.holdfast.config.TrustedNetworks;
 import io.holdfast.core.Limits;
 import io.holdfast.discovery.DiscoveryConfig;
@@ -11,6 +12,8 @@ import io.holdfast.engine.dispatch.DispatchOptions;
 import io.holdfast.etcd.EtcdAddress;
 import io.holdfast.files.TextFile;
 import io.holdfast.protocol.dtm.CallOrder;
+import io.holdfast.seata.translation.DatabaseAliases;
+import io.holdfast.seata.translation.TranslationOptions;
 import io.holdfast.server.participant.AllowList;
 import io.holdfast.server.settings.EtcdSource;
 import io.holdfast.server.settings.FileSource;
@@ -87,7 +90,41 @@ public final class ConfigLoader {
                 workers(), flag(Setting.MUST_EXIST), discovery(), (int) number(Setting.DTM_GRPC_PORT),
                 new DtmCalls((int) number(Setting.DTM_XA_REPEAT_MILLIS),
                         flag(Setting.DTM_SEQUENTIAL_CALLS) ? CallOrder.SEQUENTIAL : CallOrder.PARALLEL),
-                trusted(), settingsSource(), console(), dispatch(), (int) number(Setting.QUEUE_DELAY_MILLIS));
+                trusted(), settingsSource(), console(), dispatch(), (int) number(Setting.QUEUE_DELAY_MILLIS), seata());
+    }
+
+    private @Nullable SeataConfig seata() {
+        int port = (int) number(Setting.SEATA_PORT);
+        if (port == 0) {
+            if (!settings.containsKey(Setting.SEATA_PORT)) {
+                haveAll(List.of(Setting.SEATA_ADVERTISE, Setting.SEATA_PORT));
+                haveAll(List.of(Setting.SEATA_REGISTRY, Setting.SEATA_PORT));
+            }
+            return null;
+        }
+        String advertised = SeataConfig.advertised(confidential(Setting.SEATA_ADVERTISE),
+                ListenAddress.resolve(Setting.LISTEN, text(Setting.LISTEN)), port);
+        String registry = confidential(Setting.SEATA_REGISTRY);
+        return new SeataConfig(port, advertised,
+                new TranslationOptions(aliases(), (int) number(Setting.SEATA_LOCK_WAIT_MILLIS),
+                        flag(Setting.SEATA_SEQUENTIAL_CALLS)),
+                texts(Setting.SEATA_PREDECESSORS).stream()
+                        .map(address -> SeataConfig.address(Setting.SEATA_PREDECESSORS, address)).toList(),
+                registry == null ? null : DiscoveryConfig.ofSeata(Setting.SEATA_REGISTRY, registry, advertised));
+    }
+
+    private DatabaseAliases aliases() {
+        try {
+            return DatabaseAliases.parse(texts(Setting.SEATA_RESOURCE_ALIASES));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(Setting.SEATA_RESOURCE_ALIASES.key() + ": " + e.getMessage(),
+                    Setting.SEATA_RESOURCE_ALIASES);
+        }
+    }
+
+    private List<String> texts(Setting setting) {
+        Given given = settings.get(setting);
+        return given == null ? List.of() : given.values();
     }
 
     private DispatchOptions dispatch() {
@@ -121,8 +158,7 @@ public final class ConfigLoader {
     }
 
     private TrustedNetworks trusted() {
-        Given given = settings.get(Setting.TRUSTED_NETWORKS);
-        return TrustedNetworks.parse(Setting.TRUSTED_NETWORKS, given == null ? List.of() : given.values(),
+        return TrustedNetworks.parse(Setting.TRUSTED_NETWORKS, texts(Setting.TRUSTED_NETWORKS),
                 flag(Setting.TRUSTED_PLAINTEXT));
     }
 

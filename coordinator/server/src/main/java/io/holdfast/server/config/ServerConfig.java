@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param console         the web console
  * @param dispatch        limits of the calls to participants
  * @param queueDelayMillis the target of overload control; 0 disables it
+ * @param seata           the port for Seata's clients; null for none
  */
 public record ServerConfig(Path data, String listen, int port, List<String> allow, @Nullable AccessToken token,
         @Nullable Tls tls, boolean insecure, Limits limits, SnapshotOptions snapshots, int maxRequestBytes,
@@ -50,7 +51,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         @Nullable Path backups, @Nullable ClusterConfig cluster, WorkersConfig workers, boolean mustExist,
         @Nullable DiscoveryConfig discovery,
         int dtmGrpcPort, DtmCalls dtmCalls, TrustedNetworks trusted, @Nullable SettingsSource settings,
-        ConsoleConfig console, DispatchOptions dispatch, int queueDelayMillis) {
+        ConsoleConfig console, DispatchOptions dispatch, int queueDelayMillis, @Nullable SeataConfig seata) {
 
     public static final int DEFAULT_PORT = 36_789;
     public static final int DEFAULT_MAX_REQUEST_BYTES = Bounds.DEFAULT_MAX_REQUEST_BYTES;
@@ -66,6 +67,9 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         if (dtmGrpcPort != 0 && dtmGrpcPort == port) {
             throw ConfigException.of(Setting.DTM_GRPC_PORT, dtmGrpcPort,
                     "a value different from port, which already serves gRPC");
+        }
+        if (seata != null && (seata.port() == port || seata.port() == dtmGrpcPort)) {
+            throw ConfigException.of(Setting.SEATA_PORT, seata.port(), "a port that the server does not use otherwise");
         }
         Setting.MAX_REQUEST_BYTES.check(maxRequestBytes);
         Setting.DRAIN_MILLIS.check(drainMillis);
@@ -93,7 +97,7 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
         this(data, listen, port, allow, token, tls, insecure, limits, snapshots, maxRequestBytes, drainMillis, backups,
                 cluster,
                 workers, false, null, 0, DtmCalls.DEFAULT, TrustedNetworks.NONE, null, ConsoleConfig.DEFAULT,
-                DispatchOptions.DEFAULT, DEFAULT_QUEUE_DELAY_MILLIS);
+                DispatchOptions.DEFAULT, DEFAULT_QUEUE_DELAY_MILLIS, null);
     }
 
     private static void requireFit(ClusterConfig cluster, String listen, int port, @Nullable Tls tls,
@@ -135,7 +139,8 @@ public record ServerConfig(Path data, String listen, int port, List<String> allo
                         other.limits, other.snapshots, other.maxRequestBytes, other.drainMillis, other.backups,
                         other.cluster, other.workers, other.mustExist, other.discovery, other.dtmGrpcPort,
                         other.dtmCalls,
-                        other.trusted, other.settings, other.console, other.dispatch, other.queueDelayMillis)
+                        other.trusted, other.settings, other.console, other.dispatch, other.queueDelayMillis,
+                        other.seata)
                         .equals(this);
     }
 

@@ -29,6 +29,27 @@ public enum Setting implements ConfigKey {
     DTM_SEQUENTIAL_CALLS("dtm.sequentialCalls", new Form.Flag(),
             "Calls TCC branches and topic subscribers of dtm's clients in dtm's order instead of in parallel. Transactions that come through"
                     + " the migration proxy always use that order."),
+    SEATA_PORT("seata.port", Form.count(0, 0, 65_535),
+            "Port for [Seata's clients](seata.md), which expect 8091. It has neither a token nor TLS, and accepts only"
+                    + " loopback and `trustedNetworks`. 0 disables it.",
+            "--seata"),
+    SEATA_ADVERTISE("seata.advertise", new Form.Text(""),
+            "`IP:PORT` at which Seata's clients reach this server. The default is the bind address, unless that is a wildcard.",
+            "--seata-advertise"),
+    SEATA_REGISTRY("seata.registry", new Form.Text(""),
+            "Nacos registry in which the server publishes `seata.advertise`, such as `nacos://HOST:PORT`."
+                    + " `HOLDFAST_SEATA_REGISTRY` also sets it.",
+            "--seata-registry"),
+    SEATA_PREDECESSORS("seata.predecessors", new Form.Texts(""),
+            "`HOST:PORT` of each Seata server that Holdfast replaces. AT branches are refused while one of them accepts connections.",
+            "--seata-predecessors"),
+    SEATA_RESOURCE_ALIASES("seata.resourceAliases", new Form.Texts(""),
+            "Databases that clients reach under several addresses, which then share row locks. Each entry has the URLs of one"
+                    + " database, separated by spaces."),
+    SEATA_LOCK_WAIT_MILLIS("seata.lockWaitMillis", Form.millis(SeataConfig.DEFAULT_LOCK_WAIT_MILLIS, 0, 5_000),
+            "Maximum time that one request waits in the queue of a row lock. By default, a client repeats it 30 times."),
+    SEATA_SEQUENTIAL_CALLS("seata.sequentialCalls", new Form.Flag(),
+            "Calls all branches of a Seata transaction one at a time, as Seata does, instead of only those of the same resource."),
     ALLOW("allow", new Form.Texts("127.0.0.0/8, ::1/128"),
             "Host names, IP addresses and CIDR blocks of the participants that the server may call. All"
                     + " other addresses are rejected.",

@@ -34,6 +34,10 @@ final class CommandText {
             case PREPARE -> command.getPrepare().getGid();
             case RESOLVE -> command.getResolve().getGid();
             case RECORD_STEP -> command.getRecordStep().getGid();
+            case ENLIST -> command.getEnlist().getGid();
+            case REPORT -> command.getReport().getGid();
+            case CONCLUDE -> command.getConclude().getGid();
+            case RECOVER -> command.getRecover().getGid();
             case ANSWERED -> command.getAnswered().getGid();
             case ATTEMPT_FAILED -> command.getAttemptFailed().getGid();
             case ERROR_NOTED -> command.getErrorNoted().getGid();
@@ -58,6 +62,17 @@ final class CommandText {
                 yield "record " + word(step.getPhase()) + " of step " + step.getId()
                         + (step.getSucceeded() ? ": succeeded" : ": failed");
             }
+            case ENLIST -> {
+                var resource = command.getEnlist().getResource();
+                yield "register " + word(resource.getType()) + " branch "
+                        + command.getEnlist().getBranch().getBranchId()
+                        + " of " + resource.getId() + ", row locks: "
+                        + resource.getLocks().getTablesList().stream().mapToInt(rows -> rows.getKeysCount()).sum();
+            }
+            case REPORT -> "report on branch " + command.getReport().getBranchId() + ": "
+                    + words(command.getReport().getOutcome(), "PHASE_ONE_");
+            case CONCLUDE -> "caller decides " + word(command.getConclude().getDecision());
+            case RECOVER -> "recover " + words(command.getRecover().getDirection(), "RECOVERY_DIRECTION_");
             case ANSWERED -> answered(command.getAnswered());
             case ATTEMPT_FAILED -> "attempt failed: branch " + command.getAttemptFailed().getBranchIndex()
                     + because(command.getAttemptFailed().getDetail());
@@ -129,6 +144,10 @@ final class CommandText {
     }
 
     /** The constant without its prefix, which generated code repeats from the type name. */
+    private static String words(Enum<?> constant, String prefix) {
+        return constant.name().replace(prefix, "").replace('_', ' ').toLowerCase(Locale.ROOT);
+    }
+
     private static String word(Enum<?> constant) {
         return constant.name().substring(constant.name().lastIndexOf('_') + 1).toLowerCase(Locale.ROOT);
     }

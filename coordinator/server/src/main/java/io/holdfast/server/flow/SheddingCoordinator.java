@@ -38,7 +38,8 @@ final class SheddingCoordinator extends ForwardingCoordinator {
 
     private static boolean endsSuccessfulTries(Command command) {
         return command instanceof Command.Prepare
-                || (command instanceof Command.Decide decide && decide.decision() == Decision.CONFIRM);
+                || (command instanceof Command.Decide decide && decide.decision() == Decision.CONFIRM)
+                || (command instanceof Command.Conclude conclude && conclude.decision() == Decision.CONFIRM);
     }
 
     private CompletableFuture<Reply> admit(Command.Begin begin) {

@@ -43,8 +43,8 @@ public final class AuditFilter implements RequestFilter {
     private static boolean isAudited(HttpMethod method, String path) {
         return switch (ServerOperations.TABLE.classify(method, path)) {
             case MIGRATION -> true;
-            // Nodes poll each other for their settings.
-            case MEMBERSHIP -> !path.endsWith("/cluster/settings");
+            // Nodes poll each other for their settings, and relay the traffic of Seata's clients.
+            case MEMBERSHIP -> !path.endsWith("/cluster/settings") && !path.startsWith("/api/v1/cluster/seata/");
             case BACKUP -> method != HttpMethod.GET;
             default -> false;
         };

@@ -1,10 +1,13 @@
 package io.holdfast.server.node;
 
 import io.holdfast.core.Command;
+import io.holdfast.core.LockSummary;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.lock.LockHolder;
+import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.AuditPage;
 import io.holdfast.engine.AuditQuery;
 import io.holdfast.engine.ChangeFeed;
@@ -100,6 +103,18 @@ final class CurrentEngine implements Coordinator {
     public CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex) {
         Coordinator now = engine;
         return now == null ? CompletableFuture.failedFuture(none()) : now.tryResult(gid, branchIndex);
+    }
+
+    @Override
+    public CompletableFuture<List<LockHolder>> lockHolders(String gid, RowLocks rows) {
+        Coordinator now = engine;
+        return now == null ? CompletableFuture.failedFuture(none()) : now.lockHolders(gid, rows);
+    }
+
+    @Override
+    public CompletableFuture<LockSummary> locks(int most) {
+        Coordinator now = engine;
+        return now == null ? CompletableFuture.failedFuture(none()) : now.locks(most);
     }
 
     @Override

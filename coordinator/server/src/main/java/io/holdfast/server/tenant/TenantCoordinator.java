@@ -5,10 +5,13 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.internal.TenantNames;
 import io.holdfast.core.Command;
+import io.holdfast.core.LockSummary;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.lock.LockHolder;
+import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.AuditPage;
 import io.holdfast.engine.AuditQuery;
 import io.holdfast.engine.ChangeFeed;
@@ -181,6 +184,17 @@ final class TenantCoordinator implements Coordinator {
     private <T> CompletableFuture<T> foreignScope() {
         return CompletableFuture.failedFuture(
                 new ApiProblem(ErrorCode.FORBIDDEN, "this token is limited to the tenant " + tenant, null, null));
+    }
+
+    @Override
+    public CompletableFuture<List<LockHolder>> lockHolders(String gid, RowLocks rows) {
+        // Transactions with row locks belong to no tenant.
+        return completedFuture(List.of());
+    }
+
+    @Override
+    public CompletableFuture<LockSummary> locks(int most) {
+        return completedFuture(new LockSummary(List.of(), 0, 0, 0));
     }
 
     @Override

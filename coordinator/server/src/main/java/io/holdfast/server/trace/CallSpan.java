@@ -40,7 +40,7 @@ public final class CallSpan {
             headers.removeIf(header -> header.name().equalsIgnoreCase(Tracestate.HEADER));
         }
         return new Call(call.gid(), call.mode(), call.branchId(), call.operation(), call.url(), call.body(), headers,
-                call.timeoutMillis(), Spans.traceparent(span), call.wire(), call.epoch());
+                call.timeoutMillis(), Spans.traceparent(span), call.wire(), call.epoch(), call.mayBeRepetition());
     }
 
     /** Ends the span. A rejection is an error only for operations that must not be rejected. */

@@ -58,7 +58,8 @@ public final class PhaseLog {
                 log("begin", result);
             } else if (command instanceof Command.Prepare) {
                 log("prepare", result);
-            } else if (command instanceof Command.Decide || command instanceof Command.Resolve) {
+            } else if (command instanceof Command.Decide || command instanceof Command.Resolve
+                    || command instanceof Command.Conclude) {
                 log("decide", result);
             }
             return result;

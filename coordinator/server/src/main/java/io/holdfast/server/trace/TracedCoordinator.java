@@ -38,6 +38,7 @@ final class TracedCoordinator extends ForwardingCoordinator {
             case Command.Begin begin when begin.imported() == null -> begin(begin);
             case Command.Decide decide -> traced(decide, "decide", decide.decision());
             case Command.Resolve resolve -> traced(resolve, "decide", resolve.decision());
+            case Command.Conclude conclude -> traced(conclude, "decide", conclude.decision());
             case Command.Prepare prepare -> traced(prepare, "prepare", null);
             default -> next.submit(command);
         };

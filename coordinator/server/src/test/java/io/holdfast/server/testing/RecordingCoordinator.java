@@ -3,10 +3,13 @@ package io.holdfast.server.testing;
 import io.holdfast.core.Command;
 import io.holdfast.core.Core;
 import io.holdfast.core.Entry;
+import io.holdfast.core.LockSummary;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.StoredValue;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.lock.LockHolder;
+import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.AuditPage;
 import io.holdfast.engine.AuditQuery;
 import io.holdfast.engine.ChangeFeed;
@@ -201,6 +204,16 @@ public final class RecordingCoordinator implements Coordinator {
     @Override
     public CompletableFuture<@Nullable Payload> tryResult(String gid, int branchIndex) {
         return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<List<LockHolder>> lockHolders(String gid, RowLocks rows) {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    @Override
+    public CompletableFuture<LockSummary> locks(int most) {
+        return CompletableFuture.completedFuture(new LockSummary(List.of(), 0, 0, 0));
     }
 
     @Override

@@ -28,6 +28,7 @@ public final class CoreReplies {
             case Reply.Done done -> done(done);
             case Reply.Refused refused -> refused(gid, refused);
             case Reply.LookAgain again -> throw foreign(reply);
+            case Reply.LockConflict conflict -> throw foreign(reply);
             case Reply.Alive alive -> throw foreign(reply);
             case Reply.Noted noted -> throw foreign(reply);
             case Reply.Value value -> throw foreign(reply);
@@ -47,6 +48,7 @@ public final class CoreReplies {
                 new Response.Conflict(states(gid, refused.transaction()));
             case Reply.Refused refused -> refused(gid, refused);
             case Reply.LookAgain again -> throw foreign(reply);
+            case Reply.LockConflict conflict -> throw foreign(reply);
             case Reply.Alive alive -> throw foreign(reply);
             case Reply.Noted noted -> throw foreign(reply);
             case Reply.Value value -> throw foreign(reply);
@@ -64,6 +66,7 @@ public final class CoreReplies {
             case Reply.Refused refused when refused.code() == ErrorCode.NOT_FOUND -> new Response.NotFound();
             case Reply.Refused refused -> refused(gid, refused);
             case Reply.LookAgain again -> throw foreign(reply);
+            case Reply.LockConflict conflict -> throw foreign(reply);
             case Reply.Alive alive -> throw foreign(reply);
             case Reply.Noted noted -> throw foreign(reply);
             case Reply.Value value -> throw foreign(reply);

@@ -1,0 +1,71 @@
+package io.holdfast.discovery;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps this process in a Nacos cluster, but only while no other program is registered there: clients would spread their transactions over
+ * two coordinators. Thread-safe.
+ */
+public final class ExclusiveRegistration implements AutoCloseable {
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    private final NacosRegistry nacos;
+    private volatile String otherInstance = "";
+    private @Nullable Registration registration;
+
+    /** Does not wait for the registry. */
+    public ExclusiveRegistration(DiscoveryConfig config) {
+        nacos = new NacosRegistry(config);
+    }
+
+    /** Registers while {@code ready} is true. Returns at once. */
+    public synchronized void start(BooleanSupplier ready) {
+        registration = new Registration(new Registration.Entry() {
+            @Override
+            public void register() throws IOException {
+                registerIfAlone();
+            }
+
+            @Override
+            public void deregister() throws IOException {
+                nacos.deregister();
+            }
+        }, ready, INTERVAL);
+        registration.start();
+    }
+
+    private void registerIfAlone() throws IOException {
+        List<ServiceEndpoint> others = nacos.foreignInstancesOfCluster();
+        boolean wasAlone = otherInstance.isEmpty();
+        otherInstance = others.isEmpty() ? "" : others.getFirst().authority();
+        if (others.isEmpty()) {
+            nacos.register();
+            return;
+        }
+        if (wasAlone) {
+            nacos.deregister();
+        }
+        throw new IOException("another coordinator is registered in the same cluster, at " + otherInstance
+                + ": stop it, or register in another cluster");
+    }
+
+    /** The address of another program that was in the cluster at the last check; empty for none. */
+    public String otherInstance() {
+        return otherInstance;
+    }
+
+    /** Leaves the registry, and waits briefly for clients to notice. */
+    @Override
+    public synchronized void close() {
+        if (registration != null) {
+            registration.leave();
+            registration = null;
+        }
+        nacos.close();
+    }
+}

@@ -1,0 +1,21 @@
+package io.holdfast.seata.codec;
+
+/** The status of a branch, in the order of the codes. */
+public enum BranchStatus {
+    UNKNOWN,
+    REGISTERED,
+    PHASE_ONE_DONE,
+    PHASE_ONE_FAILED,
+    PHASE_ONE_TIMEOUT,
+    COMMITTED,
+    COMMIT_FAILED_RETRYABLE,
+    COMMIT_FAILED_UNRETRYABLE,
+    ROLLBACKED,
+    ROLLBACK_FAILED_RETRYABLE,
+    ROLLBACK_FAILED_UNRETRYABLE,
+    COMMIT_FAILED_XAER_NOTA,
+    ROLLBACK_FAILED_XAER_NOTA,
+    PHASE_ONE_READ_ONLY,
+    STOP_RETRY,
+    PHASE_ONE_PREPARE_FAILED
+}

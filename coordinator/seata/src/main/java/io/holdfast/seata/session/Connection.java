@@ -1,0 +1,208 @@
+package io.holdfast.seata.session;
+
+import io.holdfast.seata.codec.BranchType;
+import io.holdfast.seata.codec.Frame;
+import io.holdfast.seata.codec.Message;
+import io.holdfast.seata.codec.MessageReader;
+import io.holdfast.seata.codec.Messages;
+import io.holdfast.seata.codec.ProtocolException;
+import io.holdfast.seata.codec.Request;
+import io.holdfast.seata.codec.ResourceIds;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.timeout.ReadTimeoutException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One client connection. Its event loop handles the input; any thread may write and read its identity. */
+public final class Connection extends SimpleChannelInboundHandler<Frame> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    /** Each one has a blocked thread in the client. Beyond it, reading pauses. */
+    private static final int MAX_IN_FLIGHT = 4_096;
+    private static final int MAX_RESOURCES = 10_000;
+    private static final int MAX_RESOURCE_ID_CHARS = 4_096;
+
+    private final Channel channel;
+    private final Connections connections;
+    private final RequestHandler handler;
+    private final Rejections rejections;
+    /** The ids as the client has sent them, by their form without credentials. */
+    private final Map<String, String> resources = new ConcurrentHashMap<>();
+    private volatile Client client;
+    private int inFlight;
+    private boolean closesWhenIdle;
+
+    Connection(SocketChannel channel, Connections connections, RequestHandler handler, Rejections rejections) {
+        this.channel = channel;
+        this.connections = connections;
+        this.handler = handler;
+        this.rejections = rejections;
+        this.client = Client.unregistered(channel.remoteAddress());
+    }
+
+    Client client() {
+        return client;
+    }
+
+    /** A registration separates ids by commas, which an id can contain too. */
+    boolean hasResource(String storedId) {
+        return resources.containsKey(storedId) || storedId.indexOf(',') >= 0
+                && !ResourceIds.hasHiddenCredentials(storedId)
+                && resources.keySet().containsAll(List.of(storedId.split(",", -1)));
+    }
+
+    Set<String> resourceIds() {
+        return resources.keySet();
+    }
+
+    String fullResourceId(String storedId) {
+        return resources.getOrDefault(storedId, storedId);
+    }
+
+    boolean isOpen() {
+        return channel.isActive();
+    }
+
+    void write(Frame frame) {
+        var unused = channel.writeAndFlush(frame.encode(channel.alloc()), channel.voidPromise());
+    }
+
+    /** A client waits out its whole timeout for a request that a close interrupts. */
+    void closeWhenIdle() {
+        channel.eventLoop().execute(() -> {
+            closesWhenIdle = true;
+            updateFlow();
+        });
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        connections.add(this);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        connections.remove(this);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        updateFlow();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        Throwable cause = failure instanceof DecoderException && failure.getCause() != null
+                ? failure.getCause()
+                : failure;
+        if (cause instanceof ProtocolException) {
+            rejections.closed(client.host(), String.valueOf(cause.getMessage()));
+        } else if (!(cause instanceof IOException || cause instanceof ReadTimeoutException)) {
+            LOG.atError().setCause(cause).log("a Seata connection failed");
+        }
+        var unused = context.close();
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, Frame frame) {
+        if (frame.kind() == Frame.Kind.PING) {
+            write(new Frame(Frame.Kind.PONG, frame.id(), frame.body()));
+        } else if (frame.kind() == Frame.Kind.RESPONSE && frame.body().length == 0) {
+            connections.calls().failed(this, frame.id());
+        } else if (frame.kind() != Frame.Kind.PONG) {
+            receive(frame);
+        }
+    }
+
+    private void receive(Frame frame) {
+        switch (MessageReader.read(frame.body())) {
+            case Message.Registration registration -> register(frame, registration);
+            case Message.Single single -> respond(frame.id(), handle(single, true));
+            case Message.Merged merged -> receive(frame.id(), merged);
+            case Message.BranchResponse response -> {
+                if (!connections.calls().complete(response, this)) {
+                    handler.unmatched(client, frame.body());
+                }
+            }
+            case Message.Unknown unknown ->
+                rejections.logOnce(client.host(), "ignored a Seata message of the unknown type " + unknown.typeCode());
+        }
+    }
+
+    /** Only the Java client awaits the response to its first message, and only the Go client reports version 1.1. */
+    private void register(Frame frame, Message.Registration registration) {
+        boolean isJava = client.isJava() || frame.kind() == Frame.Kind.REQUEST && client.version() == 0
+                && !registration.version().startsWith("1.1.");
+        client = client.registered(registration, isJava);
+        registration.resourceIds().forEach(this::addResource);
+        write(new Frame(Frame.Kind.RESPONSE, frame.id(), Messages.registered(registration.type())));
+    }
+
+    private void addResource(String id) {
+        if (id.length() > MAX_RESOURCE_ID_CHARS || resources.size() > MAX_RESOURCES) {
+            throw new ProtocolException("a connection may have " + MAX_RESOURCES + " resources, with ids of "
+                    + MAX_RESOURCE_ID_CHARS + " characters");
+        }
+        String stored = ResourceIds.withoutCredentials(id);
+        if (resources.put(stored, id) == null) {
+            handler.resourceAdded(client, stored);
+        }
+    }
+
+    private void receive(int frameId, Message.Merged merged) {
+        List<Message.Single> requests = merged.requests();
+        if (client.version() >= Client.VERSION_2_3 && !merged.ids().isEmpty()) {
+            for (int i = 0; i < requests.size(); i++) {
+                respond(merged.ids().get(i), handle(requests.get(i), true));
+            }
+            return;
+        }
+        List<CompletableFuture<byte[]>> responses = requests.stream()
+                .map(request -> handle(request, requests.size() == 1)).toList();
+        respond(frameId, CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new)).thenApply(all -> {
+            List<byte[]> bodies = responses.stream().map(CompletableFuture::join).toList();
+            return bodies.stream().anyMatch(body -> body.length == 0)
+                    ? RequestHandler.NO_RESPONSE
+                    : Messages.merged(bodies);
+        }));
+    }
+
+    private CompletableFuture<byte[]> handle(Message.Single single, boolean mayWait) {
+        // The branches of a state machine name its states, which are no resources.
+        if (single.request() instanceof Request.OfResource request && request.branchType() != BranchType.SAGA) {
+            addResource(request.resourceId());
+        }
+        return handler.handle(client, single, mayWait);
+    }
+
+    private void respond(int id, CompletableFuture<byte[]> response) {
+        inFlight++;
+        updateFlow();
+        var unused = response.thenAcceptAsync(body -> {
+            if (body.length > 0) {
+                write(new Frame(Frame.Kind.RESPONSE, id, body));
+            }
+            inFlight--;
+            updateFlow();
+        }, channel.eventLoop());
+    }
+
+    private void updateFlow() {
+        channel.config().setAutoRead(inFlight < MAX_IN_FLIGHT && channel.isWritable());
+        if (closesWhenIdle && inFlight == 0) {
+            var unused = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+}

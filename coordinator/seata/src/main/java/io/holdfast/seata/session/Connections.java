@@ -1,0 +1,105 @@
+package io.holdfast.seata.session;
+
+import io.holdfast.core.ResourceClient;
+import io.holdfast.seata.codec.Frame;
+import io.holdfast.seata.codec.Messages;
+import io.holdfast.seata.codec.ResourceIds;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/** The open connections of this node, and the choice of the one that receives a call. Thread-safe. */
+public final class Connections {
+
+    private record Address(String host, int port) {}
+
+    private final Map<Address, Connection> open = new ConcurrentHashMap<>();
+    private final PendingCalls calls = new PendingCalls();
+
+    void add(Connection connection) {
+        open.put(addressOf(connection), connection);
+    }
+
+    void remove(Connection connection) {
+        open.remove(addressOf(connection), connection);
+        calls.closed(connection);
+    }
+
+    private static Address addressOf(Connection connection) {
+        return new Address(connection.client().host(), connection.client().port());
+    }
+
+    Collection<Connection> all() {
+        return open.values();
+    }
+
+    public int count() {
+        return open.size();
+    }
+
+    public PendingCalls calls() {
+        return calls;
+    }
+
+    /** Sends the call to one connection of its audience, if there is any. */
+    public CompletableFuture<Delivery> deliver(BranchCall call) {
+        boolean isToOrigin = call.audience() == BranchCall.Audience.ORIGIN;
+        Connection receiver = isToOrigin ? origin(call) : choose(call);
+        return receiver == null
+                ? CompletableFuture.completedFuture(Delivery.without(Delivery.End.NO_RECEIVER))
+                : calls.send(receiver, call, isToOrigin);
+    }
+
+    /** Another process can have got the same port since. */
+    private @Nullable Connection origin(BranchCall call) {
+        Connection connection = open.get(new Address(call.origin().host(), call.origin().port()));
+        return connection != null && isOfApplication(connection.client(), call.origin())
+                && connection.hasResource(call.resourceId()) ? connection : null;
+    }
+
+    private @Nullable Connection choose(BranchCall call) {
+        List<Connection> candidates = open.values().stream().filter(each -> mayReceive(each, call)).toList();
+        if (candidates.isEmpty() && !ResourceIds.hasHiddenCredentials(call.resourceId())) {
+            // After a reconnect, the Go client does not register its resources again.
+            candidates = open.values().stream()
+                    .filter(each -> !each.client().isJava() && isOfApplication(each.client(), call.origin())).toList();
+        }
+        List<Connection> nearby = candidates.stream().filter(each -> each.client().host().equals(call.origin().host()))
+                .toList();
+        List<Connection> preferred = call.anyHost() || nearby.isEmpty() ? candidates : nearby;
+        return preferred.isEmpty() ? null : preferred.get(ThreadLocalRandom.current().nextInt(preferred.size()));
+    }
+
+    /** A rollback in the wrong database would find no undo log, and succeed. */
+    private static boolean mayReceive(Connection connection, BranchCall call) {
+        Client client = connection.client();
+        return connection.hasResource(call.resourceId()) && (isOfApplication(client, call.origin())
+                || call.audience() == BranchCall.Audience.DATABASE
+                        && (client.host().equals(call.origin().host()) || !ResourceIds.isLocal(call.resourceId())));
+    }
+
+    private static boolean isOfApplication(Client client, ResourceClient origin) {
+        return client.application().isEmpty() || origin.application().isEmpty()
+                ? client.host().equals(origin.host())
+                : client.application().equals(origin.application());
+    }
+
+    /** Asks one client of each database to delete its older undo logs. */
+    public void deleteUndoLogs(int retentionDays) {
+        Set<String> done = new HashSet<>();
+        for (Connection connection : open.values()) {
+            for (String id : connection.resourceIds()) {
+                if (ResourceIds.isDatabase(id) && done.add(id)) {
+                    connection.write(new Frame(Frame.Kind.ONE_WAY, 0,
+                            Messages.undoLogDelete(connection.fullResourceId(id), retentionDays)));
+                }
+            }
+        }
+    }
+}

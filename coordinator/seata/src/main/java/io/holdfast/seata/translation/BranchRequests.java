@@ -1,0 +1,217 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.State;
+import io.holdfast.core.BranchSpec;
+import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.Payload;
+import io.holdfast.core.Reply;
+import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceType;
+import io.holdfast.core.Transaction;
+import io.holdfast.core.lock.RowLocks;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.operations.Bounds;
+import io.holdfast.seata.codec.ExceptionCode;
+import io.holdfast.seata.codec.MessageType;
+import io.holdfast.seata.codec.Messages;
+import io.holdfast.seata.codec.Request;
+import io.holdfast.seata.codec.ResourceIds;
+import io.holdfast.seata.session.Client;
+import io.holdfast.seata.session.Invocation;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Translates the requests of resource managers. Thread-safe. */
+final class BranchRequests {
+
+    /** The core ends a wait. This bounds it while the core has no leader. */
+    private static final long WAIT_MARGIN_MILLIS = 5_000;
+    private static final byte[] OPEN_TRANSACTION = "\"autoCommit\":false".getBytes(StandardCharsets.UTF_8);
+
+    private final TranslationOptions options;
+    private final Supplier<String> otherCoordinator;
+    private final Map<Reply.LockConflict.Cause, Counter> conflicts = new EnumMap<>(Reply.LockConflict.Cause.class);
+    private final Counter waits;
+
+    /** @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none */
+    BranchRequests(TranslationOptions options, Supplier<String> otherCoordinator, MeterRegistry registry) {
+        this.options = options;
+        this.otherCoordinator = otherCoordinator;
+        for (Reply.LockConflict.Cause cause : Reply.LockConflict.Cause.values()) {
+            conflicts.put(cause, Counter.builder("holdfast.seata.lock.conflicts")
+                    .description("AT branches refused because of a row lock")
+                    .tag("cause", cause.name().toLowerCase(Locale.ROOT)).register(registry));
+        }
+        waits = Counter.builder("holdfast.seata.lock.waits").description("AT branches that waited for a row lock")
+                .register(registry);
+    }
+
+    CompletableFuture<byte[]> register(Coordinator coordinator, Invocation invocation, Request.OfResource request) {
+        ResourceType type = switch (request.branchType()) {
+            case AT -> ResourceType.AT;
+            case TCC -> ResourceType.TCC;
+            case XA -> ResourceType.XA;
+            case SAGA_ANNOTATION -> ResourceType.SAGA;
+            case SAGA -> null;
+        };
+        if (type == null) {
+            return registerState(coordinator, invocation, request.xid());
+        }
+        boolean isAt = type == ResourceType.AT;
+        String id = ResourceIds.withoutCredentials(request.resourceId());
+        Resource resource = new Resource(type, id, invocation.origin(), isAt ? locks(request) : RowLocks.NONE, false);
+        String address = Addresses.of(type, invocation.client().application(), id);
+        BranchSpec branch = new BranchSpec(Long.toString(invocation.newId()), type == ResourceType.SAGA ? "" : address,
+                address, isAt ? Payload.EMPTY : payload(request.data()));
+        int waitMillis = invocation.mayWait() ? options.lockWaitMillis() : 0;
+        return Failures.submit(coordinator, new Command.Enlist(request.xid(), branch, resource, waitMillis))
+                .thenCompose(reply -> reply instanceof Reply.Done done
+                        ? afterWait(coordinator, invocation, done.transaction())
+                        : CompletableFuture.completedFuture(refusal(invocation, request, reply)));
+    }
+
+    private static Payload payload(byte[] data) {
+        return Bounds.payload("applicationData", data, Bounds.MAX_PAYLOAD_BYTES);
+    }
+
+    /** @throws IllegalArgumentException if the rows cannot be locked safely */
+    private RowLocks locks(Request.OfResource request) {
+        String other = otherCoordinator.get();
+        if (!other.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "AT is suspended, because its locks are not shared with the coordinator at " + other);
+        }
+        return options.aliases().locks(ResourceIds.withoutCredentials(request.resourceId()),
+                LockKeys.parse(request.lockKey()));
+    }
+
+    /** A state machine needs only an id for its own log. Another transaction would never compensate the state. */
+    private static CompletableFuture<byte[]> registerState(Coordinator coordinator, Invocation invocation, String xid) {
+        return coordinator.find(xid)
+                .thenApply(view -> view != null
+                        && view.transaction().terms().kindTerms() instanceof KindTerms.StateMachine
+                                ? Messages.branchRegistered(invocation.newId())
+                                : Failures.of(invocation, "no state machine has begun this transaction. Start the"
+                                        + " state machine outside other global transactions"));
+    }
+
+    private CompletableFuture<byte[]> afterWait(Coordinator coordinator, Invocation invocation, Transaction accepted) {
+        String branchId = Long.toString(invocation.newId());
+        if (accepted.lockRequest(branchId) != null) {
+            waits.increment();
+        }
+        return Awaiting.until(coordinator, accepted, now -> now.lockRequest(branchId) == null,
+                options.lockWaitMillis() + WAIT_MARGIN_MILLIS).thenApply(now -> {
+                    if (now.state() != State.TRYING) {
+                        return notActive(now);
+                    }
+                    if (now.branch(branchId) != null) {
+                        return Messages.branchRegistered(invocation.newId());
+                    }
+                    count(Reply.LockConflict.Cause.BUSY);
+                    return Messages.failure(MessageType.BRANCH_REGISTER, ExceptionCode.LOCK_CONFLICT,
+                            "the wait for a row lock has ended");
+                });
+    }
+
+    private void count(Reply.LockConflict.Cause cause) {
+        Objects.requireNonNull(conflicts.get(cause)).increment();
+    }
+
+    private byte[] refusal(Invocation invocation, Request.OfResource request, Reply reply) {
+        if (reply instanceof Reply.LockConflict conflict) {
+            count(conflict.cause());
+            return Messages.failure(request.type(), conflictCode(invocation.client(), request, conflict),
+                    "a row is locked by " + conflict.blocker() + switch (conflict.cause()) {
+                        case BUSY -> "";
+                        case ROLLBACK -> ", which is rolling back";
+                        case DEADLOCK -> ", which waits for this transaction";
+                    });
+        }
+        Reply.Refused refused = (Reply.Refused) reply;
+        Transaction transaction = GlobalRequests.ownTransaction(reply);
+        if (refused.code() == ErrorCode.NOT_FOUND || refused.code() == ErrorCode.MODE_CONFLICT) {
+            return unknownTransaction(request.type());
+        }
+        if (refused.code() == ErrorCode.WRONG_STATE && transaction != null) {
+            return notActive(transaction);
+        }
+        return Messages.failure(request.type(),
+                refused.code() == ErrorCode.TOO_LARGE ? ExceptionCode.TOO_LARGE : ExceptionCode.REGISTER_FAILED,
+                refused.message());
+    }
+
+    /** A client whose own transaction is open keeps its database locks while it retries. Clients before 1.5 do not say so. */
+    private static ExceptionCode conflictCode(Client client, Request.OfResource request, Reply.LockConflict conflict) {
+        if (conflict.cause() == Reply.LockConflict.Cause.BUSY || !client.isJava() || ByteBufUtil
+                .indexOf(Unpooled.wrappedBuffer(OPEN_TRANSACTION), Unpooled.wrappedBuffer(request.data())) < 0) {
+            return ExceptionCode.LOCK_CONFLICT;
+        }
+        return client.version() >= Client.VERSION_2_0
+                ? ExceptionCode.LOCK_CONFLICT_FAIL_FAST_2
+                : ExceptionCode.LOCK_CONFLICT_FAIL_FAST_1;
+    }
+
+    private static byte[] notActive(Transaction transaction) {
+        return Messages.failure(MessageType.BRANCH_REGISTER, ExceptionCode.NOT_ACTIVE,
+                "the transaction is no longer active: " + Statuses.of(transaction));
+    }
+
+    private static byte[] unknownTransaction(MessageType type) {
+        return Messages.failure(type, ExceptionCode.UNKNOWN_TRANSACTION,
+                "this coordinator does not know the transaction");
+    }
+
+    static CompletableFuture<byte[]> report(Coordinator coordinator, Request.BranchReport report) {
+        Command.PhaseOne outcome = switch (report.status()) {
+            case PHASE_ONE_FAILED, PHASE_ONE_TIMEOUT, PHASE_ONE_PREPARE_FAILED -> Command.PhaseOne.FAILED;
+            case PHASE_ONE_READ_ONLY -> Command.PhaseOne.READ_ONLY;
+            default -> Command.PhaseOne.UNCHANGED;
+        };
+        Command command = new Command.Report(report.xid(), Long.toString(report.branchId()), outcome,
+                payload(report.data()));
+        return Failures.submit(coordinator, command).thenApply(reply -> {
+            Transaction transaction = GlobalRequests.ownTransaction(reply);
+            // The states of a state machine are not stored as branches.
+            if (!(reply instanceof Reply.Refused refused)
+                    || transaction != null && transaction.terms().kindTerms() instanceof KindTerms.StateMachine) {
+                return Messages.branchReported();
+            }
+            if (refused.code() == ErrorCode.NOT_FOUND || refused.code() == ErrorCode.MODE_CONFLICT) {
+                return unknownTransaction(report.type());
+            }
+            return Messages.failure(report.type(),
+                    refused.code() == ErrorCode.INVALID ? ExceptionCode.UNKNOWN_BRANCH : ExceptionCode.REPORT_FAILED,
+                    refused.message());
+        });
+    }
+
+    /** The client holds the database lock of the rows, so what it has read is valid once their holder has committed. */
+    CompletableFuture<byte[]> queryLocks(Coordinator coordinator, Invocation invocation, Request.OfResource request) {
+        RowLocks rows = locks(request);
+        return coordinator.lockHolders(request.xid(), rows).thenCompose(holders -> {
+            if (holders.isEmpty() || !invocation.mayWait()) {
+                return CompletableFuture.completedFuture(holders);
+            }
+            return decisionOf(coordinator, holders.getFirst().gid())
+                    .thenCompose(decided -> coordinator.lockHolders(request.xid(), rows));
+        }).thenApply(holders -> Messages.lockable(holders.isEmpty()));
+    }
+
+    private CompletableFuture<?> decisionOf(Coordinator coordinator, String gid) {
+        return coordinator.peek(gid).thenCompose(holder -> holder == null
+                ? CompletableFuture.<Transaction>completedFuture(null)
+                : Awaiting.until(coordinator, holder, now -> now.state() != State.TRYING, options.lockWaitMillis()));
+    }
+}

@@ -1,0 +1,183 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.Mode;
+import io.holdfast.api.State;
+import io.holdfast.api.TransactionKind;
+import io.holdfast.core.Attributes;
+import io.holdfast.core.Branch;
+import io.holdfast.core.CallPolicy;
+import io.holdfast.core.Callback;
+import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.RecoveryDirection;
+import io.holdfast.core.Reply;
+import io.holdfast.core.ResourceType;
+import io.holdfast.core.SagaOrder;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.seata.codec.GlobalStatus;
+import io.holdfast.seata.codec.MessageType;
+import io.holdfast.seata.codec.Messages;
+import io.holdfast.seata.codec.Request;
+import io.holdfast.seata.session.Client;
+import io.holdfast.seata.session.Invocation;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Translates the requests of transaction managers. Thread-safe. */
+final class GlobalRequests {
+
+    /** The value of {@link Attributes#wire}. */
+    private static final String PROTOCOL = "seata";
+    private static final String STATE_MACHINE_PREFIX = "$Saga_";
+    private static final int DEFAULT_TIMEOUT_MILLIS = 60_000;
+    /** Applications read their own writes after a commit. */
+    private static final long PHASE_TWO_WAIT_MILLIS = 10_000;
+    /** The Go client truncates its start time to seconds. */
+    private static final long GO_CLOCK_MILLIS = 1_000;
+    private static final int MAX_LABEL_CHARS = 256;
+    private static final CallPolicy POLICY = new CallPolicy(15_000, 500, 30_000, 1_000, 0);
+
+    private final boolean isSequential;
+    private final InstantSource clock;
+
+    GlobalRequests(boolean isSequential, InstantSource clock) {
+        this.isSequential = isSequential;
+        this.clock = clock;
+    }
+
+    CompletableFuture<byte[]> begin(Coordinator coordinator, Invocation invocation, Request.Begin request) {
+        Client client = invocation.client();
+        long timeoutMillis = request.timeoutMillis() > 0 ? request.timeoutMillis() : DEFAULT_TIMEOUT_MILLIS;
+        boolean isMachine = request.name().startsWith(STATE_MACHINE_PREFIX);
+        Attributes attributes = Attributes.NONE.over(PROTOCOL).withLabel("application", label(client.application()))
+                .withLabel("name", label(request.name()));
+        Command begin = new Command.Begin(invocation.newXid(), Mode.TCC, isMachine ? 0 : timeoutMillis, POLICY,
+                SagaOrder.SEQUENTIAL, attributes, List.of())
+                .as(isMachine ? stateMachine(client, timeoutMillis) : new KindTerms.Managed(isSequential));
+        return Failures.submit(coordinator, begin).thenApply(reply -> switch (reply.ofTransaction()) {
+            case Reply.Done done -> done.transaction().state() == State.TRYING
+                    && done.transaction().branches().isEmpty()
+                            ? Messages.begun(invocation.newXid())
+                            : Failures.of(invocation, "the transaction has already ended");
+            case Reply.Refused refused -> Failures.of(invocation, refused.message());
+        });
+    }
+
+    private static KindTerms stateMachine(Client client, long timeoutMillis) {
+        String resourceId = client.application() + "#" + client.group();
+        return new KindTerms.StateMachine(
+                new Callback(Addresses.of(ResourceType.SAGA, client.application(), resourceId), timeoutMillis,
+                        resourceId),
+                RecoveryDirection.AFTER_TIMEOUT);
+    }
+
+    private static String label(String text) {
+        StringBuilder label = new StringBuilder();
+        text.codePoints().limit(MAX_LABEL_CHARS)
+                .forEach(c -> label.appendCodePoint(Character.isISOControl(c) ? ' ' : c));
+        return label.toString();
+    }
+
+    /** An unknown xid fails too: another coordinator may have begun it, and will roll it back. */
+    CompletableFuture<byte[]> commit(Coordinator coordinator, Invocation invocation, String xid) {
+        return Failures.submit(coordinator, new Command.Conclude(xid, Decision.CONFIRM)).thenCompose(reply -> {
+            Transaction transaction = ownTransaction(reply);
+            if (transaction == null || !Statuses.isCommitted(transaction)) {
+                return CompletableFuture.completedFuture(Failures.unreadable(invocation));
+            }
+            return phaseTwoOfCommit(coordinator, transaction)
+                    .thenApply(status -> status == GlobalStatus.COMMIT_FAILED
+                            ? Failures.unreadable(invocation)
+                            : Messages.status(MessageType.COMMIT, status));
+        });
+    }
+
+    /** Phase 2 of an AT branch only deletes its undo log. */
+    private static CompletableFuture<GlobalStatus> phaseTwoOfCommit(Coordinator coordinator, Transaction decided) {
+        if (hasCommittedAllData(decided)) {
+            return CompletableFuture.completedFuture(GlobalStatus.COMMITTED);
+        }
+        if (decided.branches().stream().allMatch(branch -> typeOf(branch) == ResourceType.TCC)) {
+            // It does not wait for the log entry with the last response.
+            return coordinator.whenDelivered(decided).orTimeout(PHASE_TWO_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                    .handle((done, failure) -> done == null ? GlobalStatus.COMMIT_RETRYING : GlobalStatus.COMMITTED);
+        }
+        return Awaiting.until(coordinator, decided, now -> hasCommittedAllData(now) || now.isBlocked(),
+                PHASE_TWO_WAIT_MILLIS)
+                .thenApply(now -> now.isBlocked()
+                        ? GlobalStatus.COMMIT_FAILED
+                        : hasCommittedAllData(now) ? GlobalStatus.COMMITTED : GlobalStatus.COMMIT_RETRYING);
+    }
+
+    private static boolean hasCommittedAllData(Transaction transaction) {
+        return transaction.state().isFinished() || transaction.branches().stream()
+                .allMatch(branch -> typeOf(branch) == ResourceType.AT || branch.forward() == Branch.Progress.DONE);
+    }
+
+    private static ResourceType typeOf(Branch branch) {
+        return Objects.requireNonNull(branch.resource()).type();
+    }
+
+    CompletableFuture<byte[]> rollback(Coordinator coordinator, Invocation invocation, String xid) {
+        return Failures.submit(coordinator, new Command.Conclude(xid, Decision.CANCEL)).thenCompose(reply -> {
+            Transaction transaction = ownTransaction(reply);
+            if (transaction == null) {
+                return CompletableFuture.completedFuture(Messages.status(MessageType.ROLLBACK, GlobalStatus.FINISHED));
+            }
+            if (transaction.state().isUndecided() || Statuses.isCommitted(transaction)
+                    || replacesCommit(invocation.client(), transaction)) {
+                return CompletableFuture.completedFuture(Failures.unreadable(invocation));
+            }
+            return Awaiting.until(coordinator, transaction, now -> now.state().isFinished() || now.isBlocked(),
+                    PHASE_TWO_WAIT_MILLIS).thenApply(now -> Messages.status(MessageType.ROLLBACK, Statuses.of(now)));
+        });
+    }
+
+    /** After its own timeout, the Go client sends a rollback instead of the commit, and reports success if it gets any response. */
+    private boolean replacesCommit(Client client, Transaction transaction) {
+        long ageMillis = clock.millis() - transaction.terms().createdWallMillis();
+        return !client.isJava() && ageMillis + GO_CLOCK_MILLIS >= transaction.terms().deadlineMillis();
+    }
+
+    static CompletableFuture<byte[]> status(Coordinator coordinator, MessageType type, String xid) {
+        return coordinator.find(xid).thenApply(view -> statusOf(type,
+                view != null && view.transaction().hasResources() ? view.transaction() : null));
+    }
+
+    /** Only the owner of a state machine reports. The core refuses these commands for other transactions. */
+    static CompletableFuture<byte[]> report(Coordinator coordinator, Request.Report report) {
+        String xid = report.xid();
+        Command command = switch (report.status()) {
+            case COMMITTED -> Command.Resolve.confirm(xid, TransactionKind.SAGA, Command.CallChanges.NONE, 0);
+            case ROLLBACKED -> Command.Resolve.cancel(xid, TransactionKind.SAGA, "its state machine was compensated");
+            case FINISHED -> Command.Resolve.cancel(xid, TransactionKind.SAGA, "its state machine has failed");
+            case COMMIT_RETRYING -> new Command.Recover(xid, RecoveryDirection.FORWARD);
+            case UNKNOWN, ROLLBACK_RETRYING, TIMEOUT_ROLLBACK_RETRYING ->
+                new Command.Recover(xid, RecoveryDirection.BACKWARD);
+            default -> null;
+        };
+        return command == null
+                ? status(coordinator, MessageType.REPORT, xid)
+                : Failures.submit(coordinator, command)
+                        .thenApply(reply -> statusOf(MessageType.REPORT, ownTransaction(reply)));
+    }
+
+    private static byte[] statusOf(MessageType type, @Nullable Transaction transaction) {
+        return Messages.status(type, transaction == null ? GlobalStatus.FINISHED : Statuses.of(transaction));
+    }
+
+    /** The port has no authentication, so the transactions of other protocols do not exist for it. */
+    static @Nullable Transaction ownTransaction(Reply reply) {
+        Transaction transaction = switch (reply.ofTransaction()) {
+            case Reply.Done done -> done.transaction();
+            case Reply.Refused refused -> refused.transaction();
+        };
+        return transaction != null && transaction.hasResources() ? transaction : null;
+    }
+}

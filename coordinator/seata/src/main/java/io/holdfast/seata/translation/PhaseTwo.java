@@ -1,0 +1,138 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.api.TransactionKind;
+import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.RecoveryDirection;
+import io.holdfast.core.Reply;
+import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceClient;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.Participants.Call;
+import io.holdfast.engine.Participants.Result;
+import io.holdfast.engine.Participants.Trouble;
+import io.holdfast.seata.codec.BranchStatus;
+import io.holdfast.seata.codec.BranchType;
+import io.holdfast.seata.session.BranchCall;
+import io.holdfast.seata.session.Delivery;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Translates the calls of the dispatcher to {@link BranchCall}s, and their responses to results. Thread-safe. */
+public final class PhaseTwo {
+
+    /**
+     * MariaDB and MySQL hide a prepared branch from other sessions while its own session lives. By default a client prepares within 60 seconds,
+     * and keeps that session for another 10.
+     */
+    private static final long XA_HIDDEN_MILLIS = 75_000;
+    /** The id of a call that addresses a state machine as a whole. */
+    private static final long STATE_MACHINE = -1;
+
+    private final Function<BranchCall, CompletableFuture<Delivery>> transport;
+    private final Function<Command, CompletableFuture<Reply>> commands;
+    private final InstantSource clock;
+
+    public PhaseTwo(Function<BranchCall, CompletableFuture<Delivery>> transport,
+            Function<Command, CompletableFuture<Reply>> commands, InstantSource clock) {
+        this.transport = transport;
+        this.commands = commands;
+        this.clock = clock;
+    }
+
+    /** @param transaction one whose branches are resources */
+    public CompletableFuture<Result> call(Transaction transaction, Call call) {
+        if (transaction.isPrepared() && transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine) {
+            return recover(machine, call);
+        }
+        Resource resource = Objects
+                .requireNonNull(Objects.requireNonNull(transaction.branch(call.branchId())).resource());
+        // A state machine has compensated the writes itself, so their undo log is only deleted.
+        boolean isCommit = call.operation().isForward() || transaction.kind() == TransactionKind.SAGA;
+        BranchType type = switch (resource.type()) {
+            case AT -> BranchType.AT;
+            case TCC -> BranchType.TCC;
+            case XA -> BranchType.XA;
+            case SAGA -> BranchType.SAGA_ANNOTATION;
+        };
+        // Only the process that prepared an XA branch can be sure to see it.
+        BranchCall.Audience first = type == BranchType.XA || !call.mayBeRepetition()
+                ? BranchCall.Audience.ORIGIN
+                : BranchCall.Audience.APPLICATION;
+        BranchCall sent = new BranchCall(isCommit, call.gid(), Long.parseLong(call.branchId()), type, resource.id(),
+                call.body().bytes(), resource.client(), first, call.mayBeRepetition(), call.timeoutMillis());
+        return transport.apply(sent).thenApply(delivery -> switch (delivery.status()) {
+            case COMMITTED -> isCommit ? new Result.Success(false) : failed(sent, delivery);
+            case ROLLBACKED -> isCommit ? failed(sent, delivery) : new Result.Success(false);
+            case ROLLBACK_FAILED_UNRETRYABLE, COMMIT_FAILED_UNRETRYABLE -> unretryable(sent, delivery);
+            case COMMIT_FAILED_XAER_NOTA, ROLLBACK_FAILED_XAER_NOTA -> type == BranchType.XA
+                    ? unknownToDatabase(transaction, resource, call, delivery)
+                    : failed(sent, delivery);
+            default -> failed(sent, delivery);
+        });
+    }
+
+    /** A blind retry of an AT rollback could find the old values by coincidence, and skip the rollback. */
+    private static Result unretryable(BranchCall call, Delivery delivery) {
+        if (call.type() == BranchType.AT && !call.isCommit()) {
+            return new Result.Failure("a write outside the transaction has changed its rows");
+        }
+        return call.type() == BranchType.XA
+                ? new Result.Unknown(Trouble.NOT_CONNECTED, "the client has no XA data source " + call.resourceId())
+                : failed(call, delivery);
+    }
+
+    private Result unknownToDatabase(Transaction transaction, Resource resource, Call call, Delivery delivery) {
+        if (!delivery.isFromOrigin() && clock.millis() - transaction.decidedWallMillis() < XA_HIDDEN_MILLIS) {
+            return new Result.Ongoing("the database does not show the XA branch to this client");
+        }
+        return !call.operation().isForward() || call.mayBeRepetition() && !resource.hasFailed()
+                ? new Result.Success(true)
+                : new Result.Failure("the database has no such prepared transaction, so its writes may be lost");
+    }
+
+    private static Result failed(BranchCall call, Delivery delivery) {
+        return switch (delivery.end()) {
+            case NO_RECEIVER -> new Result.Unknown(Trouble.NOT_CONNECTED,
+                    "no Seata client with the resource " + call.resourceId() + " is connected");
+            case TIMEOUT -> new Result.Unknown(Trouble.TIMED_OUT, "the Seata client did not respond in time");
+            case CONNECTION_LOST -> new Result.Unknown(Trouble.CONNECTION_LOST, "the Seata client has disconnected");
+            case RESPONSE -> new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
+                    delivery.error().isEmpty() ? "the Seata client returned " + delivery.status() : delivery.error());
+        };
+    }
+
+    /** The result of a callback is the decision: success confirms, and failure cancels. */
+    private CompletableFuture<Result> recover(KindTerms.StateMachine machine, Call call) {
+        boolean isForward = machine.direction() == RecoveryDirection.FORWARD;
+        // The client compares the name of the global status.
+        String status = switch (machine.direction()) {
+            case AFTER_TIMEOUT -> "TimeoutRollbacking";
+            case FORWARD -> "CommitRetrying";
+            case BACKWARD -> "RollbackRetrying";
+        };
+        String resourceId = machine.callback().owner();
+        BranchCall sent = new BranchCall(isForward, call.gid(), STATE_MACHINE, BranchType.SAGA, resourceId,
+                status.getBytes(StandardCharsets.UTF_8),
+                new ResourceClient(resourceId.substring(0, resourceId.lastIndexOf('#')), "", "", 0),
+                BranchCall.Audience.APPLICATION, true, call.timeoutMillis());
+        return transport.apply(sent).thenCompose(delivery -> {
+            if (delivery.status() == (isForward
+                    ? BranchStatus.ROLLBACK_FAILED_RETRYABLE
+                    : BranchStatus.COMMIT_FAILED_RETRYABLE)) {
+                return commands
+                        .apply(new Command.Recover(call.gid(),
+                                isForward ? RecoveryDirection.BACKWARD : RecoveryDirection.FORWARD))
+                        .handle((reply, failure) -> new Result.Ongoing("the state machine changes its direction"));
+            }
+            return CompletableFuture.completedFuture(switch (delivery.status()) {
+                case COMMITTED -> new Result.Success(false);
+                case ROLLBACKED, PHASE_ONE_FAILED -> new Result.Failure("the state machine has not succeeded");
+                default -> failed(sent, delivery);
+            });
+        });
+    }
+}

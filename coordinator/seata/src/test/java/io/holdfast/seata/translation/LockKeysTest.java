@@ -1,0 +1,38 @@
+package io.holdfast.seata.translation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class LockKeysTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"stock:1,2;orders:7_a|stock=1 stock=2 orders=7_a", "STOCK:1;|stock=1",
+            "`shop`.`Stock`:1;\"public\".\"t\":2|stock=1 t=2", "t:a;b,c;u:d|t=a;b t=c u=d",
+            "t:12:30,13:00|t=12:30 t=13:00",
+            "t:a;,b|t=a t=b", "t:a;b=c:d,e|t=a;b=c:d t=e", "t:|t="})
+    void everyRowIsFound(String text, String rows) {
+        assertThat(LockKeys.parse(text).stream().map(row -> row.table() + "=" + row.key())
+                .collect(Collectors.joining(" "))).isEqualTo(rows);
+    }
+
+    @Test
+    void aKeyWithoutATableIsRefused() {
+        assertThatThrownBy(() -> LockKeys.parse("1,2")).hasMessageContaining("no table");
+    }
+
+    @Test
+    void aliasesConflictInBothDirections() {
+        DatabaseAliases aliases = DatabaseAliases
+                .parse(List.of("jdbc:mysql://db/shop?x=1  app:s3cret@tcp(proxy:6033)/shop"));
+        assertThat(aliases.locks("jdbc:mariadb://db/shop", List.of()).aliases()).containsExactly("proxy:6033/shop");
+        assertThat(aliases.locks("***@tcp(proxy:6033)/shop", List.of()).aliases()).containsExactly("db:3306/shop");
+        assertThatThrownBy(() -> DatabaseAliases.parse(List.of("app:s3cret@tcp(db)/shop")))
+                .hasMessageContaining("separated by spaces").hasMessageNotContaining("s3cret");
+    }
+}
