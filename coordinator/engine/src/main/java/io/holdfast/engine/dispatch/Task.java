@@ -3,6 +3,7 @@ package io.holdfast.engine.dispatch;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Callback;
+import io.holdfast.core.Command;
 import io.holdfast.core.Outcome.Obligation;
 import io.holdfast.core.Transaction;
 import java.util.Objects;
@@ -76,6 +77,17 @@ final class Task {
         this.target = endpoint.target;
         this.isBackground = !CallQueue.isInteractive(transaction.kind());
         this.lane = Lane.of(transaction, branchIndex, url());
+        this.mayHaveArrived = wasPausedInItsState(transaction);
+    }
+
+    /** A pause withdraws the tasks of a transaction, and with them the knowledge of their attempts. */
+    private static boolean wasPausedInItsState(Transaction transaction) {
+        for (Transaction.Audit line : transaction.audit()) {
+            if (line.action() == Command.OperatorAction.PAUSE && line.stateBefore() == transaction.state()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     String gid() {
