@@ -127,6 +127,17 @@ class ResourcesTest {
     }
 
     @Test
+    void aCycleIsAlsoFoundBeforeAHolderThatPassesTheQueue() {
+        begin("fourth", new KindTerms.Managed(false));
+        lock(GID, "1");
+        lock("second", "2");
+        lock("fourth", "4");
+        lock("third", "1", "2");
+        lock(GID, "1", "4");
+        assertThat(lock("second", "1")).isEqualTo(new Reply.LockConflict(GID, Reply.LockConflict.Cause.DEADLOCK));
+    }
+
+    @Test
     void nobodyWaitsForARollback() {
         lock(GID, "1");
         lock("second", "1");

@@ -126,7 +126,7 @@ public final class LockTable {
         if (!waiters.isEmpty()) {
             List<String> names = request.locks().names();
             for (Row row : request.locks().rows()) {
-                if (names.stream().noneMatch(name -> isHeldBy(request.gid(), new RowId(name, row)))) {
+                if (!passesQueue(request, row)) {
                     names.forEach(name -> addPredecessor(request, new RowId(name, row), blockers));
                 }
             }
@@ -134,19 +134,23 @@ public final class LockTable {
         return blockers;
     }
 
+    private boolean passesQueue(Waiter request, Row row) {
+        return request.locks().names().stream().anyMatch(name -> isHeldBy(request.gid(), new RowId(name, row)));
+    }
+
     private boolean isHeldBy(String gid, RowId row) {
         Holding holding = held.get(row);
         return holding != null && holding.gid().equals(gid);
     }
 
-    /** The nearest one suffices, because it waits for those before it. */
+    /** The nearest one that does not pass the queue suffices, because it waits for those before it. */
     private void addPredecessor(Waiter request, RowId row, Set<String> blockers) {
         TreeSet<Long> queue = queues.get(row);
         if (queue != null) {
             for (long ticket : queue.headSet(request.ticket(), false).descendingSet()) {
-                String gid = Objects.requireNonNull(waiters.get(ticket)).gid();
-                if (!gid.equals(request.gid())) {
-                    blockers.add(gid);
+                Waiter earlier = Objects.requireNonNull(waiters.get(ticket));
+                if (!earlier.gid().equals(request.gid()) && !passesQueue(earlier, row.row())) {
+                    blockers.add(earlier.gid());
                     return;
                 }
             }
