@@ -11,6 +11,7 @@ import io.holdfast.cli.operator.StatisticsCommand;
 import io.holdfast.cli.operator.TenantsCommand;
 import io.holdfast.cli.operator.TopicsCommand;
 import io.holdfast.cli.operator.TxCommands;
+import io.holdfast.cli.seata.SeataCommands;
 import io.holdfast.cli.worker.WorkerCommand;
 import io.holdfast.move.MoveCommand;
 import io.holdfast.move.RouteCommand;
@@ -92,6 +93,7 @@ public final class Holdfast implements Runnable {
         commands.put("doctor", () -> new DoctorCommand());
         commands.put("migrate", () -> new MoveCommand());
         commands.put("route", () -> new RouteCommand());
+        commands.put("seata", () -> new SeataCommands());
         commands.put("worker", () -> new WorkerCommand());
         commands.put("check-participant", () -> new CheckParticipantCommand());
         commands.put("demo", () -> ToolCommands.load("demo", "io.holdfast.examples.demo.DemoCommand"));

@@ -5,6 +5,7 @@ import io.holdfast.api.OngoingException;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.client.ServerOptions;
+import io.holdfast.cli.jdbc.DatabaseUrl;
 import io.holdfast.fence.FenceSettings;
 import io.holdfast.fence.JdbcFence;
 import java.sql.Connection;
@@ -34,7 +35,7 @@ public final class CompleteXaCommand implements Callable<Integer> {
     private ServerOptions server = new ServerOptions();
 
     @Option(names = "--fence", paramLabel = "JDBC_URL", required = true, description = "The database of the branch. Reads the password from "
-            + DatabaseUrl.PASSWORD_VARIABLE + ".")
+            + FenceOptions.PASSWORD_VARIABLE + ".")
     private String urlText = "";
 
     @Option(names = "--fence-table", paramLabel = "TABLE", description = "The fence table (default: ${DEFAULT-VALUE}).")
@@ -53,7 +54,7 @@ public final class CompleteXaCommand implements Callable<Integer> {
         DatabaseUrl url;
         FenceSettings settings;
         try {
-            url = new DatabaseUrl(urlText);
+            url = FenceOptions.url(urlText);
             settings = FenceSettings.defaults().withTable(table);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(commandLine, e.getMessage());

@@ -2,6 +2,7 @@ package io.holdfast.cli.reconcile;
 
 import io.holdfast.api.internal.Durations;
 import io.holdfast.cli.client.ServerClient;
+import io.holdfast.cli.jdbc.DatabaseUrl;
 import io.holdfast.server.health.CheckResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,8 @@ import picocli.CommandLine.Spec;
 /** The options of {@code holdfast doctor} that reconcile participants' databases with the coordinator. Read-only. */
 public final class FenceOptions {
 
+    static final String PASSWORD_VARIABLE = "HOLDFAST_FENCE_PASSWORD";
+
     private static final Duration MAX_GRACE = Duration.ofDays(1);
 
     @Spec(Spec.Target.MIXEE)
@@ -24,7 +27,7 @@ public final class FenceOptions {
 
     @Option(names = "--fence", paramLabel = "JDBC_URL", description = "Checks this PostgreSQL, MariaDB or MySQL database for reservations and"
             + " prepared XA branches that no transaction will complete. Repeatable. Reads the password from "
-            + DatabaseUrl.PASSWORD_VARIABLE + ".")
+            + FenceOptions.PASSWORD_VARIABLE + ".")
     private List<String> urls = new ArrayList<>();
 
     @Option(names = "--fence-table", paramLabel = "TABLE", description = "The fence table, or none (default: holdfast_fence in every schema).")
@@ -40,6 +43,10 @@ public final class FenceOptions {
             + " which is required to print the SQL that repairs its reservations. Repeatable.")
     private List<String> uniqueGids = new ArrayList<>();
 
+    static DatabaseUrl url(String text) {
+        return new DatabaseUrl("--fence", PASSWORD_VARIABLE, text);
+    }
+
     /** Returns one result for each risk, or none without {@code --fence}. */
     public List<CheckResult> check(ServerClient client) throws InterruptedException {
         Reconciliation reconciliation;
@@ -50,7 +57,7 @@ public final class FenceOptions {
                 throw new IllegalArgumentException(
                         "--unique-gid, --fence-table, --barrier-table and --fence-grace require --fence JDBC_URL");
             }
-            databases = urls.stream().map(DatabaseUrl::new).toList();
+            databases = urls.stream().map(FenceOptions::url).toList();
             reconciliation = new Reconciliation(client, fenceTable, barrierTable,
                     Durations.parse("--fence-grace", Objects.requireNonNullElse(graceText, "1m"), Duration.ZERO,
                             MAX_GRACE),

@@ -1,5 +1,6 @@
 package io.holdfast.cli.reconcile;
 
+import io.holdfast.cli.jdbc.DatabaseUrl;
 import io.holdfast.fence.Dialect;
 import io.holdfast.fence.internal.DialectDetection;
 import io.holdfast.fence.internal.FenceIds;

@@ -2,6 +2,7 @@ package io.holdfast.cli.reconcile;
 
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
+import io.holdfast.cli.jdbc.DatabaseUrl;
 import io.holdfast.fence.Dialect;
 import io.holdfast.fence.FenceSettings;
 import io.holdfast.fence.internal.SqlErrors;

@@ -65,7 +65,7 @@ record XaCheck(ParticipantDatabase database, TransactionLookup coordinator, Dura
         } else {
             result.find(branch.name(), problem + transaction.describe() + ".",
                     "Apply the decision, unless its effect was already corrected manually. If the database requires a password, set "
-                            + DatabaseUrl.PASSWORD_VARIABLE + "."
+                            + FenceOptions.PASSWORD_VARIABLE + "."
                             + (branch.hasAge() ? "" : " " + StoredTransaction.UNPROVEN_OWNER),
                     ShellCommand.holdfast("tx", "complete-xa", "--fence=" + database.url().withoutSecrets(),
                             "--fence-table=" + database.fence().table(), "--xid=" + branch.name()));

@@ -1,4 +1,4 @@
-package io.holdfast.cli.reconcile;
+package io.holdfast.cli.jdbc;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -10,9 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A JDBC URL that may contain credentials, which must not reach a report. */
-final class DatabaseUrl {
-
-    static final String PASSWORD_VARIABLE = "HOLDFAST_FENCE_PASSWORD";
+public final class DatabaseUrl {
 
     private static final Pattern URL = Pattern
             .compile("jdbc:(postgresql|mariadb|mysql)://([\\w.,:\\[\\]-]+/[^?;@=&\\s]+)(?:\\?(.*))?");
@@ -27,29 +25,41 @@ final class DatabaseUrl {
     private final boolean isPostgres;
     private final String name;
     private final List<String> parameters;
+    private final String passwordVariable;
 
-    DatabaseUrl(String text) {
+    /**
+     * @param option           named in errors
+     * @param passwordVariable the environment variable with the password
+     * @throws IllegalArgumentException if the URL is not supported
+     */
+    public DatabaseUrl(String option, String passwordVariable, String text) {
+        this.passwordVariable = passwordVariable;
         Matcher url = URL.matcher(text);
         if (!url.matches()) {
             throw new IllegalArgumentException(
-                    "--fence is not a supported URL; allowed: jdbc:postgresql://HOST:PORT/DATABASE?user=NAME,"
+                    option + " is not a supported URL; allowed: jdbc:postgresql://HOST:PORT/DATABASE?user=NAME,"
                             + " or the same with jdbc:mariadb or jdbc:mysql");
         }
         isPostgres = url.group(1).equals("postgresql");
         name = url.group(2);
         parameters = url.group(3) == null ? List.of() : List.of(url.group(3).split("&", -1));
         if (!parameters.stream().allMatch(PARAMETER.asMatchPredicate())) {
-            throw new IllegalArgumentException("--fence has a malformed parameter; allowed: NAME=VALUE, separated by &."
-                    + " Put the password in " + PASSWORD_VARIABLE);
+            throw new IllegalArgumentException(
+                    option + " has a malformed parameter; allowed: NAME=VALUE, separated by &."
+                            + " Put the password in " + passwordVariable);
         }
     }
 
-    Connection connect() throws SQLException {
+    public boolean isPostgres() {
+        return isPostgres;
+    }
+
+    public Connection connect() throws SQLException {
         Properties properties = new Properties();
         long unitMillis = isPostgres ? 1_000 : 1;
         properties.setProperty("connectTimeout", Long.toString(CONNECT_TIMEOUT.toMillis() / unitMillis));
         properties.setProperty("socketTimeout", Long.toString(NETWORK_TIMEOUT.toMillis() / unitMillis));
-        String password = System.getenv(PASSWORD_VARIABLE);
+        String password = System.getenv(passwordVariable);
         if (password != null) {
             properties.setProperty("password", password);
         }
@@ -57,11 +67,11 @@ final class DatabaseUrl {
     }
 
     /** Whether this URL names the given database on the server of another URL. */
-    boolean names(String database, DatabaseUrl server) {
+    public boolean names(String database, DatabaseUrl server) {
         return name.equals(server.name.substring(0, server.name.indexOf('/') + 1) + database);
     }
 
-    String withoutSecrets() {
+    public String withoutSecrets() {
         return with(parameters.stream().filter(SECRET.asMatchPredicate().negate()).toList());
     }
 
@@ -72,7 +82,7 @@ final class DatabaseUrl {
     }
 
     /** Drivers repeat a URL that they cannot parse. */
-    String describe(Exception failure) {
+    public String describe(Exception failure) {
         String message = String.valueOf(failure.getMessage());
         for (String parameter : parameters) {
             Matcher secret = SECRET.matcher(parameter);

@@ -1,0 +1,31 @@
+package io.holdfast.cli.seata;
+
+import io.holdfast.cli.client.TerminalText;
+import java.util.List;
+import java.util.Locale;
+
+/** The result of examining one table, address or server. */
+record Finding(Status status, String text) {
+
+    /** Enough to start an investigation. */
+    static final int MAX_EXAMPLES = 5;
+
+    /** In ascending severity. */
+    enum Status {
+        OK, NOTE, BLOCKED, ERROR
+    }
+
+    /** Blocks the switch if there is any xid, and names the first ones. */
+    static Finding ofXids(String subject, String what, List<String> xids) {
+        if (xids.isEmpty()) {
+            return new Finding(Status.OK, subject + ": no " + what);
+        }
+        return new Finding(Status.BLOCKED, subject + ": " + what + ": "
+                + String.join(", ", xids.stream().limit(MAX_EXAMPLES).toList())
+                + (xids.size() > MAX_EXAMPLES ? " and more" : ""));
+    }
+
+    String line() {
+        return String.format(Locale.ROOT, "%-8s%s", status, TerminalText.oneLine(text));
+    }
+}

@@ -1,0 +1,204 @@
+package io.holdfast.cli.seata;
+
+import io.holdfast.api.internal.Durations;
+import io.holdfast.cli.client.ClientException;
+import io.holdfast.cli.client.ServerClient;
+import io.holdfast.cli.client.ServerOptions;
+import io.holdfast.cli.jdbc.DatabaseUrl;
+import io.holdfast.cli.seata.Finding.Status;
+import java.io.PrintWriter;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code holdfast seata check}. Read-only. */
+@Command(name = "check", mixinStandardHelpOptions = true, description = {
+        "Checks whether Seata's clients can switch to the other coordinator.",
+        "That requires an old coordinator that has finished all transactions and has stopped. Changes nothing."}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
+                "0:safe to switch; with --before-stop, nothing is unfinished",
+                "1:not safe: something is unfinished, or an old server is running", "2:invalid usage",
+                "3:unknown: a table, database or server could not be examined"})
+final class SeataCheckCommand implements Callable<Integer> {
+
+    private static final String PASSWORD_VARIABLE = "HOLDFAST_DATABASE_PASSWORD";
+    private static final String STORE_PASSWORD_VARIABLE = "HOLDFAST_SEATA_STORE_PASSWORD";
+    private static final int NOT_SAFE = 1;
+    private static final int UNKNOWN = 3;
+    /** Short, because the application is paused meanwhile. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+    private static final Duration MAX_WAIT = Duration.ofDays(1);
+
+    enum Target {
+        HOLDFAST, SEATA
+    }
+
+    /** One step of a round. */
+    private interface Check {
+        List<Finding> run() throws InterruptedException;
+    }
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Mixin
+    private ServerOptions server = new ServerOptions();
+
+    @Option(names = "--to", required = true, paramLabel = "COORDINATOR", description = "The new coordinator: holdfast, or seata for a rollback, which also queries --server.")
+    private Target target = Target.HOLDFAST;
+
+    @Option(names = "--database", paramLabel = "JDBC_URL", description = "A PostgreSQL, MariaDB or MySQL database that AT branches write. Repeatable. Reads the password from "
+            + PASSWORD_VARIABLE + ".")
+    private List<String> databases = new ArrayList<>();
+
+    @Option(names = "--non-at-database", paramLabel = "JDBC_URL", description = "A business database without an undo log table, which is checked only for XA branches. Repeatable.")
+    private List<String> nonAtDatabases = new ArrayList<>();
+
+    @Option(names = "--undo-table", paramLabel = "TABLE", description = "The undo log table (default: undo_log, on PostgreSQL in every schema).")
+    private String undoTable = "undo_log";
+
+    @Option(names = "--seata-store", paramLabel = "JDBC_URL", description = "The database of a Seata server with store.mode=db. Reads the password from "
+            + STORE_PASSWORD_VARIABLE + ".")
+    private @Nullable String storeUrl;
+
+    @Option(names = "--seata-tables", paramLabel = "NAMES", description = "The tables in --seata-store (default: global_table,branch_table,lock_table).")
+    private @Nullable String storeTables;
+
+    @Option(names = "--old-server", paramLabel = "HOST:PORT", description = "An address at which the clients have reached the old coordinator. It must refuse connections. Repeatable.")
+    private List<String> oldServers = new ArrayList<>();
+
+    @Option(names = "--before-stop", description = "Checks only that nothing is unfinished, while the old coordinator is still running.")
+    private boolean beforeStop;
+
+    @Option(names = "--wait", paramLabel = "DURATION", description = "Repeats the check for up to this time while the result is \"not safe\".")
+    private String waitText = "0s";
+
+    @Override
+    public Integer call() throws InterruptedException {
+        CommandLine commandLine = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
+        List<Check> checks;
+        long deadlineNanos;
+        try {
+            checks = plan();
+            deadlineNanos = System.nanoTime() + Durations.parse("--wait", waitText, Duration.ZERO, MAX_WAIT).toNanos();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(commandLine, e.getMessage());
+        }
+        List<Finding> findings = run(checks);
+        if (mustWait(findings, deadlineNanos)) {
+            commandLine.getErr().println("Waiting for up to " + waitText + ".");
+        }
+        while (mustWait(findings, deadlineNanos)) {
+            Thread.sleep(POLL_INTERVAL);
+            findings = run(checks);
+        }
+        return report(findings, commandLine.getOut());
+    }
+
+    /** The servers come first: what is read after they have stopped cannot be outdated by a new branch. */
+    private List<Check> plan() {
+        requireComplete();
+        List<Check> checks = new ArrayList<>();
+        for (String address : oldServers) {
+            OldServer old = OldServer.parse(address);
+            checks.add(() -> List.of(beforeStop ? old.checkRunning() : old.checkStopped()));
+        }
+        if (target == Target.SEATA) {
+            checks.add(this::checkHoldfast);
+        }
+        if (storeUrl != null) {
+            DatabaseUrl url = new DatabaseUrl("--seata-store", STORE_PASSWORD_VARIABLE, storeUrl);
+            SeataStore store = SeataStore
+                    .parse(Objects.requireNonNullElse(storeTables, "global_table,branch_table,lock_table"));
+            checks.add(() -> Database.inspect(url, store::check));
+        }
+        Database.requireTableName("--undo-table", undoTable);
+        for (String text : databases) {
+            DatabaseUrl url = new DatabaseUrl("--database", PASSWORD_VARIABLE, text);
+            checks.add(() -> Database.inspect(url, this::checkAtDatabase));
+        }
+        for (String text : nonAtDatabases) {
+            DatabaseUrl url = new DatabaseUrl("--non-at-database", PASSWORD_VARIABLE, text);
+            checks.add(() -> Database.inspect(url, database -> List.of(PreparedBranches.check(database))));
+        }
+        return checks;
+    }
+
+    private void requireComplete() {
+        if (databases.isEmpty() && nonAtDatabases.isEmpty()) {
+            throw new IllegalArgumentException("name every business database with --database or --non-at-database");
+        }
+        if (oldServers.isEmpty() && !beforeStop) {
+            throw new IllegalArgumentException(
+                    "name every node of the old coordinator with --old-server, or use --before-stop");
+        }
+        if (storeTables != null && storeUrl == null) {
+            throw new IllegalArgumentException("--seata-tables requires --seata-store JDBC_URL");
+        }
+    }
+
+    private List<Finding> checkHoldfast() throws InterruptedException {
+        try (ServerClient client = server.open()) {
+            return List.of(HoldfastTransactions.check(client));
+        } catch (ClientException e) {
+            return List.of(new Finding(Status.ERROR, "Holdfast: " + e.getMessage()));
+        }
+    }
+
+    private List<Finding> checkAtDatabase(Database database) throws SQLException {
+        List<Finding> findings = new ArrayList<>(UndoLogs.check(database, undoTable));
+        findings.add(PreparedBranches.check(database));
+        return findings;
+    }
+
+    private static List<Finding> run(List<Check> checks) throws InterruptedException {
+        List<Finding> findings = new ArrayList<>();
+        for (Check check : checks) {
+            findings.addAll(check.run());
+        }
+        return findings;
+    }
+
+    /** An error ends the wait: it rarely goes away, and the application is paused. */
+    private static boolean mustWait(List<Finding> findings, long deadlineNanos) {
+        return worst(findings) == Status.BLOCKED && System.nanoTime() - deadlineNanos < 0;
+    }
+
+    private static Status worst(List<Finding> findings) {
+        return findings.stream().map(Finding::status).max(Comparator.naturalOrder()).orElseThrow();
+    }
+
+    private int report(List<Finding> findings, PrintWriter out) {
+        findings.forEach(finding -> out.println(finding.line()));
+        boolean seesAllModes = target == Target.SEATA || storeUrl != null;
+        if (!seesAllModes) {
+            out.println(new Finding(Status.NOTE, "TCC and Saga transactions were not checked: they show only in Seata's"
+                    + " store. Add --seata-store, or look in Seata's console").line());
+        }
+        Status worst = worst(findings);
+        if (worst == Status.ERROR) {
+            out.println("Unknown: the check is incomplete. Do not switch.");
+            return UNKNOWN;
+        }
+        if (worst == Status.BLOCKED) {
+            out.println("Not safe. Do not switch.");
+            return NOT_SAFE;
+        }
+        String scope = seesAllModes ? "" : " AT and XA";
+        out.println(beforeStop
+                ? "No unfinished" + scope + " transactions. Stop the old coordinator, then check without --before-stop."
+                : "Safe to switch" + scope + " to " + (target == Target.SEATA ? "Seata." : "Holdfast."));
+        return CommandLine.ExitCode.OK;
+    }
+}

@@ -1,0 +1,13 @@
+package io.holdfast.cli.seata;
+
+import io.holdfast.cli.client.CommandGroup;
+import picocli.CommandLine.Command;
+
+/** {@code holdfast seata}. */
+@Command(name = "seata", description = "Supports replacing a Seata server.", mixinStandardHelpOptions = true, synopsisSubcommandLabel = "COMMAND", subcommands = SeataCheckCommand.class)
+public final class SeataCommands extends CommandGroup {
+
+    /** For picocli. */
+    public SeataCommands() {
+    }
+}

@@ -1,0 +1,147 @@
+package io.holdfast.cli.seata;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.components.FreePort;
+import io.holdfast.components.PostgresServer;
+import io.holdfast.testkit.component.Components;
+import io.holdfast.testkit.component.MariaDbServer;
+import io.holdfast.testkit.component.OwnSite;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** {@code holdfast seata check} on real databases. The tables have only the columns that the command reads. */
+@Tag("nightly")
+class SeataCheckIT {
+
+    private static final String XID = "10.0.0.5:8091:42";
+
+    private String url = "";
+
+    @Test
+    void onMariaDb() throws Exception {
+        MariaDbServer.require();
+        try (MariaDbServer server = MariaDbServer.start()) {
+            url = server.url("shop");
+            checksTablesAndServers();
+            for (String id : new String[]{"'" + XID + "', '-7', 9752", "'" + XID + "-7'"}) {
+                prepareOnMariaDb(id);
+                expect(1, "prepared XA branches on its server: " + XID + "\n", "");
+                execute("xa rollback " + id);
+            }
+            prepareOnMariaDb("'of-another-program'");
+            expect(0, "Safe", "");
+            execute("xa rollback 'of-another-program'", "set global read_only = 1");
+            expect(3, "connect to the primary", "");
+        }
+    }
+
+    @Test
+    void onPostgres() throws Exception {
+        Components.require(PostgresServer.programs());
+        try (OwnSite site = OwnSite.create("seata-check")) {
+            url = PostgresServer.startAttached(site, "-c", "max_prepared_transactions=2").url("postgres");
+            checksTablesAndServers();
+            String encoded = Base64.getEncoder().encodeToString(XID.getBytes(UTF_8));
+            for (String id : new String[]{"'9752_" + encoded + "_LTc='", "'" + XID + "-7'"}) {
+                execute("begin", "prepare transaction " + id);
+                expect(1, "prepared XA branches on its server: " + XID + "\n", "");
+                execute("rollback prepared " + id);
+            }
+            execute("begin", "prepare transaction 'of-another-program'");
+            expect(0, "Safe", "");
+            execute("create schema east", "create table east.undo_log as select 'x' as xid, 0 as log_status");
+            expect(1, "east.undo_log: undo logs of unfinished AT branches: x", "");
+            execute("create user reader", "grant select on undo_log to reader");
+            String owner = url;
+            url = owner.replace("user=postgres", "user=reader");
+            expect(3, "permission denied", "");
+            url = owner;
+            execute("drop schema east cascade", "alter table undo_log enable row level security");
+            url = owner.replace("user=postgres", "user=reader");
+            expect(3, "row security may hide rows", "");
+        }
+    }
+
+    private void checksTablesAndServers() throws Exception {
+        checksUndoLogs();
+        checksStore();
+        try (ServerSocket running = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            String option = " --old-server 127.0.0.1:" + running.getLocalPort();
+            expect(1, "still accepts connections", option);
+            expect(0, "Stop the old coordinator", option + " --before-stop");
+        }
+    }
+
+    private void checksUndoLogs() throws Exception {
+        expect(3, "doesn't exist", "");
+        assertThat(CheckRun.of("--to holdfast --before-stop --non-at-database " + url).code()).isZero();
+        execute("create table undo_log (xid varchar(128), log_status int)", "insert into undo_log values ('old', 1)");
+        expect(0, "Safe to switch AT and XA to Holdfast.", "");
+        expect(3, "doesn't exist", " --undo-table other");
+        execute("insert into undo_log values ('" + XID + "', 0)");
+        expect(1, "undo logs of unfinished AT branches: " + XID + "\n", " --wait 300ms");
+
+        StringWriter output = new StringWriter();
+        String arguments = arguments(" --wait 1min");
+        CompletableFuture<CheckRun> waiting = CompletableFuture.supplyAsync(() -> CheckRun.of(arguments, output));
+        while (!waiting.isDone() && !output.toString().contains("Waiting")) {
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+        execute("delete from undo_log where log_status = 0");
+        assertThat(waiting.get().output()).contains("Waiting", "Safe");
+    }
+
+    private void checksStore() throws Exception {
+        String store = " --seata-store " + url;
+        expect(3, "doesn't exist", store);
+        execute("create table global_table (xid varchar(128), status int, transaction_name varchar(128))",
+                "create table branch_table (xid varchar(128))", "create table lock_table (xid varchar(128))",
+                "insert into global_table values ('a', 2, 'pay'), ('b', 4, null), ('c', 9, '$Saga_pay')");
+        expect(0, "Safe to switch to Holdfast.", store);
+        for (String row : new String[]{"global_table values ('x', 1, 'pay')", "global_table values ('x', 12, 'pay')",
+                "global_table values ('x', 4, '$Saga_pay')", "branch_table values ('x')", "lock_table values ('x')"}) {
+            execute("insert into " + row);
+            expect(1, ": x\n", store);
+            execute("delete from " + row.substring(0, row.indexOf(' ')) + " where xid = 'x'");
+        }
+    }
+
+    private void prepareOnMariaDb(String id) throws SQLException {
+        execute("xa start " + id, "insert into undo_log values ('marker', 1)", "xa end " + id, "xa prepare " + id);
+    }
+
+    private void expect(int code, String text, String options) throws IOException {
+        CheckRun run = CheckRun.of(arguments(options));
+        assertThat(run.output()).contains(text);
+        assertThat(run.code()).as(run.output()).isEqualTo(code);
+        if (code != 0 || options.contains("--before-stop")) {
+            assertThat(run.output()).doesNotContain("Safe");
+        }
+    }
+
+    private String arguments(String options) throws IOException {
+        return "--to holdfast --old-server 127.0.0.1:" + FreePort.choose() + " --database " + url + options;
+    }
+
+    private void execute(String... statements) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+}

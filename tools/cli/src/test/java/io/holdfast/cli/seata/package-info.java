@@ -1,0 +1,4 @@
+@NullMarked
+package io.holdfast.cli.seata;
+
+import org.jspecify.annotations.NullMarked;
