@@ -17,6 +17,8 @@ public final class ExclusiveRegistration implements AutoCloseable {
     private final NacosRegistry nacos;
     private volatile String otherInstance = "";
     private @Nullable Registration registration;
+    /** Stays set if a request fails, so that the removal is retried. Only the registration's thread uses it. */
+    private boolean mayBeRegistered;
 
     /** Does not wait for the registry. */
     public ExclusiveRegistration(DiscoveryConfig config) {
@@ -41,14 +43,15 @@ public final class ExclusiveRegistration implements AutoCloseable {
 
     private void registerIfAlone() throws IOException {
         List<ServiceEndpoint> others = nacos.foreignInstancesOfCluster();
-        boolean wasAlone = otherInstance.isEmpty();
         otherInstance = others.isEmpty() ? "" : others.getFirst().authority();
         if (others.isEmpty()) {
+            mayBeRegistered = true;
             nacos.register();
             return;
         }
-        if (wasAlone) {
+        if (mayBeRegistered) {
             nacos.deregister();
+            mayBeRegistered = false;
         }
         throw new IOException("another coordinator is registered in the same cluster, at " + otherInstance
                 + ": stop it, or register in another cluster");

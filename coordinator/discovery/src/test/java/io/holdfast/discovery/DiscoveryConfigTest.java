@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.config.ConfigException;
 import io.holdfast.etcd.EtcdAddress;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,5 +41,29 @@ class DiscoveryConfigTest {
     void errorNamesTheProblemWithoutThePassword(String driver, String target, String endpoint, String expected) {
         assertThatThrownBy(() -> DiscoveryConfig.parse(driver, target, endpoint)).isInstanceOf(ConfigException.class)
                 .hasMessageContaining(expected).hasMessageNotContaining("s3cret").hasNoCause();
+    }
+
+    @Test
+    void seataEntryHasTheDefaultsOfSeatasStarter() {
+        DiscoveryConfig defaults = ofSeata("nacos://127.0.0.1:1");
+        assertThat(defaults.target.name()).isEqualTo("seata-server");
+        assertThat(defaults.target.parameters()).containsEntry("group", "SEATA_GROUP").containsEntry("cluster",
+                "default");
+        assertThat(defaults.endpoints).containsExactly("127.0.0.1:8091");
+
+        DiscoveryConfig named = ofSeata("nacos://127.0.0.1:1/tc?cluster=east");
+        assertThat(named.target.name()).isEqualTo("tc");
+        assertThat(named.target.parameters()).containsEntry("group", "SEATA_GROUP").containsEntry("cluster", "east");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd://u:s3cret@127.0.0.1:1", "nacos://u:s3cret@127.0.0.1:1?colour=red", "s3cret"})
+    void seataErrorNamesItsOwnSetting(String target) {
+        assertThatThrownBy(() -> ofSeata(target)).isInstanceOf(ConfigException.class)
+                .hasMessageContaining("seata.registry").hasMessageNotContainingAny("discovery.", "s3cret");
+    }
+
+    private static DiscoveryConfig ofSeata(String target) {
+        return DiscoveryConfig.ofSeata(() -> "seata.registry", target, "127.0.0.1:8091");
     }
 }

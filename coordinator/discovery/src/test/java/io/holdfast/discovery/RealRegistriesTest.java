@@ -1,24 +1,22 @@
 package io.holdfast.discovery;
 
 import static io.holdfast.discovery.Conditions.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.alibaba.nacos.api.exception.NacosException;
+import com.alibaba.nacos.api.naming.NamingFactory;
+import com.alibaba.nacos.api.naming.NamingService;
 import io.holdfast.api.internal.ServiceAddress;
 import io.holdfast.components.EtcdServer;
-import io.holdfast.components.FreePort;
 import io.holdfast.testkit.component.Components;
 import io.holdfast.testkit.component.OwnSite;
-import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Path;
+import io.holdfast.testkit.component.RNacosServer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RealRegistriesTest {
 
     private static final String SELF = "127.0.0.1:7";
-    private static final int NACOS_GRPC_OFFSET = 1_000;
+    private static final String SEATA_URL = "discovery://seata-server/any?group=SEATA_GROUP&clusters=default";
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -62,56 +60,74 @@ class RealRegistriesTest {
     }
 
     @Test
-    void nacosEntryIsResolvedRestoredAndRemoved(@TempDir Path directory) throws Exception {
-        String program = System.getProperty("holdfast.rnacos", "");
-        assumeTrue(!program.isEmpty(), "requires an r-nacos executable: set -Dholdfast.rnacos=FILE");
-        int port = freeNacosPort();
-        DiscoveryConfig config = DiscoveryConfig.parse("spring-cloud",
-                "nacos://user:s3cret@127.0.0.1:" + port + "/dtm?namespaceId=shop&group=G&cluster=east", SELF);
-        String url = "discovery://dtm/api?group=G&clusters=east";
-        Process nacos = startNacos(program, directory, port);
-        try (Discovery discovery = new Discovery(config); Discovery client = new Discovery(config)) {
-            discovery.register(() -> true);
-            awaitInstances(discovery, url, SELF);
-            await("an exclusive name", () -> discovery.nameUse() == NameUse.EXCLUSIVE);
-            awaitInstances(discovery, "discovery://dtm/api?group=G");
-            awaitInstances(discovery, "discovery://dtm/api?clusters=east");
-            nacos.destroyForcibly().waitFor();
-            nacos = startNacos(program, directory, port);
-            awaitInstances(client, url, SELF);
-            discovery.deregister();
-            awaitInstances(client, url.replace("discovery", "lb") + ",west");
-        } finally {
-            nacos.destroyForcibly().waitFor();
-        }
-    }
-
-    private static int freeNacosPort() throws IOException {
-        while (true) {
-            int port = FreePort.choose() - NACOS_GRPC_OFFSET;
-            try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return free.getLocalPort();
-            } catch (BindException taken) {
-                // Try another pair.
+    void nacosEntryIsResolvedRestoredAndRemoved() throws Exception {
+        try (RNacosServer nacos = RNacosServer.start()) {
+            DiscoveryConfig config = DiscoveryConfig.parse("spring-cloud",
+                    nacos.url() + "/dtm?namespaceId=shop&group=G&cluster=east", SELF);
+            String url = "discovery://dtm/api?group=G&clusters=east";
+            try (Discovery discovery = new Discovery(config); Discovery client = new Discovery(config)) {
+                discovery.register(() -> true);
+                awaitInstances(discovery, url, SELF);
+                await("an exclusive name", () -> discovery.nameUse() == NameUse.EXCLUSIVE);
+                awaitInstances(discovery, "discovery://dtm/api?group=G");
+                awaitInstances(discovery, "discovery://dtm/api?clusters=east");
+                nacos.restart();
+                awaitInstances(client, url, SELF);
+                discovery.deregister();
+                awaitInstances(client, url.replace("discovery", "lb") + ",west");
             }
         }
     }
 
-    private static Process startNacos(String program, Path directory, int port) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(program).directory(directory.toFile()).redirectErrorStream(true)
-                .redirectOutput(directory.resolve("log").toFile());
-        builder.environment().putAll(Map.of("RNACOS_SDK_HOST", "127.0.0.1", "RNACOS_HTTP_PORT", "" + port,
-                "RNACOS_HTTP_CONSOLE_PORT", "" + FreePort.choose(), "RNACOS_DATA_DIR",
-                directory.resolve("data").toString(),
-                "RNACOS_ENABLE_OPEN_API_AUTH", "true", "RNACOS_INIT_ADMIN_USERNAME", "user",
-                "RNACOS_INIT_ADMIN_PASSWORD", "s3cret"));
-        return builder.start();
+    @Test
+    void seataEntryYieldsToAnotherCoordinatorInItsClusterAndLeavesOnClose() throws Exception {
+        try (RNacosServer nacos = RNacosServer.start();
+                Discovery client = new Discovery(DiscoveryConfig.parse("spring-cloud", nacos.url(), null))) {
+            try (ExclusiveRegistration node = seataNode(nacos, SELF)) {
+                awaitInstances(client, SEATA_URL, SELF);
+                yieldsToAnotherCoordinator(nacos, client, node);
+                try (ExclusiveRegistration peer = seataNode(nacos, "127.0.0.1:8")) {
+                    awaitInstances(client, SEATA_URL, SELF, "127.0.0.1:8");
+                    assertThat(peer.otherInstance()).isEmpty();
+                }
+                awaitInstances(client, SEATA_URL, SELF);
+            }
+            awaitInstances(client, SEATA_URL);
+        }
+    }
+
+    private static void yieldsToAnotherCoordinator(RNacosServer nacos, Discovery client, ExclusiveRegistration node)
+            throws NacosException {
+        Properties properties = new Properties();
+        properties.putAll(Map.of("serverAddr", nacos.address(), "username", RNacosServer.USER, "password",
+                RNacosServer.PASSWORD));
+        NamingService seata = NamingFactory.createNamingService(properties);
+        try {
+            seata.registerInstance("seata-server", "SEATA_GROUP", "127.0.0.1", 9, "default");
+            awaitInstances(client, SEATA_URL, "127.0.0.1:9");
+            assertThat(node.otherInstance()).isEqualTo("127.0.0.1:9");
+            seata.deregisterInstance("seata-server", "SEATA_GROUP", "127.0.0.1", 9, "default");
+            seata.registerInstance("seata-server", "SEATA_GROUP", "127.0.0.1", 9, "west");
+            awaitInstances(client, SEATA_URL.replace("default", "west"), "127.0.0.1:9");
+            awaitInstances(client, SEATA_URL, SELF);
+            assertThat(node.otherInstance()).isEmpty();
+        } finally {
+            seata.shutDown();
+        }
+    }
+
+    private static ExclusiveRegistration seataNode(RNacosServer nacos, String address) {
+        ExclusiveRegistration registration = new ExclusiveRegistration(
+                DiscoveryConfig.ofSeata(() -> "seata.registry", nacos.url(), address));
+        registration.start(() -> true);
+        return registration;
     }
 
     private static void awaitInstances(Discovery discovery, String url, String... expected) {
         ServiceAddress address = Objects.requireNonNull(ServiceAddress.tryParse(url));
         await(url + " to have " + List.of(expected), () -> discovery.instances(address)
-                .thenApply(found -> found.stream().map(ServiceEndpoint::authority).toList().equals(List.of(expected)))
+                .thenApply(found -> found.stream().map(ServiceEndpoint::authority).sorted().toList()
+                        .equals(List.of(expected)))
                 .exceptionally(failure -> false).join());
     }
 }
