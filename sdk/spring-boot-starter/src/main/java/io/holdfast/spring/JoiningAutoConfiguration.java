@@ -4,6 +4,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ServerInterceptor;
 import io.holdfast.client.Holdfast;
 import io.holdfast.spring.internal.check.BodyCheck;
+import io.holdfast.spring.internal.check.SeataClientCheck;
 import io.holdfast.spring.internal.participant.ClientBean;
 import io.holdfast.spring.internal.propagation.JoinedAsyncMethods;
 import io.holdfast.spring.internal.propagation.JoinedCircuitBreakers;
@@ -60,6 +61,11 @@ public class JoiningAutoConfiguration {
 
     /** After Spring Security, so that only requests that it lets pass can join. */
     private static final int ORDER = Ordered.LOWEST_PRECEDENCE - 10;
+
+    @Bean
+    SmartInitializingSingleton holdfastSeataClientCheck(ConfigurableListableBeanFactory beans) {
+        return new SeataClientCheck(beans);
+    }
 
     @Bean
     static JoinedTasks holdfastJoinedTasks() {
