@@ -308,7 +308,7 @@
       <!-- With the tests that take minutes; .ci/nightly runs them all. -->
       <id>nightly</id>
       <!-- Only here, so that the default build does not download their dependencies. -->
-      <modules><module>tests/dubbo</module><module>tests/kafka</module></modules>
+      <modules><module>tests/dubbo</module><module>tests/kafka</module><module>tests/clients/spring-cloud-alibaba</module></modules>
       <properties><tests.without.tag>never</tests.without.tag></properties>
     </profile>
     <profile>
