@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The commands of docs/migration/from-seata.md as they stand there, but for addresses, on a real MariaDB. The test writes the tables as a Seata server
+ * The commands of docs/migration/from-seata-to-sdk.md as they stand there, but for addresses, on a real MariaDB. The test writes the tables as a Seata server
  * does.
  */
 @Tag("nightly")
@@ -93,7 +93,7 @@ class SeataPageIT {
                 + "'\nexec " + interpreter.command().getFirst() + " \"$@\"");
         Files.createDirectories(place.resolve(READER).resolveSibling("."));
         Files.copy(ROOT.resolve(READER), place.resolve(READER));
-        blocks = DocumentShell.blocks(ROOT.resolve("docs/migration/from-seata.md"), "seata");
+        blocks = DocumentShell.blocks(ROOT.resolve("docs/migration/from-seata-to-sdk.md"), "seata");
         reader = FreePort.choose();
     }
 
