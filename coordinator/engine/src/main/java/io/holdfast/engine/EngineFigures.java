@@ -21,9 +21,13 @@ public record EngineFigures(Transactions transactions, Storage storage, Calls ca
      * @param liveBytes              estimated bytes of unfinished transactions
      * @param maxLiveBytes           their bound, over which begin is refused
      * @param begun                  transactions ever created
+     * @param lockedRows             rows that transactions have locked
+     * @param waitingLockRequests    branches that wait for row locks
      */
     public record Transactions(int unfinished, int maxUnfinished, int needAttention, int paused,
-            long oldestUnfinishedMillis, int finishedKept, long liveBytes, long maxLiveBytes, long begun) {}
+            long oldestUnfinishedMillis, int finishedKept, long liveBytes, long maxLiveBytes, long begun,
+            int lockedRows,
+            int waitingLockRequests) {}
 
     /**
      * @param sequence           last applied entry

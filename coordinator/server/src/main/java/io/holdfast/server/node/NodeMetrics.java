@@ -88,6 +88,10 @@ final class NodeMetrics implements MeterBinder {
                 figures -> figures.transactions().liveBytes());
         engine(registry, "holdfast.live.limit.bytes", "Maximum memory for unfinished transactions",
                 figures -> figures.transactions().maxLiveBytes());
+        engine(registry, "holdfast.locks.rows", "Rows locked by AT branches",
+                figures -> figures.transactions().lockedRows());
+        engine(registry, "holdfast.locks.waiting", "AT branches waiting for row locks",
+                figures -> figures.transactions().waitingLockRequests());
     }
 
     private void storage(MeterRegistry registry) {

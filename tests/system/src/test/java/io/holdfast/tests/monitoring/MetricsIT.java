@@ -8,10 +8,17 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.holdfast.components.FreePort;
 import io.holdfast.rpc.v1.CoordinatorGrpc;
 import io.holdfast.rpc.v1.NewGidsRequest;
+import io.holdfast.seata.codec.FieldWriter;
+import io.holdfast.seata.codec.Frame;
 import io.holdfast.tests.process.ApiWire;
 import io.holdfast.tests.process.Eventually;
 import io.holdfast.tests.process.Participant;
 import io.holdfast.tests.process.ServerProcess;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.io.DataInputStream;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -44,8 +51,9 @@ class MetricsIT {
                 schedule: [{daily: 01:00-02:00, zone: UTC, branch: stock, instances: 2}]
                 version: 1
                 """);
+        int seataPort = FreePort.choose();
         Path config = Files.writeString(place.resolve("holdfast.yaml"),
-                "workers: {elsewhere: {most: 2}}\nsettings: " + settings);
+                "workers: {elsewhere: {most: 2}}\nseata.port: " + seataPort + "\nsettings: " + settings);
         try (ServerProcess server = ServerProcess.start(place.resolve("data"), FreePort.choose(), "--config",
                 config.toString());
                 Participant participant = new Participant(0, call -> 200);
@@ -53,6 +61,7 @@ class MetricsIT {
             server.awaitListening();
             transaction(api, participant.url());
             overGrpc(server.url());
+            overSeata(seataPort);
             assertThat(scrape(server.url())).as("the first scrape has figures")
                     .containsPattern("(?m)^holdfast_transactions_unfinished_limit [1-9]");
             Set<String> wanted = wanted();
@@ -94,6 +103,24 @@ class MetricsIT {
                     .getGidsList()).hasSize(1);
         } finally {
             channel.shutdownNow();
+        }
+    }
+
+    /** The timer of a request type exists once such a request has arrived. */
+    private static void overSeata(int port) throws Exception {
+        byte[] registration = new FieldWriter().int16(101).text16("2.6.0").text16("shop").text16("group").text16("")
+                .toBytes();
+        byte[] status = new FieldWriter().int16(15).text16("127.0.0.1:1:1").text16("").toBytes();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.setSoTimeout((int) LIMIT.toMillis());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            for (byte[] body : List.of(registration, status)) {
+                socket.getOutputStream().write(ByteBufUtil
+                        .getBytes(new Frame(Frame.Kind.REQUEST, 1, body).encode(new UnpooledByteBufAllocator(false))));
+                // The length of a frame follows its magic number and version.
+                in.skipNBytes(3);
+                in.skipNBytes(in.readInt() - 7);
+            }
         }
     }
 
