@@ -54,7 +54,7 @@ class AccessMatrixTest {
             new Row("service worker operator tenants", "POST /holdfast.v1.Workers/Work"),
             new Row("viewer operator tenants", "GET /api/v1/(transactions|branches)|\\w+ /openapi.json|"
                     + DTM + "(all|scanKV|queryKV)|" + GRPC + "List"),
-            new Row("viewer operator", "\\w+ (/api)?/metrics|GET /api/v1/(workers|cluster|settings)"),
+            new Row("viewer operator", "\\w+ (/api)?/metrics|GET /api/v1/(workers|cluster|settings|locks)"),
             new Row("viewer operator tenants", "GET /api/v1/transactions/x/branches/x/steps"),
             new Row("operator tenants", "POST /api/v1/(transactions/x/)?operator/x|"
                     + DTM + "(forceStop|reset(Next)?CronTime|topic/x|DeleteTopic)|" + GRPC + "Operate(All)?"),

@@ -26,10 +26,15 @@ public final class AuthorizedCoordinator extends ForwardingCoordinator {
     private final boolean isRoot;
 
     public AuthorizedCoordinator(Coordinator next, Principal principal) {
-        super(principal.role() == Role.VIEWER ? new RedactingCoordinator(next) : next);
+        super(seesBusinessData(principal) ? next : new RedactingCoordinator(next));
         this.principal = principal;
         this.isRoot = principal.equals(Principal.ROOT);
 
+    }
+
+    /** Query results still contain the keys of locked rows, which are too many to copy. Whoever writes them must ask here. */
+    public static boolean seesBusinessData(Principal principal) {
+        return principal.role() != Role.VIEWER;
     }
 
     @Override

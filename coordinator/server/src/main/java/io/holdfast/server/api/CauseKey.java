@@ -22,7 +22,7 @@ record CauseKey(Overview.Party waitsFor, String target, String errorPattern) {
 
     /** @param patterns {@link #pattern}, or a cache of it */
     static CauseKey of(Transaction transaction, Diagnosis diagnosis, UnaryOperator<String> patterns) {
-        return new CauseKey(partyOf(transaction), diagnosis.owedTarget(),
+        return new CauseKey(partyOf(transaction), transaction.isBlocked() ? "" : diagnosis.owedTarget(),
                 patterns.apply(error(transaction, diagnosis)));
     }
 
@@ -50,6 +50,9 @@ record CauseKey(Overview.Party waitsFor, String target, String errorPattern) {
     private static Overview.Party partyOf(Transaction transaction) {
         if (transaction.isPaused()) {
             return Overview.Party.OPERATOR;
+        }
+        if (transaction.isBlocked()) {
+            return Overview.Party.REPAIR;
         }
         return transaction.state() == State.TRYING ? Overview.Party.CALLER : Overview.Party.PARTICIPANT;
     }

@@ -2,11 +2,14 @@ package io.holdfast.server.api;
 
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
+import io.holdfast.api.Operation;
 import io.holdfast.api.State;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.Command.OperatorAction;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.RecoveryDirection;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.PayloadsAtEnd;
 import io.holdfast.engine.operations.Decisions;
@@ -90,10 +93,17 @@ public final class Consequences {
     }
 
     private void retry(Transaction transaction, Notices notices) {
+        // This applies to a paused transaction too, whose call follows when it is resumed.
+        blocked(transaction, transaction.state() == State.CONFIRMING
+                ? Type.RETRIES_BLOCKED_COMMIT
+                : Type.RETRIES_BLOCKED_ROLLBACK, notices);
         if (transaction.isPaused()) {
             notices.add(Type.STAYS_PAUSED);
         } else if (OwedCall.urls(transaction).findAny().isEmpty()) {
-            notices.add(Type.NOTHING_TO_CALL);
+            notices.addIf(!transaction.isBlocked(), Type.NOTHING_TO_CALL);
+        } else if (transaction.isPrepared()
+                && transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine) {
+            notices.add(machine.direction() == RecoveryDirection.AFTER_TIMEOUT ? Type.EARLY_RECOVERY : Type.CALLS_NOW);
         } else if (transaction.isPrepared()) {
             notices.add(transaction.kind() == TransactionKind.WORKFLOW ? Type.RUNS_AGAIN : Type.EARLY_CALLBACK);
         } else {
@@ -102,10 +112,24 @@ public final class Consequences {
         }
     }
 
+    private static void blocked(Transaction transaction, Type type, Notices notices) {
+        Operation operation = transaction.state().operation();
+        if (operation != null && transaction.isBlocked()) {
+            transaction.branches().stream().filter(branch -> branch.progress(operation) == Progress.FAILED)
+                    .forEach(branch -> notices.add(type, branch.branchId()));
+        }
+    }
+
+    private static boolean holdsLocks(Transaction transaction) {
+        return transaction.branches().stream().anyMatch(branch -> !branch.locks().rows().isEmpty());
+    }
+
     private void resume(Transaction transaction, Notices notices) {
+        blocked(transaction, Type.STAYS_BLOCKED, notices);
         if (!transaction.isPaused()) {
             notices.add(Type.NOT_PAUSED);
-        } else if (Decisions.of(transaction) == Decision.CANCEL) {
+        } else if (Decisions.of(transaction) == Decision.CANCEL
+                && !(transaction.terms().kindTerms() instanceof KindTerms.StateMachine)) {
             notices.add(Type.RESUMES_CANCELLATION);
             unreversed(transaction, notices);
         } else {
@@ -161,6 +185,7 @@ public final class Consequences {
             notices.add(transaction.state() == State.TRYING ? Type.CALLER_CONTINUES : Type.CALLS_IN_PROGRESS);
         }
         deadline(transaction, notices);
+        notices.addIf(holdsLocks(transaction), Type.KEEPS_LOCKS);
         notices.addIf(Reversibility.followsOtherWork(transaction), Type.PARENT_CONTINUES);
         notices.add(Type.CHILDREN_CONTINUE);
     }
@@ -196,6 +221,7 @@ public final class Consequences {
         notices.add(decision == null
                 ? Type.STAYS_UNDECIDED
                 : decision == Decision.CONFIRM ? Type.STAYS_CONFIRMED : Type.STAYS_CANCELLED);
+        notices.addIf(holdsLocks(transaction), Type.RELEASES_LOCKS);
         ManualRepair.describe(transaction, notices);
         unreversed(transaction, notices);
         boolean keepsPayloads = PayloadsAtEnd.areKept(transaction);

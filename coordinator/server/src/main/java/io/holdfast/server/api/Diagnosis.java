@@ -27,12 +27,15 @@ public final class Diagnosis {
     private final List<PendingCall> calls;
     private final long nowMillis;
     private final KindDiagnosis kind;
+    /** Null unless the branches are resources. It takes precedence over {@link #kind}. */
+    private final @Nullable ResourceDiagnosis resources;
 
     public Diagnosis(TransactionView view) {
         this.transaction = view.transaction();
         this.calls = view.calls();
         this.nowMillis = view.nowMillis();
         this.kind = new KindDiagnosis(transaction, calls);
+        this.resources = transaction.hasResources() ? new ResourceDiagnosis(transaction) : null;
     }
 
     /** A diagnosis without payloads and times, for lists. */
@@ -45,6 +48,9 @@ public final class Diagnosis {
      * diagnostics, which are lost.
      */
     public String lastError() {
+        if (transaction.isBlocked()) {
+            return blocked().lastError();
+        }
         PendingCall worst = worst();
         if (worst != null && !worst.lastError().isEmpty()) {
             return worst.lastError();
@@ -84,7 +90,8 @@ public final class Diagnosis {
 
     /** Describes the state. */
     public String stateText() {
-        return kind.stateText(branchesDone(transaction)).orElseGet(this::stateTextOfMode);
+        int done = branchesDone(transaction);
+        return (resources == null ? kind.stateText(done) : resources.stateText(done)).orElseGet(this::stateTextOfMode);
     }
 
     private String stateTextOfMode() {
@@ -121,7 +128,7 @@ public final class Diagnosis {
         return branchesDone(transaction) + " of " + counted(all, "branch is", "branches are");
     }
 
-    private static String counted(int count, String one, String many) {
+    static String counted(int count, String one, String many) {
         return count + " " + (count == 1 ? one : many);
     }
 
@@ -150,6 +157,9 @@ public final class Diagnosis {
         if (transaction.state() == State.TRYING) {
             return WaitReason.UNDECIDED;
         }
+        if (transaction.isBlocked()) {
+            return WaitReason.BLOCKED;
+        }
         if (worst() == null) {
             return WaitReason.RECORDING;
         }
@@ -158,6 +168,9 @@ public final class Diagnosis {
 
     /** The id of the branch that {@link #whyStuck} describes; empty for none. */
     public String waitBranchId() {
+        if (waitReason() == WaitReason.BLOCKED) {
+            return blocked().branchId();
+        }
         return waitReason() == WaitReason.CALL
                 ? transaction.branches().get(Objects.requireNonNull(worst()).branchIndex()).branchId()
                 : "";
@@ -171,14 +184,29 @@ public final class Diagnosis {
             case PREPARED -> kind.awaitedDecision() + callbackProgress() + ".";
             case CONFLICTING_RUNS -> needsRepair("Concurrent runs recorded both a commit and a rollback");
             case FAILED_XA_COMMITTED -> needsRepair("The client committed an XA step that had failed");
-            case UNDECIDED -> transaction.heartbeatAtMillis() == 0
-                    ? "The caller has not decided yet."
-                    : "The caller has not decided yet; its last heartbeat arrived "
-                            + Durations.describe(nowMillis - transaction.heartbeatAtMillis()) + " ago.";
+            case UNDECIDED -> resources == null ? awaitedCaller() : resources.undecided();
             case RECORDING -> "The server is recording a participant's response.";
             case DELAYED -> kind.delay().orElseThrow();
             case CALL -> waitsFor(Objects.requireNonNull(worst())) + others() + ".";
+            case BLOCKED -> whyBlocked(Objects.requireNonNull(resources));
         };
+    }
+
+    private String awaitedCaller() {
+        return transaction.heartbeatAtMillis() == 0
+                ? "The caller has not decided yet."
+                : "The caller has not decided yet; its last heartbeat arrived "
+                        + Durations.describe(nowMillis - transaction.heartbeatAtMillis()) + " ago.";
+    }
+
+    private Branch blocked() {
+        return Objects.requireNonNull(resources).blocked().orElseThrow();
+    }
+
+    private String whyBlocked(ResourceDiagnosis diagnosis) {
+        Branch branch = blocked();
+        return diagnosis.call(branch, Objects.requireNonNull(transaction.state().operation())) + " is blocked: "
+                + oneLine(branch.lastError()) + "; " + diagnosis.repair() + ".";
     }
 
     private String needsRepair(String cause) {
@@ -217,6 +245,9 @@ public final class Diagnosis {
     private String waitsFor(PendingCall call) {
         Branch branch = transaction.branches().get(call.branchIndex());
         Operation operation = Objects.requireNonNull(transaction.state().operation());
+        if (resources != null) {
+            return progress(resources.call(branch, operation), call);
+        }
         return progress(kind.name(operation) + " of branch " + branch.branchId() + " at "
                 + Address.authority(branch.url(operation)), call);
     }
@@ -231,12 +262,16 @@ public final class Diagnosis {
             case RESPONSE -> call.inFlight()
                     ? " has been in progress for " + Durations.describe(call.lastAttemptAgoMillis())
                     : " was called and has not responded yet";
-            case ONGOING -> transaction.kind() == TransactionKind.XA
-                    ? " has responded and is repeated, because an XA branch needs two acknowledgements"
-                    : " reported that its work is ongoing, and asked to be called again";
+            case ONGOING -> resources == null ? whyRepeated() : resources.whyRepeated();
             case FAILING -> " has not succeeded after " + counted(call.attempts(), "attempt", "attempts")
                     + "; the last error was: " + oneLine(call.lastError());
         };
+    }
+
+    private String whyRepeated() {
+        return transaction.kind() == TransactionKind.XA
+                ? " has responded and is repeated, because an XA branch needs two acknowledgements"
+                : " reported that its work is ongoing, and asked to be called again";
     }
 
     private String others() {
@@ -251,7 +286,10 @@ public final class Diagnosis {
             return "No further calls are made.";
         }
         if (transaction.isPrepared()) {
-            return kind.preparedOutlook(callback());
+            return resources == null ? kind.preparedOutlook(callback()) : resources.machineOutlook(callback());
+        }
+        if (transaction.isBlocked()) {
+            return Objects.requireNonNull(resources).blockedOutlook();
         }
         if (transaction.state() == State.TRYING) {
             return undecided();
@@ -263,7 +301,7 @@ public final class Diagnosis {
                             : "; the decision is final")
                     + ".";
         }
-        return kind.name(Objects.requireNonNull(transaction.state().operation())) + " is called " + nextAttempt()
+        return nextCallName() + " is called " + nextAttempt()
                 + ", then retried with a backoff of at most "
                 + Durations.describe(transaction.terms().policy().retryCapMillis())
                 + " until it completes" + (transaction.state() == State.RUNNING
@@ -272,11 +310,23 @@ public final class Diagnosis {
                 + ".";
     }
 
+    private String nextCallName() {
+        Operation operation = Objects.requireNonNull(transaction.state().operation());
+        if (resources == null) {
+            return kind.name(operation);
+        }
+        PendingCall call = worst();
+        return call == null
+                ? "Each remaining branch"
+                : resources.name(transaction.branches().get(call.branchIndex()), operation);
+    }
+
     private String undecided() {
         String then = transaction.isPaused()
                 ? ", the coordinator decides to cancel, but calls no participant until an operator resumes the transaction."
-                : ", the coordinator cancels the transaction and calls " + kind.name(Operation.CANCEL)
-                        + " for every branch.";
+                : ", the coordinator cancels the transaction and "
+                        + (resources == null ? "calls " + kind.name(Operation.CANCEL) + " for" : "rolls back")
+                        + " every branch.";
         return hasDeadline()
                 ? "If the caller does not decide within " + Durations.describe(deadlineInMillis()) + then
                 : "The transaction waits for the caller indefinitely.";
@@ -337,7 +387,7 @@ public final class Diagnosis {
 
     /** Whether a branch may hold something. In a Saga this is the effect of an action that may still need compensation. */
     public boolean isHeld(Branch branch) {
-        if (kind.holdsNothing(branch)) {
+        if (resources == null ? kind.holdsNothing(branch) : resources.holdsNothing(branch)) {
             return false;
         }
         boolean mayExist = transaction.mode() == Mode.TCC || branch.forward() != Progress.IDLE;
@@ -365,7 +415,8 @@ public final class Diagnosis {
     /** Describes the state of one branch. */
     public String branchText(int branchIndex) {
         Branch branch = transaction.branches().get(branchIndex);
-        return kind.branchText(branch).orElseGet(() -> branchTextOfMode(branch, branchIndex));
+        return (resources == null ? kind.branchText(branch) : resources.branchText(branch))
+                .orElseGet(() -> branchTextOfMode(branch, branchIndex));
     }
 
     private String branchTextOfMode(Branch branch, int branchIndex) {
@@ -416,9 +467,12 @@ public final class Diagnosis {
 
     private String owed(Operation operation, int branchIndex) {
         PendingCall call = call(branchIndex);
-        String owed = kind.name(operation) + " is pending";
+        String name = resources == null
+                ? kind.name(operation)
+                : resources.name(transaction.branches().get(branchIndex), operation);
+        String owed = name + " is pending";
         if (transaction.state() == State.SETTLED_BY_HAND) {
-            return kind.name(operation) + " was pending when the transaction was settled by hand";
+            return name + " was pending when the transaction was settled by hand";
         }
         if (call == null || call.attempts() == 0) {
             return owed + (transaction.isPaused() ? "; calls are paused" : "; not called yet");

@@ -92,6 +92,9 @@ final class KindDiagnosis {
 
     /** What the owner of a prepared transaction has yet to do, without a full stop. */
     String awaitedDecision() {
+        if (transaction.terms().kindTerms() instanceof KindTerms.StateMachine) {
+            return "The application has not reported the end of its state machine";
+        }
         if (isTwoPhaseMessage) {
             return "The sender has neither submitted nor aborted the message";
         }

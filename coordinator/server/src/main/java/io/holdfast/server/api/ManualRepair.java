@@ -24,6 +24,10 @@ final class ManualRepair {
             describeWorkflow(transaction, notices);
             return;
         }
+        if (transaction.hasResources()) {
+            ResourceRepair.describe(transaction, notices);
+            return;
+        }
         boolean cancelled = Decisions.of(transaction) == Decision.CANCEL;
         if (!cancelled) {
             describeGoal(transaction, notices);

@@ -157,6 +157,40 @@ public record Notice(Type type, List<String> subjects) {
                 "Cancelling this transaction does not reverse the work that started it. Check that this "
                         + "work handled the cancellation"),
 
+        // Transactions of Seata's clients
+        RETRIES_BLOCKED_ROLLBACK(Severity.WARNING,
+                "First restore the rows to their after image in undo_log. Otherwise the rollback is blocked again, "
+                        + "or skipped if the rows happen to equal their before image. Blocked branches"),
+        RETRIES_BLOCKED_COMMIT(Severity.WARNING,
+                "A retry does not restore lost writes. It helps only if the database has the prepared "
+                        + "transaction again. Blocked branches"),
+        STAYS_BLOCKED(Severity.INFO,
+                "These branches stay blocked until an operator retries or settles the transaction"),
+        EARLY_RECOVERY(Severity.WARNING,
+                "The application is told to recover the state machine now, even before its timeout. This can "
+                        + "compensate a state machine that is still running"),
+        KEEPS_LOCKS(Severity.WARNING,
+                "Pausing releases no row locks, and suspends the rollback that would release them. Other "
+                        + "transactions cannot write the locked rows"),
+        RELEASES_LOCKS(Severity.WARNING,
+                "Settling releases the row locks without restoring the rows, so other transactions can change "
+                        + "them. Repair the rows first"),
+        NEVER_RECOVERED(Severity.WARNING,
+                "The coordinator never recovers the state machine, which may still be running. Check its states "
+                        + "in seata_state_inst, and complete or compensate them yourself"),
+        UNDO_LOG_REMAINS(Severity.INFO,
+                "These AT branches need no rollback. Only their records in undo_log may remain"),
+        CHANGED_ROWS(Severity.WARNING,
+                "These AT branches were not rolled back, because a write outside the transaction changed their "
+                        + "rows. Unless you have done so, repair the rows by the images in undo_log, and delete "
+                        + "those records"),
+        NOT_UNDONE(Severity.WARNING,
+                "The writes of these AT branches are in effect if undo_log has their images, which are deleted "
+                        + "after seven days. To reverse them, restore the before images, newest branch first"),
+        WRITES_LOST(Severity.WARNING,
+                "The database did not have these prepared XA branches. Check their writes, and apply those that "
+                        + "are missing"),
+
         // Limits of a search
         ERRORS_NOT_RETAINED(Severity.INFO,
                 "A search by error can miss transactions: error details are discarded by a pause, a "

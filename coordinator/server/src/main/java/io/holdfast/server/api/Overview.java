@@ -14,7 +14,12 @@ public record Overview(long asOfWallMillis, boolean complete, int unfinished, in
 
     /** Who has to act next. */
     public enum Party {
-        PARTICIPANT, CALLER, OPERATOR
+        PARTICIPANT,
+        CALLER,
+        /** An operator has paused the transaction. */
+        OPERATOR,
+        /** A branch is blocked until an operator has repaired its data. */
+        REPAIR
     }
 
     /**

@@ -8,6 +8,7 @@ import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.ParsedUrl;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The syntax and matching rules of the {@code target} in a search or batch filter. */
@@ -15,6 +16,8 @@ final class TargetFilter {
 
     /** Keeps a message short. */
     static final int MAX_SUGGESTIONS = 5;
+    /** The address of a resource of Seata's clients. */
+    private static final Pattern RESOURCE = Pattern.compile("seata:[a-z]+\\.[a-z0-9_.-]+");
 
     private TargetFilter() {
     }
@@ -22,7 +25,7 @@ final class TargetFilter {
     /** Returns the target in the lower-case form that the other methods expect, or throws {@link ApiProblem}. */
     static String normalize(String field, String text) {
         String target = text.toLowerCase(Locale.ROOT);
-        if (ServiceAddress.isTarget(target)) {
+        if (ServiceAddress.isTarget(target) || RESOURCE.matcher(target).matches()) {
             return target;
         }
         boolean isAddress = BranchAddress.tryParse(target) != null || tryParse("http://" + target).isPresent();

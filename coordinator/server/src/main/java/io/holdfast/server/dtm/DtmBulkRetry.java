@@ -59,7 +59,10 @@ final class DtmBulkRetry {
     private CompletableFuture<Page> scan(String cursor) {
         return coordinator.list(new ListQuery(UNFINISHED, null, "", 0, 0, cursor, PAGE_SIZE)).thenComposeAsync(page -> {
             for (int i = 0; i < page.transactions().size(); i++) {
-                consider(page.transactions().get(i).gid(), page.calls().get(i));
+                // A retry would also repeat a blocked branch, whose data an operator has to repair first.
+                if (!page.transactions().get(i).isBlocked()) {
+                    consider(page.transactions().get(i).gid(), page.calls().get(i));
+                }
             }
             return page.nextCursor().isEmpty() ? CompletableFuture.completedFuture(page) : scan(page.nextCursor());
         }, executor);

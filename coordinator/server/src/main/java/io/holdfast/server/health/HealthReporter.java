@@ -2,6 +2,7 @@ package io.holdfast.server.health;
 
 import io.holdfast.config.Principal;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.server.api.LockListing;
 import io.holdfast.server.api.Overviews;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.monitoring.Monitoring;
@@ -59,12 +60,13 @@ public final class HealthReporter implements AutoCloseable {
         var participants = limited(monitoring.participants());
         var overview = limited(overviews.get(coordinator, caller, "", executor));
         var recent = limited(RecentTransactions.read(coordinator, executor));
-        return CompletableFuture.allOf(nodes, participants, overview, recent).handleAsync((_, _) -> {
+        var locks = limited(coordinator.locks(LockListing.MAX_TRANSACTIONS));
+        return CompletableFuture.allOf(nodes, participants, overview, recent, locks).handleAsync((_, _) -> {
             Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
             return new Observations(now, settings.current(), config.token() != null, config.limits().maxUnfinished(),
                     new InstanceChecks(workers.instances(null)), monitoring.statistics(),
                     rejections.sample(System.nanoTime()), tracing.isEnabled() ? tracing.coverage().recent(now) : null,
-                    nodes, participants, overview, recent).evaluate(thresholds);
+                    nodes, participants, overview, recent, locks).evaluate(thresholds);
         }, executor);
     }
 

@@ -2,6 +2,7 @@ package io.holdfast.server.health;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.core.LockSummary;
 import io.holdfast.server.api.Overview;
 import io.holdfast.server.process.Version;
 import io.holdfast.server.settings.Settings;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 record Observations(Instant now, Settings settings, boolean hasToken, long maxUnfinished, InstanceChecks instances,
         JsonNode statistics, Map<String, Duration> rejections, @Nullable Map<String, TraceCoverage.Begins> traces,
         CompletableFuture<ObjectNode> nodes, CompletableFuture<ObjectNode> participants,
-        CompletableFuture<Overview> overview, CompletableFuture<RecentTransactions> recent) {
+        CompletableFuture<Overview> overview, CompletableFuture<RecentTransactions> recent,
+        CompletableFuture<LockSummary> locks) {
 
     /** An administrator may begin a few transactions by hand. */
     private static final int MIN_SERVICE_BEGINS = 10;
@@ -82,6 +84,7 @@ record Observations(Instant now, Settings settings, boolean hasToken, long maxUn
             case MISSING_INSTANCE -> result -> instances.missing(participants.join(), now, result);
             case FENCE_MISMATCH -> instances::fences;
             case ADMIN_TOKEN -> this::adminTokens;
+            case ROW_LOCKS -> result -> LockChecks.holders(locks.join(), now, thresholds.locked(), result);
         };
     }
 

@@ -54,7 +54,9 @@ record RecentTransactions(List<Transaction> transactions) {
 
     /** The tokens that began at least this many of the transactions. */
     List<String> tokens(int minimum) {
-        return transactions.stream().map(transaction -> transaction.terms().attributes().label(Principal.SERVICE_LABEL))
+        // Seata's clients have no token; their label is an application name.
+        return transactions.stream().filter(transaction -> !transaction.hasResources())
+                .map(transaction -> transaction.terms().attributes().label(Principal.SERVICE_LABEL))
                 .collect(Collectors.groupingBy(label -> label.isEmpty() ? Principal.ROOT.name() : label,
                         Collectors.counting()))
                 .entrySet().stream().filter(entry -> entry.getValue() >= minimum).map(Map.Entry::getKey).toList();

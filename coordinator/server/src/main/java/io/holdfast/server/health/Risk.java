@@ -22,7 +22,8 @@ public enum Risk {
     ORPHANED_XA(18, "Orphaned XA branches"),
     MISSING_INSTANCE(19, "Branches without an instance"),
     FENCE_MISMATCH(20, "Branches with several fences"),
-    ADMIN_TOKEN(21, "Services with an admin token");
+    ADMIN_TOKEN(21, "Services with an admin token"),
+    ROW_LOCKS(22, "Blocked rollbacks and long-held row locks");
 
     private final int number;
     private final String title;

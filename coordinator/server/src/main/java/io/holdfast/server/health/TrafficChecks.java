@@ -34,7 +34,11 @@ final class TrafficChecks {
         for (Overview.Cause cause : overview.causes()) {
             long count = cause.needAttention();
             unlisted -= count;
-            if (count > 0 && cause.waitsFor() != Overview.Party.OPERATOR) {
+            if (cause.waitsFor() == Overview.Party.REPAIR) {
+                result.find("blocked", "Transactions whose commit or rollback is blocked: " + cause.count() + ".",
+                        "Repair the data of each before you retry or settle it. The command shows the oldest.",
+                        ShellCommand.holdfast("tx", "show", cause.oldest().gid()));
+            } else if (count > 0 && cause.waitsFor() != Overview.Party.OPERATOR) {
                 byTarget.merge(cause.target(), count, Long::sum);
             }
         }

@@ -54,7 +54,7 @@ public final class ServerOperations {
             .with(MIGRATION, POST, REST, "migration/addresses", "migration/import", "migration/outcomes",
                     "migration/call-order", "migration/gid-case", "migration/gid-expiry")
             .with(BACKUP, Set.of(GET, POST), REST, "backups/:name")
-            .with(MONITORING, GET, REST, "workers", "cluster")
+            .with(MONITORING, GET, REST, "workers", "cluster", "locks")
             .with(MONITORING, GET, REST, "participants", "statistics", "nodes", "cluster/node", "health-report")
             .with(LISTING, GET, REST, "transactions/:gid/attempts")
             .with(WORKER, POST, "/holdfast.v1.Workers/", "Work")

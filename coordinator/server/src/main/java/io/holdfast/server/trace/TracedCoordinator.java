@@ -4,6 +4,7 @@ import io.holdfast.api.Decision;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
@@ -53,7 +54,10 @@ final class TracedCoordinator extends ForwardingCoordinator {
         Attributes traced = new Attributes(given.wire(), Spans.traceparent(span), given.businessKey(),
                 given.customData(), given.headers(), given.waitResult(), given.labels());
         CompletableFuture<Reply> result = next.submit(begin.with(traced));
-        coverage.observe(result, Spans.spanOf(parent).isValid());
+        // Seata's protocol cannot carry a trace context.
+        if (!(begin.kindTerms() instanceof KindTerms.OfResources)) {
+            coverage.observe(result, Spans.spanOf(parent).isValid());
+        }
         if (span.isRecording()) {
             var unused = result.whenComplete((reply, failure) -> {
                 // A retry without trace context would only add a second root.

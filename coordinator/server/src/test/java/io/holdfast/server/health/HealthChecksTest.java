@@ -123,12 +123,12 @@ class HealthChecksTest {
     @Test
     void failedSourcesMakeTheirChecksIncomplete() {
         HealthReport report = new Observations(Instant.EPOCH, Settings.EMPTY, true, 1, new InstanceChecks(List.of()),
-                new ObjectMapper().createObjectNode(), Map.of(), null, failed(), failed(), failed(), failed())
+                new ObjectMapper().createObjectNode(), Map.of(), null, failed(), failed(), failed(), failed(), failed())
                 .evaluate(Thresholds.DEFAULT);
 
         assertThat(report.checks()).filteredOn(check -> check.status() == CheckResult.Status.INCOMPLETE)
                 .extracting(CheckResult::id)
-                .containsExactly("R5", "R6", "R8", "R10", "R12", "R15", "R17", "R19", "R21");
+                .containsExactly("R5", "R6", "R8", "R10", "R12", "R15", "R17", "R19", "R21", "R22");
         assertThat(report.count(CheckResult.Status.CLEAN)).as("nothing was observed").isZero();
     }
 

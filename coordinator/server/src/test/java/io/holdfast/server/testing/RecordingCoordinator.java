@@ -33,6 +33,7 @@ public final class RecordingCoordinator implements Coordinator {
     private final Map<String, TransactionView> views = new ConcurrentHashMap<>();
     private final List<Consumer<Transaction>> watchers = new CopyOnWriteArrayList<>();
     private volatile List<StoredValue> values = List.of();
+    private volatile LockSummary locks = new LockSummary(List.of(), 0, 0, 0);
     private final AtomicInteger gids = new AtomicInteger();
     private volatile Function<Command, CompletableFuture<Reply>> answer = command -> CompletableFuture
             .failedFuture(new EngineUnavailable("no answer was prepared for " + command));
@@ -63,6 +64,7 @@ public final class RecordingCoordinator implements Coordinator {
         Reply reply = core.step(new Entry(core.sequence() + 1, 0, Transactions.CREATED_MILLIS, List.of(command)))
                 .replies().getFirst();
         values = core.values("topics", "", Integer.MAX_VALUE);
+        locks = core.locks(Integer.MAX_VALUE);
         if (reply instanceof Reply.Done done) {
             knows(done.transaction());
         }
@@ -213,7 +215,7 @@ public final class RecordingCoordinator implements Coordinator {
 
     @Override
     public CompletableFuture<LockSummary> locks(int most) {
-        return CompletableFuture.completedFuture(new LockSummary(List.of(), 0, 0, 0));
+        return CompletableFuture.completedFuture(locks);
     }
 
     @Override

@@ -16,6 +16,7 @@ public final class HealthReportEndpoint {
 
     private static final String UNUSED = "unusedSeconds";
     private static final String REJECTING = "rejectingSeconds";
+    private static final String LOCKED = "lockedSeconds";
 
     private final Entrance entrance;
     private final HealthReporter reporter;
@@ -32,9 +33,10 @@ public final class HealthReportEndpoint {
 
     private CompletableFuture<AggregatedHttpResponse> get(Endpoints.Request request) {
         QueryFields query = new QueryFields(Objects.requireNonNull(request.route()).queryParams(),
-                Set.of(UNUSED, REJECTING), Set.of());
+                Set.of(UNUSED, REJECTING, LOCKED), Set.of());
         Thresholds thresholds = new Thresholds(seconds(query, UNUSED, Thresholds.DEFAULT.unused()),
-                seconds(query, REJECTING, Thresholds.DEFAULT.rejecting()));
+                seconds(query, REJECTING, Thresholds.DEFAULT.rejecting()),
+                seconds(query, LOCKED, Thresholds.DEFAULT.locked()));
         return reporter.report(request.coordinator(), request.session().principal(), thresholds, request.readers())
                 .thenApply(report -> RestAnswers.ok(report.toJson()));
     }

@@ -49,6 +49,7 @@ public final class RestEndpoints {
         endpoints.post("/api/v1/operator/{action}", "operateAll", on(handlers::operateAll));
         endpoints.get(TRANSACTIONS, "listTransactions", on(SearchHandler::search));
         endpoints.get("/api/v1/overview", "getOverview", on(new OverviewHandler()::get));
+        endpoints.get("/api/v1/locks", "listLocks", on(LockHandler::list));
         endpoints.get("/api/v1/audit", "listAudit", on(AuditHandler::list));
         endpoints.get(ONE + "/branches/{branchId}/payload", "getPayload", on(payloads::payload));
         endpoints.get(ONE + "/branches/{branchId}/tryResult", "getTryResult", on(payloads::tryResult));

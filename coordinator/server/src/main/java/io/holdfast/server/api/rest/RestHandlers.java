@@ -141,7 +141,7 @@ final class RestHandlers {
     CompletableFuture<AggregatedHttpResponse> get(RestRequest request) {
         request.requireNoQuery();
         return api.operations().find(request.coordinator(), request.gid()).thenApplyAsync(view -> {
-            ObjectNode body = TransactionJson.view(view);
+            ObjectNode body = TransactionJson.view(view, request.lockJson());
             NoticeJson.putConsequences(body, api.consequences(), view.transaction());
             return RestAnswers.ok(isServerPaused ? body.put("serverPaused", true) : body);
         }, request.readers());

@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.holdfast.config.Principal;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.server.access.AuthorizedCoordinator;
 import io.holdfast.server.http.Endpoints;
 import java.util.Objects;
 import java.util.Set;
@@ -19,6 +20,11 @@ record RestRequest(Endpoints.Request received) {
 
     Principal caller() {
         return received.session().principal();
+    }
+
+    /** Shows row locks as far as the caller may see them. */
+    LockJson lockJson() {
+        return new LockJson(AuthorizedCoordinator.seesBusinessData(caller()));
     }
 
     RequestHeaders headers() {

@@ -11,6 +11,7 @@ import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Callback;
 import io.holdfast.core.KindTerms;
+import io.holdfast.core.Resource;
 import io.holdfast.core.Transaction;
 import io.holdfast.core.TransactionSpec;
 import io.holdfast.core.WorkflowStep;
@@ -81,6 +82,9 @@ final class TransactionJson {
         putText(json, "attentionReason", transaction.attention());
         json.put("paused", transaction.isPaused());
         putText(json, "pausedReason", transaction.paused());
+        if (transaction.isBlocked()) {
+            json.put("blocked", true);
+        }
         return transaction.isCancellable() ? json.put("cancellable", true) : json;
     }
 
@@ -91,7 +95,7 @@ final class TransactionJson {
         }
     }
 
-    static ObjectNode view(TransactionView view) {
+    static ObjectNode view(TransactionView view, LockJson locks) {
         Transaction transaction = view.transaction();
         Diagnosis diagnosis = new Diagnosis(view);
         ObjectNode json = common(transaction);
@@ -110,7 +114,7 @@ final class TransactionJson {
         putKindTerms(json, transaction, diagnosis);
         ArrayNode branches = json.putArray("branches");
         for (int i = 0; i < transaction.branches().size(); i++) {
-            branches.add(branch(transaction, i, diagnosis));
+            branches.add(branch(transaction, i, diagnosis, locks));
         }
         putAudit(json, transaction);
         return json;
@@ -146,7 +150,7 @@ final class TransactionJson {
         }
     }
 
-    private static ObjectNode branch(Transaction transaction, int index, Diagnosis diagnosis) {
+    private static ObjectNode branch(Transaction transaction, int index, Diagnosis diagnosis, LockJson locks) {
         Branch branch = transaction.branches().get(index);
         boolean tcc = transaction.mode() == Mode.TCC;
         ObjectNode json = Answers.object().put("branchId", branch.branchId())
@@ -163,6 +167,10 @@ final class TransactionJson {
         if (step != null) {
             json.putObject("step").put("id", step.id()).put("phase", step.phase().wireName()).put("succeeded",
                     step.succeeded());
+        }
+        Resource resource = branch.resource();
+        if (resource != null) {
+            json.set("resource", locks.resource(resource));
         }
         putAttempts(json, branch.lastError(), diagnosis.call(index));
         return json;
