@@ -4,6 +4,7 @@ import io.holdfast.cli.check.CheckParticipantCommand;
 import io.holdfast.cli.cluster.ClusterCommand;
 import io.holdfast.cli.operator.AuditCommand;
 import io.holdfast.cli.operator.DoctorCommand;
+import io.holdfast.cli.operator.LocksCommand;
 import io.holdfast.cli.operator.MembersCommands;
 import io.holdfast.cli.operator.NodesCommand;
 import io.holdfast.cli.operator.ParticipantsCommand;
@@ -87,6 +88,7 @@ public final class Holdfast implements Runnable {
         commands.put("members", () -> new MembersCommands());
         commands.put("nodes", () -> new NodesCommand());
         commands.put("participants", () -> new ParticipantsCommand());
+        commands.put("locks", () -> new LocksCommand());
         commands.put("topics", () -> new TopicsCommand());
         commands.put("tenants", () -> new TenantsCommand());
         commands.put("statistics", () -> new StatisticsCommand());

@@ -36,6 +36,9 @@ public final class ReportOptions {
     @Option(names = "--rejecting-for", paramLabel = "TIME", converter = Threshold.class, description = "Time after which continuous rejections are a finding (default: 10m).")
     private Duration rejecting = Thresholds.DEFAULT.rejecting();
 
+    @Option(names = "--locked-for", paramLabel = "TIME", converter = Threshold.class, description = "Age at which a transaction with row locks is a finding (default: 5m).")
+    private @Nullable Duration locked;
+
     static final class Threshold implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
@@ -68,9 +71,11 @@ public final class ReportOptions {
 
     private HealthReport fetch(ServerClient client) throws InterruptedException {
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        // Earlier servers reject the parameter.
+        String lockedQuery = locked == null ? "" : "&lockedSeconds=" + locked.toSeconds();
         try {
             return HealthReport.fromJson(client.get(HealthReporter.PATH + "?unusedSeconds=" + unused.toSeconds()
-                    + "&rejectingSeconds=" + rejecting.toSeconds()), now);
+                    + "&rejectingSeconds=" + rejecting.toSeconds() + lockedQuery), now);
         } catch (ClientException e) {
             String why = e.isNotFound()
                     ? "The server has no health report; upgrade it."

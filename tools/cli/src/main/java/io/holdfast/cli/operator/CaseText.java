@@ -136,7 +136,7 @@ final class CaseText {
         } else if (!transaction.has("remainingWork")) {
             line("Still reserved", held.isEmpty() ? "nothing" : String.join(", ", held));
         }
-        if (alike >= 0 && !isDelayed()) {
+        if (alike >= 0 && !isDelayed() && !isBlocked()) {
             line("Affected", alike <= 1
                     ? "no other transaction is waiting for " + Cases.target(transaction)
                     : (alike < MANY ? alike : MANY + " or more") + " transactions are waiting for "
@@ -157,6 +157,10 @@ final class CaseText {
         lines.addAll(table.lines());
         lines.add("");
         for (JsonNode branch : transaction.path("branches")) {
+            if (branch.has("resource")) {
+                lines.addAll(ResourceText.lines(branch));
+                continue;
+            }
             JsonNode call = owed(branch);
             lines.add("  " + Words.text(branch, "branchId") + ": "
                     + (call.has("url")
@@ -246,15 +250,12 @@ final class CaseText {
         lines.add("Next");
         if (transaction.path("paused").asBoolean()) {
             command("resume", "", "resume calls to participants");
-        } else if (alike >= 0 && !isServerPaused()) {
-            command("retry", "",
-                    isPrepared()
-                            ? "retry the callback, once its service is fixed"
-                            : "retry now, once the participant is fixed");
+        } else if (isBlocked() || alike >= 0 && !isServerPaused()) {
+            command("retry", "", whenToRetry());
         }
         Notices.warnings(transaction, transaction.path("paused").asBoolean() ? "resume" : "retry")
                 .forEach(warning -> lines.add("      " + warning));
-        if (alike > 1 && !isServerPaused()) {
+        if (alike > 1 && !isServerPaused() && !isBlocked()) {
             next("retry --target " + TerminalText.quoted(Words.clean(Cases.target(transaction))) + " --dry-run"
                     + server,
                     "retry all " + (alike < MANY
@@ -264,8 +265,30 @@ final class CaseText {
         if (!transaction.path("paused").asBoolean() && alike >= 0) {
             command("pause", " --reason TEXT", "suspend calls to participants");
         }
+        if (transaction.path("branches").valueStream().anyMatch(branch -> branch.path("resource").has("locks"))) {
+            lines.add("  ./holdfast locks --gid=" + TerminalText.argument(transaction.path("gid").asText()) + server);
+            lines.add("      list its row locks");
+        }
         command("show", " --text case.txt", "save this report to a file");
-        command("settle", " --reason TEXT --dry-run", "last resort: preview the reservations that would remain");
+        command("settle", " --reason TEXT --dry-run", isBlocked()
+                ? "or repair the data yourself and settle: preview the work that would remain"
+                : "last resort: preview the reservations that would remain");
+    }
+
+    private boolean isBlocked() {
+        return transaction.path("blocked").asBoolean();
+    }
+
+    private String whenToRetry() {
+        if (isBlocked()) {
+            return "retry the blocked branches, once their data is restored";
+        }
+        if (text("wire").equals("seata")) {
+            return "retry now, once a Seata client with the resource is connected and working";
+        }
+        return isPrepared()
+                ? "retry the callback, once its service is fixed"
+                : "retry now, once the participant is fixed";
     }
 
     /** A command for this transaction. */

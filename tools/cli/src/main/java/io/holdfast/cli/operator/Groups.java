@@ -66,6 +66,9 @@ record Groups(List<Row> rows, int looked, boolean more) {
         if (summary.path("paused").asBoolean()) {
             return "an operator: paused";
         }
+        if (summary.path("blocked").asBoolean()) {
+            return "an operator: blocked";
+        }
         String target = Words.text(summary, "target");
         return target.isEmpty() ? "its caller" : target;
     }

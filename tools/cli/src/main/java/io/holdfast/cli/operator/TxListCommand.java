@@ -189,6 +189,9 @@ final class TxListCommand implements Callable<Integer> {
         if (one.path("paused").asBoolean()) {
             return "an operator: " + Words.text(one, "pausedReason");
         }
+        if (one.path("blocked").asBoolean()) {
+            return "an operator: " + Words.text(one, "lastError");
+        }
         String target = Words.text(one, "target");
         if (target.isEmpty()) {
             return Words.text(one, "state").equals(State.TRYING.name()) ? "its caller" : Words.NOTHING;

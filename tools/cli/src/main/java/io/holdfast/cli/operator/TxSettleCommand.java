@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 /** {@code holdfast tx settle}: the last resort, so it needs a reason and a second confirmation. */
 @Command(name = "settle", description = {
         "Marks a transaction as manually settled. Calls to participants stop and their reservations"
-                + " remain. This does not change the decision and cannot be undone.",
+                + " remain; only row locks are released. This does not change the decision and cannot be undone.",
         "Requires --reason and a confirmation: --confirm for one transaction, --confirm-count for a"
                 + " filter, or the prompt in a terminal. With a filter, settles exactly the listed transactions, one at a time."}, mixinStandardHelpOptions = true)
 final class TxSettleCommand extends OrderCommand {

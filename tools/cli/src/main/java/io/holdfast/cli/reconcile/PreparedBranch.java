@@ -58,6 +58,10 @@ record PreparedBranch(ParticipantDatabase database, Xid xid) {
         if (isNative()) {
             return gidsByDigest.getOrDefault(xid.gid(), xid.gid());
         }
+        Optional<String> seata = SeataXids.gidOf(name());
+        if (seata.isPresent()) {
+            return seata.get();
+        }
         int separator = name().lastIndexOf('-');
         return separator > 0 ? name().substring(0, separator) : name();
     }
@@ -74,6 +78,11 @@ record PreparedBranch(ParticipantDatabase database, Xid xid) {
     /** Why the branch needs a manual review. Without {@link #hasAge}, an empty result does not exclude another use of the gid. */
     Optional<String> doubt(StoredTransaction transaction, TransactionLookup coordinator)
             throws SQLException, ClientException, InterruptedException {
+        if (SeataXids.gidOf(name()).isPresent()) {
+            return Optional
+                    .of("Holdfast cannot complete the branch of a Seata client from here, and after a restore its"
+                            + " decision may differ from the original one.");
+        }
         if (!isNative()) {
             return Optional.of(
                     "A dtm name identifies neither the database nor the coordinator, so the branch may belong to another"

@@ -1,0 +1,115 @@
+package io.holdfast.cli.operator;
+
+import static io.holdfast.server.testing.SeataCommands.DATABASE;
+import static io.holdfast.server.testing.SeataCommands.FOREIGN_WRITE;
+import static io.holdfast.server.testing.SeataCommands.at;
+import static io.holdfast.server.testing.SeataCommands.begin;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.Decision;
+import io.holdfast.core.Command;
+import io.holdfast.engine.Participants.Result;
+import io.holdfast.server.RunningEngine;
+import io.holdfast.server.config.ConfigLoader;
+import io.holdfast.server.config.Setting;
+import io.holdfast.server.node.Nodes;
+import io.holdfast.server.testing.TestServer;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** The commands for row locks and blocked rollbacks, against a real engine. */
+@Timeout(120)
+class BlockedRollbackTest {
+
+    private final AtomicBoolean isRestored = new AtomicBoolean();
+    private RunningEngine engine;
+    private TestServer server;
+    private TxRun tx;
+
+    @BeforeEach
+    void start(@TempDir Path data) throws Exception {
+        engine = Nodes.start(ConfigLoader.load(null, Map.of(Setting.DATA, List.of(data.toString()))),
+                (call, whenDone) -> whenDone
+                        .accept(isRestored.get() ? new Result.Success(false) : new Result.Failure(FOREIGN_WRITE)));
+        server = TestServer.starting(null);
+        server.server.serve(engine.coordinator(), registry -> {
+        });
+        tx = new TxRun("--server", server.server.url());
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        server.close();
+        engine.close();
+    }
+
+    @Test
+    void operatorFindsTheLocksAndRetriesOrSettles() {
+        block("a", "stock:1");
+        block("b", "orders:\u001b[2J");
+        submit(begin("open"), at("open", "1", "stock:3"), begin("waiter"), at("waiter", "1", "stock:3"));
+
+        assertThat(locks()).contains("Locked rows: 3, waiting requests: 1").doesNotContain("\u001b")
+                .containsPattern("db:3306/shop +stock +1 +a +1 +shop .* rollback blocked")
+                .containsPattern("waiter +shop +open +stock:3");
+        assertThat(locks("--table", "stock", "--limit", "1")).contains("incomplete").doesNotContain("orders");
+        assertThat(locks("--gid", "none")).contains("No lock matches");
+        assertThat(engine.figures().join().transactions().lockedRows()).isEqualTo(3);
+        assertThat(engine.figures().join().transactions().waitingLockRequests()).isOne();
+        assertThat(run(0, "list --needs-attention")).contains("an operator: a write outside");
+        assertThat(run(0, "list --group")).contains("an operator: blocked");
+        assertThat(run(0, "show a")).contains("AT " + DATABASE, "locks stock:1", "tx retry a", "after image",
+                "holdfast locks --gid=a").doesNotContain("participant is fixed");
+
+        run(1, "cancel a --reason r");
+        assertThat(run(0, "pause a --reason r")).contains("releases no row locks");
+        assertThat(run(0, "resume a --wait 0")).contains("is blocked");
+        run(0, "retry a --wait 0");
+        awaitBlocked("a");
+        isRestored.set(true);
+        assertThat(run(0, "retry a")).contains("all branches were rolled back");
+        assertThat(run(0, "settle b --reason r --confirm b")).contains("releases the row locks",
+                "were not rolled back");
+        assertThat(locks()).contains("Locked rows: 1,");
+    }
+
+    private void block(String gid, String row) {
+        submit(begin(gid), at(gid, "1", row), new Command.Conclude(gid, Decision.CANCEL));
+        awaitBlocked(gid);
+    }
+
+    private void awaitBlocked(String gid) {
+        TestServer.eventually(() -> Objects.requireNonNull(engine.coordinator().peek(gid).join()).isBlocked());
+    }
+
+    private void submit(Command... commands) {
+        for (Command command : commands) {
+            engine.coordinator().submit(command).join();
+        }
+    }
+
+    private String run(int exitCode, String command) {
+        assertThat(tx.run(command.split(" ", -1))).as("%s: %s%s", command, tx.out(), tx.err()).isEqualTo(exitCode);
+        return tx.out() + tx.err();
+    }
+
+    private String locks(String... options) {
+        StringWriter out = new StringWriter();
+        assertThat(new CommandLine(new LocksCommand()).setOut(new PrintWriter(out)).execute(
+                Stream.concat(Stream.of("--server", server.server.url()), Stream.of(options)).toArray(String[]::new)))
+                .isZero();
+        return out.toString();
+    }
+}
