@@ -14,6 +14,7 @@ const SUITES = {
   },
   readme: { shop: true, files: ['readme'] },
   empty: { shop: false, files: ['empty-server'] },
+  locks: { shop: false, files: ['locks'] },
   migration: { shop: false, files: ['migration'] },
 };
 

@@ -77,6 +77,9 @@ export const workers = () => get('workers');
 /** @type {(query: Query) => Promise<Get<'/api/v1/topics'>>} */
 export const topics = query => get('topics', query);
 
+/** @type {(query: Query) => Promise<Get<'/api/v1/locks'>>} */
+export const locks = query => get('locks', query);
+
 /** @type {() => Promise<Get<'/api/v1/tenants'>>} */
 export const tenants = () => get('tenants');
 

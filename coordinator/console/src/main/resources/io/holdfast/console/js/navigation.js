@@ -6,6 +6,7 @@ import { t } from './i18n.js';
 import * as audit from './pages/audit.js';
 import * as cluster from './pages/cluster.js';
 import * as health from './pages/health.js';
+import * as locks from './pages/locks.js';
 import * as migration from './pages/migration.js';
 import * as overview from './pages/overview.js';
 import * as participants from './pages/participants.js';
@@ -31,6 +32,7 @@ const DESTINATIONS = [
   { name: 'transactions', label: 'Transactions', key: 't', open: transactions.open },
   { name: 't', label: 'Transactions', open: transaction.open },
   { name: 'participants', label: 'Participants', key: 'p', open: participants.open },
+  { name: 'locks', label: 'Locks', key: 'l', open: locks.open, serverWide: true },
   { name: 'topics', label: 'Topics', key: 's', open: topics.open },
   { name: 'tenants', label: 'Tenants', key: 'n', open: tenants.open },
   { name: 'cluster', label: 'Cluster', key: 'c', open: cluster.open, serverWide: true },

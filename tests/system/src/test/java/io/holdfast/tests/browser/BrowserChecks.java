@@ -46,6 +46,11 @@ final class BrowserChecks {
 
     /** @param suite a key of {@code SUITES} in {@code run.mjs} */
     void run(String suite, String serverUrl) throws IOException, InterruptedException {
+        run(suite, serverUrl, 0);
+    }
+
+    /** @param seataPort the server's port for Seata's clients */
+    void run(String suite, String serverUrl, int seataPort) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(node.toString(), "--test-reporter=spec"));
         String pattern = System.getProperty("holdfast.checks");
         if (pattern != null) {
@@ -53,6 +58,7 @@ final class BrowserChecks {
         }
         command.addAll(List.of("run.mjs", suite));
         String report = execute(command, Map.of("HOLDFAST_TEST_SERVER", serverUrl,
+                "HOLDFAST_TEST_SEATA_PORT", Integer.toString(seataPort),
                 "HOLDFAST_TEST_CHROMIUM", chromium.toString(), "HOLDFAST_TEST_OUTPUT", output.toString()));
         assertThat(report).as("at least one check ran").containsPattern(" pass [1-9]");
     }

@@ -73,6 +73,16 @@ class ConsoleBrowserIT {
 
     @Test
     @Tag("nightly")
+    void blockedRollbacksOfASeataClientCanBeResolved() throws Exception {
+        BrowserChecks checks = new BrowserChecks("locks");
+        int seataPort = FreePort.choose();
+        try (ServerProcess server = startServer(CONFIGURATION + "seata.port: " + seataPort)) {
+            checks.run("locks", server.url(), seataPort);
+        }
+    }
+
+    @Test
+    @Tag("nightly")
     void migrationControllerServesItsPage() throws Exception {
         MariaDbServer.require();
         BrowserChecks checks = new BrowserChecks("migration");

@@ -484,4 +484,47 @@ export const CHINESE = {
   'Use a token with the role viewer, operator or admin.': '请使用角色为 viewer、operator 或 admin 的令牌。',
   'Your name, for the audit trail': '你的姓名（记入审计日志）',
   'This server does not require a token.': '此服务器不需要令牌。',
+
+  // Seata's resources and row locks
+  'Locks': '行锁',
+  'Row locks': '行锁',
+  'Row': '行',
+  'Rows': '行',
+  'Rollback blocked': '回滚受阻',
+  'Holder': '持有者',
+  'Branch {0}': '分支 {0}',
+  'Application': '应用',
+  'An earlier request': '更早的请求',
+  'Waiting requests': '等待中的请求',
+  'Waits for': '等待对象',
+  "Rows locked by Seata's AT mode: {0}. Waiting requests: {1}.": 'Seata AT 模式锁定的行：{0}。等待中的请求：{1}。',
+  'Database': '数据库',
+  'Table': '表',
+  'Primary key': '主键',
+  'Filter': '筛选',
+  'No locks match.': '没有匹配的锁。',
+  'No rows are locked.': '没有被锁定的行。',
+  '(hidden)': '（已隐藏）',
+  'Mode': '模式',
+  'All locks of this transaction': '此事务的所有锁',
+  'Undo log cleanup': '清理 undo log',
+  'AT rollback': 'AT 回滚',
+  'Read-only': '只读',
+  'Registered': '已注册',
+  'waiting for its turn': '等待其他分支先完成',
+  'blocked': '受阻',
+  '{0} is blocked, because its writes may be lost. Check the database, apply any lost writes and settle.':
+    '{0}受阻，其写入可能已丢失。请检查数据库，补上丢失的写入，然后人工结束事务。',
+  '{0} is blocked by a write outside the transaction. Restore the rows and retry, or repair them and settle.':
+    '{0}因事务之外的写入而受阻。请恢复这些行后重试，或修复数据后人工结束事务。',
+  '{0} is repeated, because the database does not show the XA branch to this client yet.':
+    '{0}将重试，因为该客户端在数据库中还看不到此 XA 分支。',
+  'The application has not reported the end of its state machine.':
+    '应用尚未报告状态机已结束。',
+  'The application is asked to continue or compensate the state machine until it has ended.':
+    '协调器会要求应用继续执行或补偿状态机，直到它结束。',
+  'A blocked branch is not retried automatically.': '受阻的分支不会自动重试。',
+  'Its rows stay locked.': '其行锁将继续保留。',
+  'Blocked until an operator repairs the data': '受阻，等待运维人员修复数据',
+  'A rollback is blocked, or rows have been locked for long.': '回滚受阻，或行锁被长时间持有。',
 };

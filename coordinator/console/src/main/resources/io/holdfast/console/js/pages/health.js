@@ -30,6 +30,7 @@ const TITLES = {
   'missing-instance': 'Missing instances',
   'fence-mismatch': 'Fence mismatches',
   'admin-token': 'Services with an admin token',
+  'row-locks': 'Row locks',
 };
 
 /** Translatable headlines for the findings of a check, whose details are in English. @type {Record<string, Message>} */
@@ -49,6 +50,7 @@ const HEADLINES = {
   'missing-instance': 'No connected instance can take the pending calls.',
   'fence-mismatch': 'Instances of this branch use different fences.',
   'admin-token': 'A service has more privileges than it needs.',
+  'row-locks': 'A rollback is blocked, or rows have been locked for long.',
 };
 
 /** @param {string} name of the check @param {HealthCheck['findings'][number]} finding */

@@ -31,6 +31,9 @@ function describe({ id: cause, waitsFor, target, error }) {
         query: { show: 'paused', target, cause },
         button: batchButton('resume', { target, cause }),
       };
+    case 'repair':
+      // Each one needs its own repair, so there is no command for all.
+      return { title: t('Blocked until an operator repairs the data'), query: { cause }, button: nothing };
     case 'caller':
       return { title: withTarget(t("Waiting for the caller's decision")), query: { show: 'undecided', target, cause }, button: nothing };
     default:

@@ -12,7 +12,7 @@ import { redraw } from '../redraw.js';
 import { text, visible } from '../text.js';
 import { transactionActions } from '../transaction/actions.js';
 import { branchDetails } from '../transaction/branch-details.js';
-import { isPending } from '../transaction/branch-state.js';
+import { isBlocked, isPending } from '../transaction/branch-state.js';
 import { branchTable } from '../transaction/branches.js';
 import { diagnosis, remainingWork, stateLine } from '../transaction/diagnosis.js';
 import { sagaGraph } from '../transaction/graph.js';
@@ -71,7 +71,8 @@ function details(scope, latest, refresh) {
 
   function view() {
     const transaction = latest();
-    if (!selection && transaction.branches.length) select(transaction.branches.find(isPending) ?? transaction.branches[0]);
+    const first = transaction.branches.find(isBlocked) ?? transaction.branches.find(isPending) ?? transaction.branches[0];
+    if (!selection && first) select(first);
     const selected = transaction.branches.find(branch => branch.branchId === selection?.branchId);
     const history = attempts.value?.history;
     return html`

@@ -37,6 +37,7 @@ const summary = transaction => [
  */
 function retryOutcome(before, after) {
   if (after.finished) return t('The transaction has finished: {0}.', stateName(after.state));
+  if (after.blocked || before.blocked) return whyWaiting(after);
   const earlier = new Map(pendingCalls(before).map(call => [call.branchId, call.attempts - Number(call.inFlight)]));
   const remaining = pendingCalls(after).filter(call => earlier.has(call.branchId));
   if (before.state !== after.state) return t('The transaction is not finished. Its state is now: {0}.', stateName(after.state));
@@ -54,7 +55,8 @@ export function transactionActions(latest, refresh) {
   let sending = false;
 
   const canCommand = () => hasRole('operator') && !latest().finished;
-  const canRetry = () => canCommand() && !latest().paused && pendingCalls(latest()).length > 0 && latest().waitReason !== 'delayed';
+  const hasCalls = () => Boolean(latest().blocked) || pendingCalls(latest()).length > 0;
+  const canRetry = () => canCommand() && !latest().paused && hasCalls() && latest().waitReason !== 'delayed';
 
   /** @param {'retry' | 'resume'} action */
   async function send(action) {

@@ -8,6 +8,7 @@ import { html, nothing } from '../lit.js';
 import { block, text } from '../text.js';
 import { ONGOING, operationName, resultName } from '../vocabulary.js';
 import { payloadView } from './payload.js';
+import { resourceView } from './resource.js';
 import { workflowView } from './workflow.js';
 
 /** @param {Attempts} history @param {string} branchId */
@@ -51,7 +52,7 @@ export function branchDetails(scope, { gid, mode }, { branchId, payloadBytes, fo
           ${payload?.()}
           ${tryResult && html`<h3>${t('Try result')}</h3>${tryResult()}`}
           ${branch.lastError && branch.lastError !== ONGOING ? html`<h3>${t('Last error')}</h3>${block(branch.lastError)}` : nothing}
-          ${terms([
+          ${branch.resource ? resourceView(gid, branch.resource) : terms([
             [operationName(branch.forward.operation), text(branch.forward.url)],
             [operationName(branch.backward.operation), text(branch.backward.url)],
             [t('Depends on'), text(branch.after?.join(', '))],

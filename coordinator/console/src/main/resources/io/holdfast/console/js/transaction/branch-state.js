@@ -21,6 +21,32 @@ export const currentCall = ({ forward, backward }) => backward.progress === 'idl
 /** @param {Branch} branch */
 export const isPending = branch => currentCall(branch).progress === 'owed';
 
+/** Whether a Seata branch waits for an operator. @param {Branch} branch */
+export const isBlocked = branch => Boolean(branch.resource) && currentCall(branch).progress === 'failed';
+
+/** A Saga of Seata's clients, which runs and compensates in its application. @param {{kind?: string, wire: string}} transaction */
+export const isStateMachine = ({ kind, wire }) => kind === 'saga' && wire === 'seata';
+
+/** The name of a call to a Seata client. @param {Transaction} transaction @param {string} type @param {string} operation */
+export function resourceCallName(transaction, type, operation) {
+  const commits = operation === 'confirm';
+  switch (type) {
+    case 'at': return commits || isStateMachine(transaction) ? t('Undo log cleanup') : t('AT rollback');
+    case 'xa': return commits ? t('XA commit') : t('XA rollback');
+    case 'saga': return commits ? t('Commit') : t('Compensation');
+    default: return operationName(operation);
+  }
+}
+
+/** @param {Transaction} transaction @param {Branch} branch @param {string} type */
+function resourceStatus(transaction, branch, type) {
+  if (!branch.forward.url && !branch.backward.url) return t('Read-only');
+  if (!transaction.decision) return t('Registered');
+  const { operation, progress } = transaction.decision === 'cancel' ? branch.backward : branch.forward;
+  const status = progress === 'idle' && !transaction.finished ? t('waiting for its turn') : progressName(progress);
+  return t('{0}: {1}', resourceCallName(transaction, type, operation), isBlocked(branch) ? t('blocked') : status);
+}
+
 /** @param {Transaction} transaction */
 export const completedBranches = ({ branches, decision }) =>
   branches.filter(branch => (decision === 'cancel' ? branch.backward : branch.forward).progress === 'done').length;
@@ -31,8 +57,9 @@ export function callName({ kind }, operation) {
   return kind === 'message' && operation === 'confirm' ? t('Delivery') : operationName(operation);
 }
 
-/** A short, translated alternative to the server's description. @param {Branch} branch */
-export function branchStatus(branch) {
+/** A short, translated alternative to the server's description. @param {Branch} branch @param {Transaction} [transaction] */
+export function branchStatus(branch, transaction) {
+  if (branch.resource && transaction) return resourceStatus(transaction, branch, branch.resource.type);
   if (branch.step) return t('{0}: {1}', phaseName(branch.step.phase), resultName(branch.step.succeeded ? 'success' : 'failure'));
   const { forward } = branch;
   if (COMMIT_CHECK.test(forward.url ?? '')) return senderStatus(forward.progress);

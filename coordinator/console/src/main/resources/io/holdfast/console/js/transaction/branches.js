@@ -7,11 +7,14 @@ import { html, nothing, repeat } from '../lit.js';
 import { redraw } from '../redraw.js';
 import { text } from '../text.js';
 import { lastResponse } from '../vocabulary.js';
-import { branchStatus, isPending } from './branch-state.js';
+import { branchStatus, isBlocked, isPending } from './branch-state.js';
 import { axis, lane, timeScale } from './timeline.js';
 
 /** Of a larger transaction, only this many branches are shown at first, starting with the pending ones. */
 const INITIAL_ROWS = 14;
+
+/** @param {Branch} branch */
+const isOpen = branch => isPending(branch) || isBlocked(branch);
 
 /** @param {Transaction} transaction @param {{inFlight: boolean, nextAttemptAt?: string}} call */
 function nextCall({ paused }, { inFlight, nextAttemptAt }) {
@@ -34,7 +37,7 @@ export function branchTable(select) {
     const scale = timeScale(transaction);
     const shown = expanded || branches.length <= INITIAL_ROWS
       ? branches
-      : [...branches.filter(isPending), ...branches.filter(branch => !isPending(branch))].slice(0, INITIAL_ROWS);
+      : [...branches.filter(isOpen), ...branches.filter(branch => !isOpen(branch))].slice(0, INITIAL_ROWS);
 
     /** @param {Branch} branch */
     const row = branch => html`
@@ -46,8 +49,8 @@ export function branchTable(select) {
         </td>
         <td class="time">${lane(scale, transaction, branch, attempts.filter(attempt => attempt.branchId === branch.branchId))}</td>
         <td>
-          ${language() === 'en' ? branch.stateText : branchStatus(branch)}
-          ${detail(isPending(branch) && lastResponse(branch.lastError))}
+          ${language() === 'en' ? branch.stateText : branchStatus(branch, transaction)}
+          ${detail(isOpen(branch) && lastResponse(branch.lastError))}
         </td>
         <td class="number">${nextCall(transaction, branch)}</td>
       </tr>`;

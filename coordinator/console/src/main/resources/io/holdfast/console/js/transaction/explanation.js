@@ -5,7 +5,7 @@ import { millisSince } from '../clock.js';
 import { countdown, duration } from '../format.js';
 import { language, rich, t } from '../i18n.js';
 import { serverText, text } from '../text.js';
-import { callName, currentCall, isPending } from './branch-state.js';
+import { callName, currentCall, isPending, isStateMachine, resourceCallName } from './branch-state.js';
 
 /** @typedef {Branch | Schemas['CallbackView']} Call */
 
@@ -23,10 +23,25 @@ function callProgress(subject, { callStatus = 'not_called', attempts, lastError 
   }
 }
 
+/** @param {Transaction} transaction @param {Branch} branch @param {Schemas['ResourceView']} resource */
+function resourceCause(transaction, branch, { type, id }) {
+  const name = resourceCallName(transaction, type, currentCall(branch).operation);
+  const subject = rich('The call "{0}" of branch {1} at {2}', name, text(branch.branchId), text(id));
+  if (transaction.blocked) {
+    return transaction.state === 'CONFIRMING'
+      ? rich('{0} is blocked, because its writes may be lost. Check the database, apply any lost writes and settle.', subject)
+      : rich('{0} is blocked by a write outside the transaction. Restore the rows and retry, or repair them and settle.', subject);
+  }
+  return branch.callStatus === 'ongoing'
+    ? rich('{0} is repeated, because the database does not show the XA branch to this client yet.', subject)
+    : callProgress(subject, branch);
+}
+
 /** @param {Transaction} transaction */
 function branchCause(transaction) {
   const branch = transaction.branches.find(({ branchId }) => branchId === transaction.waitBranchId);
   if (!branch) return undefined;
+  if (branch.resource) return resourceCause(transaction, branch, branch.resource);
   const { operation, url } = currentCall(branch);
   // The transaction's target may belong to another pending branch.
   const address = transaction.target && url?.includes(transaction.target) ? transaction.target : url;
@@ -39,7 +54,8 @@ function branchCause(transaction) {
 }
 
 /** @param {Transaction} transaction */
-function awaitedDecision({ kind }) {
+function awaitedDecision({ kind, wire }) {
+  if (isStateMachine({ kind, wire })) return t('The application has not reported the end of its state machine.');
   if (kind === 'message') return t('The sender has neither submitted nor aborted the message.');
   return kind === 'workflow' ? t('The client has not finished the workflow.') : t('The caller has not decided yet.');
 }
@@ -62,6 +78,7 @@ function cause(transaction) {
     case 'failed_xa_committed': return [t('The client committed an XA step that had failed.'), repair];
     case 'recording': return t("The server is recording a participant's response.");
     case 'delayed': return t('The message is delayed and not due yet.');
+    case 'blocked':
     case 'call': return branchCause(transaction);
     case 'finished': return t('The transaction is finished.');
     default: return undefined;
@@ -81,7 +98,10 @@ function nextCall(calls) {
 }
 
 /** @param {Transaction} transaction @param {Schemas['CallbackView']} callback */
-function preparedOutlook({ kind, paused }, callback) {
+function preparedOutlook({ kind, wire, paused }, callback) {
+  if (isStateMachine({ kind, wire }) && !paused) {
+    return [nextCall([callback]), t('The application is asked to continue or compensate the state machine until it has ended.')];
+  }
   if (kind === 'workflow' && !callback.url) return t('The workflow waits until its client runs it again.');
   if (paused && kind === 'workflow') return t('The client can still call participants and finish the workflow.');
   if (paused) return t('The caller can still decide; there is no deadline.');
@@ -98,6 +118,9 @@ function outlook(transaction) {
     return deadline
       ? t('If the caller does not decide within {0}, the coordinator decides to cancel.', deadline)
       : t('The transaction waits for the caller indefinitely.');
+  }
+  if (transaction.blocked) {
+    return [t('A blocked branch is not retried automatically.'), state === 'CANCELLING' ? t('Its rows stay locked.') : ''];
   }
   const retries = paused ? '' : [
     nextCall(transaction.branches.filter(isPending)),
