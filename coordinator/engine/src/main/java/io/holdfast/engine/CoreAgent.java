@@ -289,7 +289,11 @@ final class CoreAgent implements Agent {
             bodies.keep(body);
         }
         Outcome outcome = stepped.with(PayloadsAtEnd.added(stepped.finished(), bodies::payloadInHeap));
-        if (serving) {
+        if (serving && !batch.own()) {
+            // Another node leads, although the log has not said so yet. That node takes its calls for first attempts.
+            dispatch.stepDown();
+        }
+        if (serving && batch.own()) {
             dispatch.update(outcome, bodies);
         } else {
             outcome.finished().forEach(finished -> bodies.drop(finished.transaction().gid()));

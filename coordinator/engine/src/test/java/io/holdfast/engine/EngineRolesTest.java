@@ -134,6 +134,22 @@ class EngineRolesTest {
     }
 
     @Test
+    void aLeaderMakesNoCallsForTheEntriesOfItsSuccessor() {
+        serve();
+        CompletableFuture<Reply> begun = engine.submit(Rig.beginning("g", Mode.SAGA, Rig.branch("1")));
+        settle();
+        log.commit(log.lose());
+        settle();
+        assertThat(engine.core().find("g")).isNotNull();
+        assertThat(calls).isEmpty();
+
+        log.depose();
+        serve();
+        assertUnavailable(begun);
+        assertThat(calls).extracting(Participants.Call::mayBeRepetition).containsExactly(true);
+    }
+
+    @Test
     void aFollowerCallsNobodyAndALeaderCallsWhatIsOwed() {
         serve();
         done(engine.submit(Rig.beginning("g", Mode.SAGA, Rig.branch("1"))));
