@@ -69,7 +69,9 @@ public enum Fault {
     /** The disk of a node stalls for seconds to minutes; the process and its network continue. */
     DISK_STALL(5),
     /** The address of a node leads to a node of another group, or to another node of its own, for a while. */
-    WRONG_ADDRESS(5);
+    WRONG_ADDRESS(5),
+    /** A write outside any global transaction changes a locked row. */
+    FOREIGN_WRITE(8);
 
     /** At the usual rate, the fault happens at one of this number of chances. */
     final int oneIn;

@@ -14,8 +14,17 @@ final class FixedTerms {
     private FixedTerms() {
     }
 
-    /** Only two changes are allowed: a prepare replaces the deadline with a callback, and the owner's decision adds its values. */
+    /**
+     * A prepare replaces the deadline with a callback, and the owner's decision adds its values. The kind terms of a transaction with resources
+     * contain its lock requests or its direction. No other change is allowed.
+     */
     static void check(Transaction before, Transaction after) {
+        if (before.hasResources()) {
+            Violation.unless(fixedPart(before.terms()).equals(fixedPart(after.terms()))
+                    && before.terms().deadlineAtMillis() == after.terms().deadlineAtMillis(),
+                    "G8 the terms of %s have changed", after.gid());
+            return;
+        }
         Callback callback = before.callback();
         boolean ownerHasActed = before.state() == State.TRYING && after.callback() != null
                 && (callback == null || callback.equals(after.callback()) && (after.state() != State.TRYING

@@ -1,6 +1,5 @@
 package io.holdfast.simulator;
 
-import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.State;
 import io.holdfast.core.Command;
@@ -16,15 +15,19 @@ final class RetryingCaller {
 
     private final World world;
     private final Requests requests;
-    private final SimTransaction plan;
     private final RandomGenerator random;
+    private final boolean needsNewerRules;
     private int attempt;
 
     RetryingCaller(World world, Requests requests, SimTransaction plan, RandomGenerator random) {
+        this(world, requests, random, plan.hasOwner() || plan.isImported || plan.begin().order().reversed());
+    }
+
+    RetryingCaller(World world, Requests requests, RandomGenerator random, boolean needsNewerRules) {
         this.world = world;
         this.requests = requests;
-        this.plan = plan;
         this.random = random;
+        this.needsNewerRules = needsNewerRules;
     }
 
     void send(Command command, Consumer<Reply> then) {
@@ -40,7 +43,7 @@ final class RetryingCaller {
             }
             if (reply instanceof Reply.Refused refused
                     && (refused.code() == ErrorCode.NO_LEADER || refused.code() == ErrorCode.UNSUPPORTED)
-                    && (plan.hasOwner() || plan.isImported || plan.begin().order().reversed())) {
+                    && needsNewerRules) {
                 // The command needs newer rules. In a real cluster, the server activates them.
                 requests.submit(random, new Command.Activate(world.supportedRules()), activated -> {
                 });
@@ -55,14 +58,14 @@ final class RetryingCaller {
     }
 
     /** Reports the owner's decision, which must be accepted unless an operator has settled the transaction. */
-    void resolve(Decision decision, String result) {
-        send(plan.resolve(decision, result), reply -> {
+    void resolve(Command.Resolve resolve) {
+        send(resolve, reply -> {
             if (reply instanceof Reply.Refused refused) {
                 Transaction known = refused.transaction();
                 Violation.unless(known != null && known.state() == State.SETTLED_BY_HAND,
-                        "G7 the decision of the owner of %s is refused with %s", plan.gid, refused.code());
+                        "G7 the decision of the owner of %s is refused with %s", resolve.gid(), refused.code());
             } else {
-                world.truth.toldOutcome(plan.gid, decision);
+                world.truth.toldOutcome(resolve.gid(), resolve.decision());
             }
         });
     }

@@ -42,6 +42,7 @@ public final class SeedSearch {
         private long confirmed;
         private long cancelled;
         private final long[] byFault = new long[Fault.values().length];
+        private final long[] byResourceCase = new long[ResourceCase.values().length];
 
         private synchronized void add(SimReport report) {
             seeds++;
@@ -62,6 +63,9 @@ public final class SeedSearch {
             givenUp += report.givenUp();
             for (int i = 0; i < byFault.length; i++) {
                 byFault[i] += report.faults().get(i);
+            }
+            for (int i = 0; i < byResourceCase.length; i++) {
+                byResourceCase[i] += report.resourceCases().get(i);
             }
         }
 
@@ -96,6 +100,11 @@ public final class SeedSearch {
         /** How often a fault of this kind has happened. */
         public synchronized long of(Fault fault) {
             return byFault[fault.ordinal()];
+        }
+
+        /** How often this case has occurred. */
+        public synchronized long of(ResourceCase occurred) {
+            return byResourceCase[occurred.ordinal()];
         }
 
         public synchronized long confirmed() {

@@ -189,6 +189,10 @@ public final class SimCommand implements Callable<Integer> {
         for (Fault fault : Fault.values()) {
             out.printf(Locale.ROOT, "  %-20s %,12d%n", fault, search.totals().of(fault));
         }
+        out.println("row locks and resources:");
+        for (ResourceCase occurred : ResourceCase.values()) {
+            out.printf(Locale.ROOT, "  %-22s %,10d%n", occurred, search.totals().of(occurred));
+        }
         out.println(found == null ? "no guarantee was broken" : "broken: " + found.violation().getMessage());
         if (keepGoing) {
             out.printf(Locale.ROOT, "broken in %d of %d seeds%s%n", search.totals().broken(), search.totals().seeds(),

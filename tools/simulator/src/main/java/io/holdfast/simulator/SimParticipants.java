@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,9 @@ final class SimParticipants {
         boolean silent;
     }
 
+    private record Delivery(String gid, String branchId, Operation operation, String host,
+            Supplier<Participants.Result> receiver) {}
+
     SimParticipants(Schedule schedule, Faults faults, Network network, Trace trace, Truth truth,
             RandomGenerator random) {
         this.schedule = schedule;
@@ -55,6 +59,10 @@ final class SimParticipants {
         this.trace = trace;
         this.truth = truth;
         this.random = random;
+    }
+
+    void noteConfirmed(String gid, String branchId) {
+        confirmed.add(List.of(gid, branchId));
     }
 
     boolean hasConfirmed(String gid, String branchId) {
@@ -121,6 +129,17 @@ final class SimParticipants {
      * @param caller the maker of the call, as text
      */
     void make(int from, String caller, Participants.Call call, Consumer<Participants.Result> whenDone) {
+        make(from, caller, call, call.branchId(), () -> execute(call.gid(), call.branchId(), call.operation()),
+                whenDone);
+    }
+
+    /**
+     * Makes a call that {@code receiver} executes each time that it arrives.
+     *
+     * @param host calls with the same one share their outages
+     */
+    void make(int from, String caller, Participants.Call call, String host, Supplier<Participants.Result> receiver,
+            Consumer<Participants.Result> whenDone) {
         mayLeave(call);
         calls++;
         if (trace.isOn()) {
@@ -128,10 +147,11 @@ final class SimParticipants {
                     + call.epoch());
         }
         Runnable isOver = door.leaves(call, caller);
-        deliver(from, call.gid(), call.branchId(), call.operation(), call.timeoutMillis(), result -> {
-            isOver.run();
-            whenDone.accept(result);
-        });
+        deliver(from, new Delivery(call.gid(), call.branchId(), call.operation(), host, receiver), call.timeoutMillis(),
+                result -> {
+                    isOver.run();
+                    whenDone.accept(result);
+                });
     }
 
     /** A call may leave only for a decision that is durable. */
@@ -175,6 +195,11 @@ final class SimParticipants {
      */
     void deliver(int from, String gid, String branchId, Operation operation, int timeoutMillis,
             Consumer<Participants.Result> whenDone) {
+        deliver(from, new Delivery(gid, branchId, operation, branchId, () -> execute(gid, branchId, operation)),
+                timeoutMillis, whenDone);
+    }
+
+    private void deliver(int from, Delivery delivery, int timeoutMillis, Consumer<Participants.Result> whenDone) {
         boolean[] told = {false};
         Consumer<Participants.Result> once = result -> {
             if (!told[0]) {
@@ -184,7 +209,7 @@ final class SimParticipants {
         };
         schedule.after(timeoutMillis, () -> once.accept(
                 new Participants.Result.Unknown(Participants.Trouble.TIMED_OUT, "response timed out")));
-        Participant participant = participant(branchId);
+        Participant participant = participant(delivery.host);
         boolean away = !faults.isHealed() && participant.awayFromMillis <= schedule.nowMillis()
                 && schedule.nowMillis() < participant.awayToMillis;
         if (away && participant.silent) {
@@ -196,24 +221,29 @@ final class SimParticipants {
                     new Participants.Result.Unknown(Participants.Trouble.NOT_CONNECTED, "connection refused")));
             return;
         }
-        network.carry(from, Network.PARTICIPANTS, () -> arrive(gid, branchId, operation,
+        network.carry(from, Network.PARTICIPANTS, () -> arrive(delivery,
                 result -> network.carry(Network.PARTICIPANTS, from, () -> once.accept(result))));
     }
 
-    private void arrive(String gid, String branchId, Operation operation, Consumer<Participants.Result> answer) {
-        Participants.@Nullable Result fault = refusal(operation);
-        if (fault != null) {
-            say(gid, branchId, operation, fault);
-            answer.accept(fault);
-            return;
-        }
+    private Participants.Result execute(String gid, String branchId, Operation operation) {
         Participants.Result result = SimOwner.CALLBACK_IDS.contains(branchId)
                 ? Objects.requireNonNull(truth.owner(gid)).callback()
                 : branch(gid, branchId).deliver(operation);
         if (operation == Operation.CONFIRM && result instanceof Participants.Result.Success) {
-            confirmed.add(List.of(gid, branchId));
+            noteConfirmed(gid, branchId);
         }
-        say(gid, branchId, operation, result);
+        return result;
+    }
+
+    private void arrive(Delivery delivery, Consumer<Participants.Result> answer) {
+        Participants.@Nullable Result fault = refusal(delivery.operation);
+        if (fault != null) {
+            say(delivery, fault);
+            answer.accept(fault);
+            return;
+        }
+        Participants.Result result = delivery.receiver.get();
+        say(delivery, result);
         if (faults.strikes(Fault.LOST_REPLY)) {
             answer.accept(
                     new Participants.Result.Unknown(Participants.Trouble.CONNECTION_LOST, "reset after the effect"));
@@ -249,9 +279,10 @@ final class SimParticipants {
         };
     }
 
-    private void say(String gid, String branchId, Operation operation, Participants.Result result) {
+    private void say(Delivery delivery, Participants.Result result) {
         if (trace.isOn()) {
-            trace.say("participant: " + operation + " of " + gid + "/" + branchId + ": " + result);
+            trace.say("participant: " + delivery.operation + " of " + delivery.gid + "/" + delivery.branchId + ": "
+                    + result);
         }
     }
 }

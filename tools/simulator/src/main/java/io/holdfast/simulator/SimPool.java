@@ -3,6 +3,8 @@ package io.holdfast.simulator;
 import io.holdfast.api.Operation;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
+import io.holdfast.engine.Participants.Call;
+import io.holdfast.engine.Participants.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +32,19 @@ final class SimPool implements Participants {
     SimPool(World world, Node node) {
         this.world = world;
         this.node = node;
+    }
+
+    /** Workers do not call resources, which are connected to the nodes. */
+    @Override
+    public void callFor(Transaction transaction, Call call, Consumer<Result> whenDone) {
+        if (!transaction.hasResources()) {
+            call(call, whenDone);
+            return;
+        }
+        if (transaction.isPrepared()) {
+            checkUndecided(call.gid());
+        }
+        world.resources.call(node.number, transaction, call, result -> node.receive(() -> whenDone.accept(result)));
     }
 
     @Override

@@ -19,13 +19,14 @@ import java.util.List;
  * @param snapshots      durable snapshots
  * @param diskOperations operations of the first process, until it stopped or crashed
  * @param faults         number of faults by kind, in the order of {@link Fault}
+ * @param resourceCases  how often each {@link ResourceCase} occurred, in their order
  * @param story          the trace, line by line, if it was kept
  */
 public record SimReport(long seed, int nodes, int workers, int confirmed, int cancelled, int settled, int lives,
         int diskFailures,
         int elections, int installed, long entries, long calls, long given, long handedBack, long givenUp,
         long virtualMillis, long diskOperations, int snapshots,
-        List<Integer> faults, List<String> story) {
+        List<Integer> faults, List<Integer> resourceCases, List<String> story) {
 
     /** Number of faults. */
     public int struck() {

@@ -48,7 +48,7 @@ final class SimSender implements SimOwner {
             world.say("the owner of " + plan.gid + " crashes before it reports " + decision);
             return;
         }
-        new RetryingCaller(world, requests, plan, random).resolve(decision, "");
+        new RetryingCaller(world, requests, plan, random).resolve(plan.resolve(decision, ""));
     }
 
     /** The first marker counts, so a callback that overtakes the commit makes it fail. */

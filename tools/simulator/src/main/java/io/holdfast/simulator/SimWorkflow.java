@@ -160,7 +160,7 @@ final class SimWorkflow implements SimOwner {
             Violation.unless(end == null || end.equals(reached), "G7 runs of %s have reached %s and %s", plan.gid, end,
                     reached);
             end = reached;
-            caller.resolve(reached.decision(), reached.result());
+            caller.resolve(plan.resolve(reached.decision(), reached.result()));
         }
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * One run: nodes, applications, operators and participants on one thread, with a virtual clock. First, everything may
@@ -20,6 +21,9 @@ public final class Simulation {
     private static final int RIVAL_ONE_IN = 8;
     private static final int MAX_RIVAL_LATER_MILLIS = 2_000;
     private static final int MAX_SLACK_NANOS = 3_000_000;
+    /** Transactions with resources begin in waves, so that they compete for their rows. */
+    private static final int WAVE_MILLIS = 4_000;
+    private static final int WAVE_SPREAD_MILLIS = 500;
 
     private final long seed;
     private final SimOptions options;
@@ -28,6 +32,7 @@ public final class Simulation {
     private final Requests requests;
     private final List<SimClient> clients = new ArrayList<>();
     private final List<SimTransaction> deals = new ArrayList<>();
+    private final List<ResourceApplication> applications = new ArrayList<>();
     private final SimWorkers workers;
     private final FaultSchedule troubles;
     private int endedClients;
@@ -95,6 +100,9 @@ public final class Simulation {
                 if (hasRival) {
                     start(deal, "rival " + i, begins + later);
                 }
+                if (world.hasResources && i % 2 == 0) {
+                    startWithResources(i, at - at % WAVE_MILLIS + at % WAVE_SPREAD_MILLIS);
+                }
             }
         }
     }
@@ -103,6 +111,12 @@ public final class Simulation {
         SimClient client = new SimClient(world, requests, deal, world.streams.of(stream), () -> endedClients++);
         clients.add(client);
         world.schedule.after(atMillis, client::start);
+    }
+
+    private void startWithResources(int number, int atMillis) {
+        ResourceApplication application = new ResourceApplication(world, requests, number);
+        applications.add(application);
+        world.schedule.after(atMillis, () -> application.start(() -> endedClients++));
     }
 
     private void turn() {
@@ -127,13 +141,19 @@ public final class Simulation {
     }
 
     private boolean allEnded() {
-        return endedClients == clients.size() && (world.faults.isHealed() || options.crashAtOperation() > 0);
+        return endedClients == clients.size() + applications.size()
+                && (world.faults.isHealed() || options.crashAtOperation() > 0);
     }
 
     private List<String> unfinished() {
-        return clients.stream().filter(client -> !client.hasEnded()).map(client -> {
-            Transaction transaction = world.truth.find(client.deal.gid);
-            return client.deal.gid + (transaction == null ? " never begun" : " " + transaction.state());
+        Stream<String> ofClients = clients.stream().filter(client -> !client.hasEnded()).map(client -> client.deal.gid);
+        Stream<String> withResources = applications.stream().map(application -> application.gid).filter(gid -> {
+            Transaction transaction = world.truth.find(gid);
+            return transaction == null || !transaction.state().isFinished();
+        });
+        return Stream.concat(ofClients, withResources).map(gid -> {
+            Transaction transaction = world.truth.find(gid);
+            return gid + (transaction == null ? " never begun" : " " + transaction.state());
         }).toList();
     }
 
@@ -143,6 +163,8 @@ public final class Simulation {
         clients.forEach(client -> client.judge(truthOf(client.deal.gid)));
         deals.forEach(deal -> judge.judge(deal, truthOf(deal.gid)));
         judge.end();
+        applications.forEach(application -> world.resources.judge(truthOf(application.gid)));
+        world.resources.databases.judge();
         requests.judge();
         Group group = machines.group();
         if (group == null) {
@@ -160,7 +182,7 @@ public final class Simulation {
                 group == null ? 0 : group.elections(), machines.installed(), world.truth.sequence(),
                 world.participants.calls(), world.counts.given, world.counts.handedBack, world.counts.givenUp,
                 world.schedule.nowMillis(), machines.firstLifeOperations(), machines.snapshots(),
-                struck, world.trace.lines());
+                struck, world.truth.resourceCounts.toList(), world.trace.lines());
     }
 
     private Transaction truthOf(String gid) {

@@ -7,11 +7,17 @@ import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Core;
 import io.holdfast.core.Entry;
+import io.holdfast.core.Outcome;
+import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.codec.EntryReader;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Truth {
 
+    final ResourceCounts resourceCounts = new ResourceCounts();
+    final DurablePayloads payloads = new DurablePayloads(resourceCounts);
+    private final DurableLocks locks = new DurableLocks(resourceCounts);
+    private final Set<List<String>> blocked = new HashSet<>();
     private final Core core = new Core();
     private final EntryReader reader = new EntryReader();
     private final Map<String, Transaction> lastSeen = new HashMap<>();
@@ -73,8 +83,27 @@ final class Truth {
 
     /** Another entry is durable. */
     void apply(Entry entry) {
-        core.step(entry).changed().forEach(this::livesOnce);
+        Outcome outcome = core.step(entry);
+        outcome.changed().forEach(this::livesOnce);
         lastHash = "";
+        if (locks.applied(entry, outcome)) {
+            locks.compare(core, "the reference core");
+            payloads.applied(entry, outcome);
+            outcome.changed().stream().filter(Transaction::isBlocked).forEach(this::noteBlocked);
+        }
+    }
+
+    private void noteBlocked(Transaction transaction) {
+        for (Branch branch : transaction.branches()) {
+            if (branch.forward() == Branch.Progress.FAILED || branch.backward() == Branch.Progress.FAILED) {
+                blocked.add(List.of(transaction.gid(), branch.branchId()));
+            }
+        }
+    }
+
+    /** Whether a resource has ever been blocked. */
+    boolean wasBlocked(String gid, String branchId) {
+        return blocked.contains(List.of(gid, branchId));
     }
 
     /** Checks that a gid names one transaction with constant terms, which is decided once and ends once. */
@@ -92,6 +121,7 @@ final class Truth {
             Branch was = before.branches().get(i);
             Branch is = changed.branches().get(i);
             Violation.unless(was.backwardUrl().equals(is.backwardUrl()) && was.forwardUrl().equals(is.forwardUrl())
+                    || before.state().isUndecided() && isReadOnlyXa(is)
                     || before.state().isUndecided() && is.backwardUrl().equals(is.forwardUrl())
                             && keepsParts(BranchAddress.parse(was.forwardUrl()), BranchAddress.parse(is.forwardUrl())),
                     "G8 the address of %s/%s was %s and is %s now", changed.gid(), was.branchId(), was.forwardUrl(),
@@ -105,6 +135,12 @@ final class Truth {
             Violation.unless(was == null || is == null || was == is, "G2 %s was %s and is %s now", changed.gid(),
                     before.state(), changed.state());
         }
+    }
+
+    private static boolean isReadOnlyXa(Branch branch) {
+        Resource resource = branch.resource();
+        return resource != null && resource.type() == ResourceType.XA && branch.forwardUrl().isEmpty()
+                && branch.backwardUrl().isEmpty();
     }
 
     /** Does not use the product's comparison of addresses, which would share its bugs. */
@@ -128,6 +164,7 @@ final class Truth {
                 other.sequence(), core.sequence());
         Violation.unless(other.stateHash().equals(hash()), "G6 the state of %s differs at entry %s", whose,
                 core.sequence());
+        locks.compare(other, whose);
     }
 
     private String hash() {

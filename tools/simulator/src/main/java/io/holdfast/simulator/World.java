@@ -24,8 +24,11 @@ final class World {
     final EngineOptions engineOptions;
     final Network network;
     final SimParticipants participants;
+    final SimResources resources;
     /** Whether the run has other kinds besides plain TCCs and Sagas. */
     final boolean hasAllKinds;
+    /** Whether it also has transactions with resources and row locks. */
+    final boolean hasResources;
     private final int upgradeAtMillis;
     private @Nullable Throwable broken;
 
@@ -40,8 +43,10 @@ final class World {
         this.crew = Crew.draw(streams.of("crew"), options.workers());
         this.network = new Network(schedule, faults, trace, streams.of("network"), nodes, crew.workers());
         this.participants = new SimParticipants(schedule, faults, network, trace, truth, streams.of("participants"));
+        this.resources = new SimResources(truth, participants);
         RandomGenerator kinds = streams.of("messages");
         this.hasAllKinds = kinds.nextBoolean();
+        this.hasResources = hasAllKinds && streams.of("resources").nextBoolean();
         this.upgradeAtMillis = hasAllKinds && nodes > 1 && kinds.nextInt(4) != 0
                 ? kinds.nextInt(Math.max(1, options.spreadMillis() * 5 / 4))
                 : 0;

@@ -19,7 +19,9 @@ class SeedsSimTest {
 
     @Test
     void firstSeedsBreakNoGuarantee() throws InterruptedException {
-        assertThat(search(SimOptions.swarm(TRANSACTIONS), 25).fewestFaults()).isGreaterThanOrEqualTo(FAULTS);
+        SeedSearch.Totals totals = search(SimOptions.swarm(TRANSACTIONS), 25);
+        assertThat(totals.fewestFaults()).isGreaterThanOrEqualTo(FAULTS);
+        assertThat(totals.of(ResourceCase.GRANTED_AFTER_WAIT)).isPositive();
         search(SimOptions.quiet(), 200);
     }
 
@@ -31,6 +33,9 @@ class SeedsSimTest {
         // A run in which nothing happened would prove nothing.
         for (Fault fault : Fault.values()) {
             assertThat(totals.of(fault)).as(fault.name()).isPositive();
+        }
+        for (ResourceCase occurred : ResourceCase.values()) {
+            assertThat(totals.of(occurred)).as(occurred.name()).isPositive();
         }
         assertThat(totals.snapshots()).isGreaterThan(SEEDS);
         assertThat(totals.elections()).isGreaterThan(SEEDS);
