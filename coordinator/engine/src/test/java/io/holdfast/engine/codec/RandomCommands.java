@@ -11,6 +11,7 @@ import io.holdfast.core.CallSummary;
 import io.holdfast.core.Command;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
+import io.holdfast.core.RecoveryDirection;
 import io.holdfast.core.SagaOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Commands of every kind with fields of every size, for ids from a small world, so that they also meet. */
 final class RandomCommands {
 
-    static final int KINDS = 14;
+    static final int KINDS = 18;
 
     private static final int[] CODE_POINTS = {0, 'a', '"', 0x7F, 0x80, 0x7FF, 0x800, 0xD7FF, 0xE000, 0xFFFF, 0x10000,
             0x1F600, 0x10FFFF};
@@ -68,6 +69,11 @@ final class RandomCommands {
                             some(() -> new Attributes.Header(text(), text()))),
                     kinds().millis(), text());
             case 13 -> new Command.RecordStep(gid(), kinds().step(), payload());
+            case 14 -> new Command.Enlist(gid(), new BranchSpec(branchId(), text(), text(), payload()),
+                    kinds().resource(), random.nextInt(3) * random.nextInt(9_000));
+            case 15 -> new Command.Report(gid(), branchId(), pick(Command.PhaseOne.values()), payload());
+            case 16 -> new Command.Conclude(gid(), pick(Decision.values()));
+            case 17 -> new Command.Recover(gid(), pick(RecoveryDirection.values()));
             default -> throw new IllegalArgumentException("kind=" + kind);
         };
     }
