@@ -208,6 +208,7 @@ class ResourcesTest {
         Core.Restoration restoration = Core.restore(snapshot.header());
         snapshot.changed().reversed().forEach(restoration::unfinished);
         Core restored = restoration.core();
+        assertThat(restored.lockHolders("", rows("db", "1"))).extracting(LockHolder::gid).containsExactly(GID);
 
         conclude(GID, Decision.CONFIRM);
         restored.step(s.entries.getLast());
