@@ -128,6 +128,8 @@ public final class Consequences {
         blocked(transaction, Type.STAYS_BLOCKED, notices);
         if (!transaction.isPaused()) {
             notices.add(Type.NOT_PAUSED);
+        } else if (transaction.isBlocked()) {
+            notices.addIf(OwedCall.urls(transaction).findAny().isPresent(), Type.CALLS_CONTINUE);
         } else if (Decisions.of(transaction) == Decision.CANCEL
                 && !(transaction.terms().kindTerms() instanceof KindTerms.StateMachine)) {
             notices.add(Type.RESUMES_CANCELLATION);

@@ -60,6 +60,9 @@ class ResourceViewsTest {
         assertThat(types(json, "/consequences/cancel")).containsExactly("not_cancellable");
         assertThat(types(json, "/consequences/pause")).contains("keeps_locks");
         assertThat(types(json, "/consequences/settle")).contains("releases_locks", "changed_rows", "not_undone");
+
+        apply(new Command.Operate("g", OperatorAction.PAUSE, "ann", "repairing"));
+        assertThat(types(show(), "/consequences/resume")).containsExactly("stays_blocked");
     }
 
     @Test
