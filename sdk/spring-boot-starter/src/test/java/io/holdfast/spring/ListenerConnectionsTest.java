@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.client.Messages;
+import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.TransactionalCallerTest.Code;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import io.holdfast.spring.TransactionalJpaCallerTest.Article;
 import io.holdfast.spring.TransactionalJpaCallerTest.Articles;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.PostPersist;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -79,6 +84,67 @@ class ListenerConnectionsTest extends JpaApplication {
                         }
                     }
                 });
+    }
+
+    @Entity(name = "Receipt")
+    static class Receipt {
+        @Id
+        long id = 1;
+        String note = "";
+
+        @PostPersist
+        void afterInsert() {
+            note = "inserted";
+        }
+    }
+
+    @Test
+    void aFieldThatTheCommitHasSetIsNoChangeOfAListener() {
+        application(Article.class, Receipt.class)
+                .withConfiguration(
+                        AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
+                .withBean(Articles.class).withBean(Shop.class).run(context -> {
+                    Receipt receipt = new Receipt();
+                    List<@Nullable Throwable> failures = new ArrayList<>();
+                    context.getBean(Shop.class).local(() -> {
+                        entities(context).persist(receipt);
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void afterCompletion(int status) {
+                                failures.add(catchThrowable(() -> runJob(context)));
+                            }
+                        });
+                    });
+                    assertThat(receipt.note).isEqualTo("inserted");
+                    assertThat(failures).containsOnlyNulls();
+                });
+    }
+
+    @Test
+    void aSagaOfATaskWaitsForTheBodyAndACaughtRefusalCancels() {
+        Banks.with(Shop.class, Banks.Bank.class, Banks.Till.class).run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            Banks.Money money = context.getBean(Banks.Money.class);
+            assertThat(catchThrowable(() -> shop.global(() -> {
+                money.hold(20);
+                assertThat(catchThrowable(() -> Banks.pay(context, 10))).hasMessageContaining("cannot join");
+            }))).hasStackTraceContaining("cannot join");
+            assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+
+            CompletableFuture<Object> saga = new CompletableFuture<>();
+            shop.global(() -> {
+                money.hold(20);
+                Thread task = new Thread(TransactionContext.propagating((Runnable) () -> saga
+                        .complete(Optional.<Object>ofNullable(catchThrowable(() -> Banks.pay(context, 10)))
+                                .orElse("paid"))));
+                task.start();
+                while (task.isAlive() && task.getState() != Thread.State.TIMED_WAITING) {
+                    Thread.onSpinWait();
+                }
+            });
+            assertThat(saga.get(30, TimeUnit.SECONDS)).isEqualTo("paid");
+            assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
+        });
     }
 
     static class OrderingTill extends Banks.Till {

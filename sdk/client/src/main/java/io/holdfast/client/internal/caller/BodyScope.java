@@ -108,6 +108,18 @@ public final class BodyScope extends Scope {
         return isOver() && !transaction.isDiscarded();
     }
 
+    /**
+     * Treats a Saga or a message like a write outside a branch: a task waits briefly for its caller to end, and otherwise the transaction is
+     * cancelled, even if the exception is caught or only logged.
+     */
+    public void requireIndependence(String refusal) {
+        if (!awaitIndependence()) {
+            IllegalStateException failure = new IllegalStateException(refusal);
+            transaction.abort(failure);
+            throw failure;
+        }
+    }
+
     /** An abandoned attempt stays attached: its caller has gone on without it, so it must not start transactions of its own. */
     @Override
     public boolean isOver() {

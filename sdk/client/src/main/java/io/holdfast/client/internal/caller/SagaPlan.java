@@ -91,8 +91,8 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         begin();
         markIfAfterCommit();
         Scope scope = Scope.current();
-        if (scope instanceof BodyScope) {
-            throw new IllegalStateException(
+        if (scope instanceof BodyScope body) {
+            body.requireIndependence(
                     "a Saga cannot join transaction " + scope.gid() + ". Start the Saga after that transaction"
                             + " is decided");
         }

@@ -79,7 +79,7 @@ final class MessagePlan extends CallList<Message> implements Message {
 
     private static void requireNoBody() {
         if (Scope.current() instanceof BodyScope body) {
-            throw new IllegalStateException("a message cannot join transaction " + body.gid() + ", which is"
+            body.requireIndependence("a message cannot join transaction " + body.gid() + ", which is"
                     + " undecided. Send in the @Transactional method that begins it, call the branches in that transaction, or send from a Confirm instead of"
                     + " the body or its listeners");
         }

@@ -40,7 +40,7 @@ public final class EntitiesAfterCommit {
     public static void beforeRemoteEffect() {
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             if (StaleEntities.loadedBy(session).entrySet().stream()
-                    .anyMatch(one -> new LoadedEntity(one.getKey(), one.getValue(), session).unwrittenAttribute()
+                    .anyMatch(one -> ChangedByCommit.atEnd(one.getKey(), one.getValue(), session).unwrittenAttribute()
                             .isPresent())) {
                 note(session, Effect.SAVE);
             }

@@ -41,7 +41,7 @@ final class EntitiesOfEndedTransaction implements BodyChecks.Check {
 
     private static void requireMerged(Object entity, EntityEntry entry, SharedSessionContractImplementor ended,
             EntityManager current) {
-        new LoadedEntity(entity, entry, ended)
+        ChangedByCommit.atEnd(entity, entry, ended)
                 .unwrittenAttribute(changed -> Hibernate.unproxy(
                         current.find(entry.getPersister().getMappedClass(), Objects.requireNonNull(entry.getId()))))
                 .ifPresent(attribute -> {

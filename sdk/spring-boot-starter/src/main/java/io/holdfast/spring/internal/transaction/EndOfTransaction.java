@@ -1,8 +1,11 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.spring.internal.jpa.ChangedByCommit;
 import io.holdfast.spring.internal.listener.TransactionProgress;
+import io.holdfast.spring.internal.settings.Library;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 
@@ -18,6 +21,8 @@ final class EndOfTransaction implements TransactionSynchronization {
     private boolean isLeftOpen;
     private boolean wasRollbackOnly;
     private boolean hasFailedListener;
+    private Runnable forgetEntities = () -> {
+    };
 
     EndOfTransaction(JdbcTransactionObjectSupport transaction) {
         this.transaction = transaction;
@@ -41,6 +46,15 @@ final class EndOfTransaction implements TransactionSynchronization {
     @Override
     public void afterCommit() {
         hasCallbacks = true;
+        if (Library.HIBERNATE.isPresent() && transaction.getClass().getNestHost() != DataSourceTransactionManager.class
+                && ApplicationCallbacks.firstAfterCommit() != null) {
+            forgetEntities = ChangedByCommit.record();
+        }
+    }
+
+    /** The last callback has returned. */
+    void close() {
+        forgetEntities.run();
     }
 
     /** Spring neither commits nor rolls back if a callback before the commit throws a {@code TransactionException}. */

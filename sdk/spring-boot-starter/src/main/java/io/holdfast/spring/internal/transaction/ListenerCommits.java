@@ -150,6 +150,9 @@ final class ListenerCommits {
                 inner.outer = outer;
             }
         }
+        if (transaction != null) {
+            transaction.end().close();
+        }
         if (work != null) {
             work.values().forEach(Work::commit);
         }
