@@ -7,7 +7,7 @@ import io.holdfast.core.lock.RowLocks;
  *
  * @param id        the name of an action, or the address of a database without its credentials
  * @param locks     the rows that the branch holds; {@link RowLocks#NONE} once it has released them
- * @param hasFailed whether the resource manager has reported that phase 1 failed. It may have taken effect all the same
+ * @param hasFailed whether the resource manager has reported that phase 1 failed, or has not found its result. It may have taken effect all the same
  */
 public record Resource(ResourceType type, String id, ResourceClient client, RowLocks locks, boolean hasFailed) {
 

@@ -110,7 +110,10 @@ final class ResourceProtocol {
         for (int i = 0; i < beforeEntry.branches().size(); i++) {
             if (beforeEntry.branches().get(i).progress(operation) == Progress.FAILED
                     && draft.branch(i).progress(operation) == Progress.FAILED) {
-                draft.replaceBranch(i, draft.branch(i).with(operation, Progress.IDLE, 0));
+                Branch branch = draft.branch(i);
+                // The database has lost an XA branch, so its absence can no longer prove an earlier commit.
+                draft.replaceBranch(i, branch.with(operation, Progress.IDLE, 0)
+                        .withResource(operation.isForward() ? resourceOf(branch).failed() : resourceOf(branch)));
                 draft.progress();
             }
         }

@@ -264,6 +264,17 @@ class ResourcesTest {
     }
 
     @Test
+    void aBlockedXaCommitCountsAsFailedWhenItIsRetried() {
+        add(GID, ResourceType.XA, "db");
+        conclude(GID, Decision.CONFIRM);
+        s.apply(new Command.Answered(GID, 0, Operation.CONFIRM, false, false, "not prepared"));
+        s.operate(Command.OperatorAction.RETRY, "");
+        assertThat(s.calls()).containsExactly("0 confirm");
+        assertThat(s.transaction().branches()).extracting(Branch::resource).extracting(Resource::hasFailed)
+                .containsExactly(true);
+    }
+
+    @Test
     void aReportReplacesThePayloadUntilTheBranchHasCompleted() {
         add(GID, ResourceType.TCC, "pay");
         conclude(GID, Decision.CANCEL);
