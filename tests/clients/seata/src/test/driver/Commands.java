@@ -1,0 +1,79 @@
+package driver;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.seata.core.context.RootContext;
+import org.apache.seata.saga.engine.StateMachineEngine;
+import org.apache.seata.tm.api.GlobalTransaction;
+import org.apache.seata.tm.api.GlobalTransactionContext;
+import org.springframework.context.ApplicationContext;
+
+/** The operations that a test can request. A command or a step is an array that starts with its name. */
+final class Commands {
+
+    private final ApplicationContext beans;
+    private final Map<String, GlobalTransaction> begun = new ConcurrentHashMap<>();
+
+    Commands(ApplicationContext beans) {
+        this.beans = beans;
+    }
+
+    String run(JsonNode command) throws Exception {
+        String argument = command.path(1).asText();
+        try {
+            return switch (command.get(0).asText()) {
+                case "ready" -> "";
+                case "begin" -> begin(Integer.parseInt(argument));
+                case "commit" -> {
+                    begun.get(argument).commit();
+                    yield begun.get(argument).getLocalStatus().name();
+                }
+                case "rollback" -> {
+                    begun.get(argument).rollback();
+                    yield begun.get(argument).getLocalStatus().name();
+                }
+                case "status" -> GlobalTransactionContext.reload(argument).getStatus().name();
+                case "join" -> {
+                    RootContext.bind(argument);
+                    yield steps(command.get(2));
+                }
+                case "transactional" -> beans.getBean(Boundaries.class).transactional(() -> steps(command.get(1)));
+                case "lockedRead" -> beans.getBean(Boundaries.class)
+                        .locked(() -> beans.getBean(Databases.class).read(argument, command.get(2).asText()));
+                case "stateMachine" -> beans.getBean(StateMachineEngine.class)
+                        .start(argument, null, new HashMap<>(Map.of("order", command.get(2).asText()))).getId();
+                default -> throw new IllegalArgumentException("unknown command " + command);
+            };
+        } finally {
+            RootContext.unbind();
+        }
+    }
+
+    private String begin(int timeoutMillis) throws Exception {
+        GlobalTransaction transaction = GlobalTransactionContext.getCurrentOrCreate();
+        transaction.begin(timeoutMillis, "conformance");
+        begun.put(transaction.getXid(), transaction);
+        return transaction.getXid();
+    }
+
+    private String steps(JsonNode steps) throws Exception {
+        Databases databases = beans.getBean(Databases.class);
+        for (JsonNode step : steps) {
+            String target = step.path(1).asText();
+            String argument = step.path(2).asText();
+            switch (step.get(0).asText()) {
+                case "at" -> databases.autoCommit(target, argument);
+                case "atTransaction" -> databases.transaction(target, argument.split("\n"));
+                case "atUnacknowledged" -> databases.unacknowledged(target, argument);
+                case "xa" -> databases.xa(target, argument, true);
+                case "xaRolledBack" -> databases.xa(target, argument, false);
+                case "action" -> beans.getBean(target, Action.class).run(argument);
+                case "throw" -> throw new IllegalStateException("the business logic has failed");
+                default -> throw new IllegalArgumentException("unknown step " + step);
+            }
+        }
+        return RootContext.getXID();
+    }
+}

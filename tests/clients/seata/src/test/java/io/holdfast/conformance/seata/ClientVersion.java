@@ -1,0 +1,94 @@
+package io.holdfast.conformance.seata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+
+/** A release of {@code seata-all}, and the driver compiled against it. */
+record ClientVersion(String number) {
+
+    static final List<ClientVersion> ALL = Stream.of("1.4.2", "1.6.1", "2.0.0", "2.2.0", "2.6.0")
+            .map(ClientVersion::new).toList();
+    static final ClientVersion SELECTED = new ClientVersion(System.getProperty("holdfast.seata", "2.6.0"));
+
+    /** The sources that need more than the oldest client. */
+    private static final Map<String, String> FIRST_VERSIONS = Map.of("Receipt.java", "1.5", "Booking.java", "2.3");
+    private static final Map<ClientVersion, String> CLASS_PATHS = new HashMap<>();
+
+    boolean isAtLeast(String other) {
+        return Arrays.compare(parts(number), parts(other)) >= 0;
+    }
+
+    private static int[] parts(String version) {
+        return Stream.of(version.split("\\.", -1)).mapToInt(Integer::parseInt).toArray();
+    }
+
+    /** Builds the driver on first use. */
+    String classPath() throws IOException, InterruptedException {
+        synchronized (CLASS_PATHS) {
+            String classPath = CLASS_PATHS.get(this);
+            if (classPath == null) {
+                Path directory = Files.createDirectories(Workspace.BUILD.resolve("seata-" + number));
+                String libraries = resolve(directory.resolve("classpath.txt"));
+                classPath = compile(directory, libraries) + File.pathSeparator + libraries;
+                CLASS_PATHS.put(this, classPath);
+            }
+            return classPath;
+        }
+    }
+
+    /** Both the Maven group and the package prefix. */
+    private String namespace() {
+        return isAtLeast("2.1") ? "org.apache.seata" : "io.seata";
+    }
+
+    private String resolve(Path list) throws IOException, InterruptedException {
+        Path pom = Workspace.DRIVER.resolve("libraries.xml");
+        if (!Files.exists(list) || Files.getLastModifiedTime(list).compareTo(Files.getLastModifiedTime(pom)) < 0) {
+            Files.deleteIfExists(list);
+            Path log = Workspace.newLog("maven");
+            List<String> command = new ArrayList<>(List.of(System.getProperty("holdfast.maven"), "-B", "-ntp", "-f",
+                    pom.toString(), "-Dmaven.repo.local=" + System.getProperty("holdfast.repository"),
+                    "-Dseata.group=" + namespace(), "-Dseata.version=" + number, "-Dmdep.outputFile=" + list,
+                    "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath"));
+            Stream.of(System.getenv().getOrDefault("HOLDFAST_MAVEN_ARGS", "").split("\\s+", -1))
+                    .filter(argument -> !argument.isEmpty()).forEach(command::add);
+            Process maven = Workspace
+                    .start(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()));
+            assertThat(maven.waitFor()).as("the exit code of Maven; see %s", log).isZero();
+        }
+        return Files.readString(list).strip();
+    }
+
+    private Path compile(Path directory, String libraries) throws IOException {
+        Path classes = directory.resolve("classes");
+        List<String> arguments = new ArrayList<>(
+                List.of("--release", "17", "-proc:none", "-nowarn", "-d", classes.toString(), "-cp", libraries));
+        try (DirectoryStream<Path> sources = Files.newDirectoryStream(Workspace.DRIVER, "*.java")) {
+            for (Path source : sources) {
+                String name = source.getFileName().toString();
+                if (isAtLeast(FIRST_VERSIONS.getOrDefault(name, "0"))) {
+                    arguments.add(Files.writeString(directory.resolve(name),
+                            Files.readString(source).replace("org.apache.seata", namespace())).toString());
+                }
+            }
+        }
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        int code = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));
+        assertThat(code).as("the exit code of the compiler: %s", errors.toString(StandardCharsets.UTF_8)).isZero();
+        return classes;
+    }
+}

@@ -1,0 +1,62 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One server, a database server and their applications. Tests share them, because a process takes seconds to start. */
+final class Deployment {
+
+    private static final Map<Dialect, Deployment> SHARED = new EnumMap<>(Dialect.class);
+
+    final Server server;
+    final Database orders;
+    final Database billing;
+
+    private final Dialect dialect;
+    private @Nullable Application shop;
+
+    private Deployment(Dialect dialect) throws Exception {
+        this.dialect = dialect;
+        server = Server.launch("{}");
+        orders = dialect.database("orders");
+        billing = dialect.database("billing");
+    }
+
+    static Deployment on(Dialect dialect) throws Exception {
+        Deployment deployment = SHARED.get(dialect);
+        if (deployment == null) {
+            deployment = new Deployment(dialect);
+            SHARED.put(dialect, deployment);
+        }
+        deployment.server.revive();
+        return deployment;
+    }
+
+    /** The shared application, with AT data sources and all actions that its version supports. */
+    Application shop() throws Exception {
+        if (shop == null) {
+            shop = start("shop", "driver.mode=at",
+                    "driver.actions=Stock,Payment" + (ClientVersion.SELECTED.isAtLeast("1.5") ? ",Receipt" : "")
+                            + (ClientVersion.SELECTED.isAtLeast("2.3") ? ",Booking" : ""));
+        }
+        server.awaitReady();
+        return shop;
+    }
+
+    /** Starts an application that the caller closes. */
+    Application start(String name, String... properties) throws Exception {
+        return new Application(ClientVersion.SELECTED, name, dialect, List.of(server), properties);
+    }
+
+    /** An idle client can take a minute to reconnect, so this gives the shop some work. */
+    void killAndRestartServer() throws Exception {
+        Application application = shop();
+        server.killAndRestart();
+        Account account = orders.newAccount();
+        eventually(() -> application.transactional(account.add(1)));
+    }
+}

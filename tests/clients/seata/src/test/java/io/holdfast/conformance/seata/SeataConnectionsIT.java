@@ -1,0 +1,95 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.net.ConnectException;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Phase 2 across silent clients, reconnects and a graceful stop. */
+@Tag("nightly")
+class SeataConnectionsIT {
+
+    private static Server server;
+
+    @BeforeAll
+    static void start() throws Exception {
+        server = Server.launch("{}");
+    }
+
+    @BeforeEach
+    void awaitServer() throws Exception {
+        server.revive();
+        server.awaitReady();
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    // Weakness 15
+    @Test
+    void callThatAGoClientIgnoresIsRepeated() throws Exception {
+        try (RawClient client = RawClient.go(server, "silent").offer("stock")) {
+            String xid = client.begin(Requests.TCC, "stock", "");
+            client.send(Requests.commit(xid));
+            Received.Call ignored = client.nextCall();
+
+            Received.Call repeated = client.nextCall();
+            client.complete(repeated);
+
+            assertThat(repeated.branchId()).isEqualTo(ignored.branchId());
+            eventually(() -> assertThat(client.call(Requests.status(xid)).status()).isEqualTo(Received.COMMITTED));
+        }
+    }
+
+    // Weakness 15
+    @Test
+    void reconnectedGoClientIsCalledWithoutRegisteringItsResource() throws Exception {
+        String xid;
+        try (RawClient client = RawClient.go(server, "forgetful").offer("stock")) {
+            xid = client.begin(Requests.TCC, "stock", "");
+        }
+        try (RawClient client = RawClient.go(server, "forgetful")) {
+            int rollback = client.send(Requests.rollback(xid));
+
+            client.complete(client.nextCall());
+
+            assertThat(client.response(rollback).status()).isEqualTo(Received.ROLLBACKED);
+        }
+    }
+
+    @Test
+    void passwordInAGoResourceIdIsNeitherShownNorLogged() throws Exception {
+        try (RawClient client = RawClient.go(server, "secretive")) {
+            String xid = client.begin(Requests.AT, "app:hunter2@tcp(db.invalid:3306)/shop", "ACCOUNT:1;");
+
+            assertThat(server.get("transactions/" + xid).toString()).contains("db.invalid").doesNotContain("hunter2");
+            assertThat(server.output()).doesNotContain("hunter2");
+        }
+    }
+
+    @Test
+    void gracefulStopCompletesTheCommitInProgress() throws Exception {
+        try (RawClient launcher = RawClient.java(server, "launcher");
+                RawClient participant = RawClient.java(server, "participant").offer("stock")) {
+            int commit = launcher.send(Requests.commit(participant.begin(Requests.TCC, "stock", "")));
+            Received.Call call = participant.nextCall();
+
+            CompletableFuture<Process> stopped = server.stop();
+            eventually(
+                    () -> assertThatThrownBy(() -> new RawClient(server).close()).isInstanceOf(ConnectException.class));
+            participant.complete(call);
+
+            assertThat(launcher.response(commit).status()).isEqualTo(Received.COMMITTED);
+            assertThat(stopped).succeedsWithin(Eventually.TIMEOUT);
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The writes that AT row locks refuse and admit. */
+@Tag("nightly")
+@ParameterizedClass
+@MethodSource(Dialect.SELECTED)
+class SeataRowLocksIT {
+
+    private final Dialect dialect;
+    private final Deployment deployment;
+    private final Application shop;
+    private final Database orders;
+    private final Account account;
+
+    SeataRowLocksIT(Dialect dialect) throws Exception {
+        this.dialect = dialect;
+        deployment = Deployment.on(dialect);
+        shop = deployment.shop();
+        orders = deployment.orders;
+        account = orders.newAccount();
+    }
+
+    private void assertRefused(Step write) {
+        assertThatThrownBy(() -> shop.transactional(write)).hasMessageContaining("Lock");
+    }
+
+    // Scenarios 13 and 17
+    @Test
+    void rowIsLockedUntilTheCommit() throws Exception {
+        String xid = shop.begin(account.add(1));
+
+        assertRefused(account.add(10));
+        shop.join(xid, account.add(2));
+        shop.commit(xid);
+        shop.transactional(account.add(20));
+
+        assertThat(account.balance()).isEqualTo(123);
+    }
+
+    // Scenario 14
+    @Test
+    void compositeKeyLocksOneRow() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB || ClientVersion.SELECTED.isAtLeast("1.5"),
+                "older clients support composite keys only on MySQL");
+        String hall = Database.newId();
+        orders.execute("insert into seat values ('" + hall + "', 1, 10), ('" + hall + "', 2, 10)");
+        String raise = "update seat set price = price + 1 where hall = '" + hall + "' and place = ";
+        String xid = shop.begin(Step.at(orders, raise + 1));
+
+        assertRefused(Step.at(orders, raise + 1));
+        shop.transactional(Step.at(orders, raise + 2));
+        shop.rollback(xid);
+
+        assertThat(orders.column("select price from seat where hall = '" + hall + "' order by place"))
+                .containsExactly("10", "11");
+    }
+
+    // Scenario 15; weakness 2
+    @Test
+    void separatorsInKeysLeaveNoRowUnlocked() throws Exception {
+        String prefix = Database.newId();
+        List<Account> accounts = List.of(orders.newAccount(prefix + "1:a"), orders.newAccount(prefix + "2;b"),
+                orders.newAccount(prefix + "3"));
+        String xid = shop
+                .begin(Step.at(orders, "update account set balance = 0 where id like '" + prefix + "%'"));
+
+        accounts.forEach(each -> assertRefused(each.add(1)));
+
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        for (Account each : accounts) {
+            assertThat(each.balance()).isEqualTo(100);
+        }
+    }
+
+    // Scenario 16
+    @Test
+    void lockedReadSeesOnlyCommittedData() throws Exception {
+        String xid = shop.begin(account.add(5));
+
+        assertThatThrownBy(() -> shop.lockedBalance(account)).hasMessageContaining("Lock");
+        shop.commit(xid);
+
+        assertThat(shop.lockedBalance(account)).isEqualTo(105);
+    }
+
+    // Scenario 17
+    @Test
+    void lockAdmitsOtherKeysTablesAndDatabasesAndEndsWithTheRollback() throws Exception {
+        Account otherKey = orders.newAccount();
+        Account otherDatabase = deployment.billing.newAccount(account.id());
+        String xid = shop.begin(account.add(1));
+
+        shop.transactional(otherKey.add(2), otherDatabase.add(3),
+                Step.at(orders, "insert into voucher (id, balance) values ('" + account.id() + "', 4)"));
+        shop.rollback(xid);
+        shop.transactional(account.add(10));
+
+        assertThat(List.of(account.balance(), otherKey.balance(), otherDatabase.balance())).containsExactly(110, 102,
+                103);
+        assertThat(orders.column("select balance from voucher where id = '" + account.id() + "'")).containsExactly("4");
+    }
+
+    // Scenario 19; weakness 7
+    @Test
+    void fiftyWritersOnOneRowAllSucceed() throws Exception {
+        Callable<String> writer = () -> {
+            shop.transactional(account.add(1));
+            return shop.transactional(account.add(1));
+        };
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<String> each : threads.invokeAll(Collections.nCopies(50, writer))) {
+                each.get();
+            }
+        }
+
+        assertThat(account.balance()).isEqualTo(200);
+    }
+
+    // A waiter holds the database lock that the rollback needs.
+    @Test
+    void rollbacksAmongWaitingWritersKeepTheSum() throws Exception {
+        AtomicInteger committed = new AtomicInteger();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < 12; i++) {
+                Step write = Step.of("atTransaction", orders, account.update(1));
+                Step[] steps = i % 3 == 0 ? new Step[]{write, Step.THROW} : new Step[]{write};
+                threads.execute(() -> {
+                    if (catchThrowable(() -> shop.transactional(steps)) == null) {
+                        committed.incrementAndGet();
+                    }
+                });
+            }
+        }
+
+        eventually(() -> assertThat(shop.lockedBalance(account)).isEqualTo(100 + committed.get()));
+    }
+
+    // Scenario 21
+    @Test
+    void locksSurviveAServerKill() throws Exception {
+        String xid = shop.begin(account.add(1));
+
+        deployment.killAndRestartServer();
+
+        assertRefused(account.add(10));
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(account.balance()).isEqualTo(100);
+    }
+}

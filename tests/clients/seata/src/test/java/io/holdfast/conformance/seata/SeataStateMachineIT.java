@@ -1,0 +1,102 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.EnumMap;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Sagas that Seata's state machine engine runs. Each books a flight, a hotel and a car. */
+@Tag("nightly")
+@ParameterizedClass
+@MethodSource(Dialect.SELECTED)
+class SeataStateMachineIT {
+
+    private static final Map<Dialect, Application> AGENCIES = new EnumMap<>(Dialect.class);
+
+    private final Deployment deployment;
+    private final Application agency;
+    private final Order trip;
+
+    SeataStateMachineIT(Dialect dialect) throws Exception {
+        deployment = Deployment.on(dialect);
+        Application running = AGENCIES.get(dialect);
+        agency = running == null ? start("agency", 300_000, true) : running;
+        AGENCIES.put(dialect, agency);
+        trip = deployment.orders.newOrder();
+    }
+
+    @AfterAll
+    static void stopAgencies() {
+        AGENCIES.values().forEach(Application::close);
+    }
+
+    private Application start(String name, int timeoutMillis, boolean registersBranches) throws Exception {
+        return deployment.start(name, "driver.machines=" + Workspace.DRIVER.toUri() + "*.json",
+                "driver.machineTimeoutMillis=" + timeoutMillis,
+                "client.rm.sagaBranchRegisterEnable=" + registersBranches);
+    }
+
+    private void assertEnds(String xid, String status, String... effects) throws Exception {
+        eventually(() -> assertThat(agency.status(xid)).isEqualTo(status));
+        assertThat(trip.effects()).containsExactly(effects);
+    }
+
+    @Test
+    void successfulMachineCommits() throws Exception {
+        assertEnds(agency.runStateMachine("compensating", trip), "Committed", "book flight", "book hotel", "book car");
+    }
+
+    // Scenario 23
+    @Test
+    void failedThirdStepIsCompensated() throws Exception {
+        trip.fail("book car", 1);
+
+        assertEnds(agency.runStateMachine("compensating", trip), "Rollbacked", "book flight", "book hotel",
+                "release car", "release hotel", "release flight");
+    }
+
+    // Scenario 23
+    @Test
+    void serverRepeatsAFailedCompensation() throws Exception {
+        trip.fail("book car", 1);
+        trip.fail("release hotel", 2);
+
+        assertEnds(agency.runStateMachine("compensating", trip), "Rollbacked", "book flight", "book hotel",
+                "release car", "release hotel", "release flight");
+    }
+
+    // Scenario 23
+    @Test
+    void serverDrivesAFailedStepForward() throws Exception {
+        trip.fail("book car", 2);
+
+        assertEnds(agency.runStateMachine("persistent", trip), "Committed", "book flight", "book hotel", "book car");
+    }
+
+    @Test
+    void machinesOfAKilledProcessRecoverByTheirStrategyAfterTheTimeout() throws Exception {
+        Order forward = deployment.orders.newOrder();
+        haltDuring("compensating", trip);
+        haltDuring("persistent", forward);
+
+        try (Application _ = start("kiosk", 10_000, false)) {
+            eventually(() -> assertThat(forward.effects()).containsExactly("book flight", "book hotel", "book car"));
+            eventually(() -> assertThat(trip.effects()).startsWith("book flight", "book hotel")
+                    .endsWith("release hotel", "release flight").doesNotContain("book car"));
+        }
+    }
+
+    private void haltDuring(String machine, Order order) throws Exception {
+        order.haltAt("book car");
+        try (Application kiosk = start("kiosk", 10_000, false)) {
+            assertThatThrownBy(() -> kiosk.runStateMachine(machine, order)).hasMessageContaining("has ended");
+        }
+    }
+}

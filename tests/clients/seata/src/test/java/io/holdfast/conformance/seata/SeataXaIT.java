@@ -1,0 +1,108 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** XA branches in two databases. */
+@Tag("nightly")
+@ParameterizedClass
+@MethodSource(Dialect.SELECTED)
+class SeataXaIT {
+
+    private static final Map<Dialect, Application> BANKS = new EnumMap<>(Dialect.class);
+
+    private final Dialect dialect;
+    private final Deployment deployment;
+    private final Application bank;
+    private final Account payer;
+    private final Account payee;
+
+    SeataXaIT(Dialect dialect) throws Exception {
+        this.dialect = dialect;
+        deployment = Deployment.on(dialect);
+        Application running = BANKS.get(dialect);
+        bank = running == null ? deployment.start("bank", "driver.mode=xa") : running;
+        BANKS.put(dialect, bank);
+        payer = deployment.orders.newAccount();
+        payee = deployment.billing.newAccount();
+    }
+
+    @AfterAll
+    static void stopBanks() {
+        BANKS.values().forEach(Application::close);
+    }
+
+    private String preparedTransfer() throws Exception {
+        String xid = bank.begin(payer.addWithXa(-30), payee.addWithXa(30));
+        assertThat(dialect.preparedTransactions()).hasSize(2);
+        return xid;
+    }
+
+    private void assertEndedWith(int payerBalance, int payeeBalance) throws Exception {
+        assertThat(dialect.preparedTransactions()).isEmpty();
+        assertThat(List.of(payer.balance(), payee.balance())).containsExactly(payerBalance, payeeBalance);
+    }
+
+    // Scenario 22
+    @Test
+    void commitCompletesBothBranches() throws Exception {
+        assertThat(bank.commit(preparedTransfer())).isEqualTo("Committed");
+
+        assertEndedWith(70, 130);
+    }
+
+    // Scenario 22
+    @Test
+    void rollbackUndoesBothBranches() throws Exception {
+        assertThat(bank.rollback(preparedTransfer())).isEqualTo("Rollbacked");
+
+        assertEndedWith(100, 100);
+    }
+
+    // Scenario 22
+    @Test
+    void preparedBranchesCommitAfterAServerKill() throws Exception {
+        String xid = preparedTransfer();
+
+        deployment.killAndRestartServer();
+        Account other = deployment.orders.newAccount();
+        eventually(() -> bank.transactional(other.addWithXa(1)));
+
+        assertThat(bank.commit(xid)).isEqualTo("Committed");
+        assertEndedWith(70, 130);
+    }
+
+    @Test
+    void restartedParticipantCommitsItsPreparedBranches() throws Exception {
+        String xid = bank.begin();
+        try (Application branch = deployment.start("branch", "driver.mode=xa")) {
+            branch.join(xid, payer.addWithXa(-30), payee.addWithXa(30));
+        }
+        try (Application _ = deployment.start("branch", "driver.mode=xa")) {
+            assertThat(bank.commit(xid)).isEqualTo("Committed");
+        }
+
+        assertEndedWith(70, 130);
+    }
+
+    // Weakness 14
+    @Test
+    void reportedFailureOfOneBranchFailsTheCommit() throws Exception {
+        String xid = bank.begin(payer.addWithXa(-30), Step.of("xaRolledBack", deployment.billing, payee.update(30)));
+
+        assertThatThrownBy(() -> bank.commit(xid)).hasMessageContaining("Failed to report global commit");
+
+        eventually(() -> assertEndedWith(100, 100));
+        eventually(() -> assertThat(bank.status(xid)).isEqualTo("Rollbacked"));
+    }
+}

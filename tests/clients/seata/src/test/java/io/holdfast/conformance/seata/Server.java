@@ -1,0 +1,132 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.holdfast.components.FreePort;
+import io.holdfast.testkit.component.OwnSite;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** The packaged server as a process. It keeps its data and ports across restarts. */
+final class Server implements AutoCloseable {
+
+    /** Generous, because a JVM starts slowly on a busy machine. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+    private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final OwnSite site = OwnSite.create("seata");
+    private final int seataPort = FreePort.choose();
+    private final int apiPort;
+    private final Path configuration;
+    private Path log = Workspace.newLog("server");
+    private Process process;
+
+    private Server(int apiPort, String yaml) throws IOException {
+        this.apiPort = apiPort;
+        configuration = Files.writeString(site.directory().resolve("holdfast.yaml"), yaml);
+        process = launch(configuration);
+    }
+
+    /** Returns before the server is ready. */
+    static Server launch(String yaml) throws IOException {
+        return new Server(FreePort.choose(), yaml);
+    }
+
+    /** The id of each node is {@code n} and its index. */
+    static List<Server> launchCluster(int size) throws IOException {
+        List<Integer> ports = new ArrayList<>();
+        StringBuilder members = new StringBuilder();
+        for (int i = 0; i < size; i++) {
+            ports.add(FreePort.choose());
+            members.append(
+                    "  - n" + i + " 127.0.0.1:" + FreePort.choose() + " http://127.0.0.1:" + ports.get(i) + "\n");
+        }
+        List<Server> nodes = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            nodes.add(new Server(ports.get(i), "cluster:\n  node: n" + i + "\n  members:\n" + members));
+        }
+        return nodes;
+    }
+
+    private Process launch(Path file) throws IOException {
+        return Workspace.start(Workspace.java(List.of("-cp", Workspace.SERVER_LIBRARIES.resolve("*").toString(),
+                "io.holdfast.cli.Holdfast", "server", "--config", file.toString(), "--data",
+                site.directory().resolve("data").toString(), "--port", Integer.toString(apiPort), "--seata",
+                Integer.toString(seataPort))).redirectErrorStream(true).redirectOutput(log.toFile()));
+    }
+
+    Server awaitReady() {
+        eventually(START_TIMEOUT,
+                () -> assertThat(!process.isAlive() || output().contains(" listening on http")).isTrue());
+        assertThat(process.isAlive()).as("the server is running; see %s", log).isTrue();
+        return this;
+    }
+
+    int seataPort() {
+        return seataPort;
+    }
+
+    String output() throws IOException {
+        return Files.readString(log);
+    }
+
+    void kill() throws InterruptedException {
+        process.destroyForcibly().waitFor();
+    }
+
+    /** Sends SIGTERM. */
+    CompletableFuture<Process> stop() {
+        process.destroy();
+        return process.onExit();
+    }
+
+    /** Starts it again if it has ended, and returns before it is ready. */
+    void revive() throws IOException {
+        if (!process.isAlive()) {
+            log = Workspace.newLog("server");
+            process = launch(configuration);
+        }
+    }
+
+    void killAndRestart() throws IOException, InterruptedException {
+        kill();
+        revive();
+        awaitReady();
+    }
+
+    JsonNode get(String path) throws IOException, InterruptedException {
+        return JSON.readTree(HTTP.send(request(path).build(), HttpResponse.BodyHandlers.ofString()).body());
+    }
+
+    /** Returns the status code. */
+    int post(String path, Map<String, ?> body) throws IOException, InterruptedException {
+        return HTTP.send(request(path).header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body))).build(),
+                HttpResponse.BodyHandlers.discarding()).statusCode();
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + apiPort + "/api/v1/" + path))
+                .timeout(Eventually.TIMEOUT);
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+        site.close();
+    }
+}
