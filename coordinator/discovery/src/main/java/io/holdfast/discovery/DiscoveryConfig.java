@@ -59,7 +59,7 @@ public final class DiscoveryConfig {
     }
 
     /**
-     * The Nacos entry that Seata's clients look for, with the defaults of its Spring Boot starter.
+     * The Nacos entry that Seata's clients look for, by default in the customary group SEATA_GROUP.
      *
      * @param setting named in errors
      * @throws ConfigException if the target is invalid

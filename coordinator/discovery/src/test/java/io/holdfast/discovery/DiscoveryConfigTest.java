@@ -44,7 +44,7 @@ class DiscoveryConfigTest {
     }
 
     @Test
-    void seataEntryHasTheDefaultsOfSeatasStarter() {
+    void seataEntryHasTheCustomaryDefaults() {
         DiscoveryConfig defaults = ofSeata("nacos://127.0.0.1:1");
         assertThat(defaults.target.name()).isEqualTo("seata-server");
         assertThat(defaults.target.parameters()).containsEntry("group", "SEATA_GROUP").containsEntry("cluster",

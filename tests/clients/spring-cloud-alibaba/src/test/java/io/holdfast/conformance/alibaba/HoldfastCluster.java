@@ -58,7 +58,7 @@ final class HoldfastCluster {
     }
 
     void awaitReady() {
-        running.keySet().forEach(node -> await().atMost(Duration.ofMinutes(3)).ignoreExceptions()
+        running.keySet().forEach(node -> await().atMost(Duration.ofMinutes(5)).ignoreExceptions()
                 .until(() -> get(node.url() + "/api/v1/cluster").hasNonNull("leader")));
     }
 

@@ -37,7 +37,8 @@ class KilledLeaderIT {
     void moneyIsConservedWithNacos() throws Exception {
         try (RNacosServer nacos = RNacosServer.start()) {
             List<String> options = new ArrayList<>(
-                    List.of("--seata.registry.type=nacos", "--spring.cloud.nacos.discovery.ip=127.0.0.1"));
+                    List.of("--seata.registry.type=nacos", "--seata.registry.nacos.group=SEATA_GROUP",
+                            "--spring.cloud.nacos.discovery.ip=127.0.0.1"));
             for (String prefix : List.of("--seata.registry.nacos.", "--spring.cloud.nacos.discovery.")) {
                 options.addAll(List.of(prefix + "server-addr=" + nacos.address(),
                         prefix + "username=" + RNacosServer.USER, prefix + "password=" + RNacosServer.PASSWORD));
