@@ -3,6 +3,7 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.util.EnumMap;
 import java.util.Map;
@@ -43,6 +44,11 @@ class SeataStateMachineIT {
                 "client.rm.sagaBranchRegisterEnable=" + registersBranches);
     }
 
+    private static void assumeClientCanRecover() {
+        assumeFalse(ClientVersion.SELECTED.number().equals("2.2.0"),
+                "this client looks for the engine only in its io.seata compatibility classes");
+    }
+
     private void assertEnds(String xid, String status, String... effects) throws Exception {
         eventually(() -> assertThat(agency.status(xid)).isEqualTo(status));
         assertThat(trip.effects()).containsExactly(effects);
@@ -65,6 +71,7 @@ class SeataStateMachineIT {
     // Scenario 23
     @Test
     void serverRepeatsAFailedCompensation() throws Exception {
+        assumeClientCanRecover();
         trip.fail("book car", 1);
         trip.fail("release hotel", 2);
 
@@ -75,6 +82,7 @@ class SeataStateMachineIT {
     // Scenario 23
     @Test
     void serverDrivesAFailedStepForward() throws Exception {
+        assumeClientCanRecover();
         trip.fail("book car", 2);
 
         assertEnds(agency.runStateMachine("persistent", trip), "Committed", "book flight", "book hotel", "book car");
@@ -82,6 +90,7 @@ class SeataStateMachineIT {
 
     @Test
     void machinesOfAKilledProcessRecoverByTheirStrategyAfterTheTimeout() throws Exception {
+        assumeClientCanRecover();
         Order forward = deployment.orders.newOrder();
         haltDuring("compensating", trip);
         haltDuring("persistent", forward);
