@@ -54,8 +54,8 @@ final class Deployment {
 
     /** An idle client can take a minute to reconnect, so this gives the shop some work. */
     void killAndRestartServer() throws Exception {
-        Application application = shop();
         server.killAndRestart();
+        Application application = shop();
         Account account = orders.newAccount();
         eventually(() -> application.transactional(account.add(1)));
     }
