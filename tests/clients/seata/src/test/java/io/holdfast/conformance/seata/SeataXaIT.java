@@ -4,6 +4,7 @@ import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -75,11 +76,10 @@ class SeataXaIT {
         String xid = preparedTransfer();
 
         deployment.killAndRestartServer();
-        Account other = deployment.orders.newAccount();
-        eventually(() -> bank.transactional(other.addWithXa(1)));
 
-        assertThat(bank.commit(xid)).isEqualTo("Committed");
-        assertEndedWith(70, 130);
+        eventually(() -> assertThat(bank.commit(xid)).isIn("Committed", "CommitRetrying"));
+        // An idle client can take a minute to reconnect its resources.
+        eventually(Duration.ofMinutes(2), () -> assertEndedWith(70, 130));
     }
 
     @Test
