@@ -75,8 +75,8 @@ class SeataClusterIT {
             load.awaitCommits(TRANSFERS_PER_PHASE);
             load.stop();
 
-            assertThatThrownBy(() -> shop.transactional(held.add(1))).hasMessageContaining("Lock");
-            // The client tries only the node in the xid until it has checked its connections.
+            // The client keeps trying the dead node until it has checked its connections.
+            eventually(() -> assertThatThrownBy(() -> shop.transactional(held.add(1))).hasMessageContaining("Lock"));
             eventually(Duration.ofMinutes(2), () -> assertThat(shop.commit(undecided)).startsWith("Commit"));
             eventually(() -> assertThat(order.effects()).containsExactly("try stock", "confirm stock"));
             assertThat(held.balance()).isEqualTo(105);
