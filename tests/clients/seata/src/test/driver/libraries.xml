@@ -22,4 +22,14 @@
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.14</version></dependency>
     <dependency><groupId>${seata.group}</groupId><artifactId>seata-all</artifactId><version>${seata.version}</version></dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <!-- Its own Druid cannot create XA connections with this MySQL driver. -->
+      <id>oldest</id>
+      <activation><property><name>seata.version</name><value>1.4.2</value></property></activation>
+      <dependencies>
+        <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId><version>1.2.6</version></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
