@@ -15,6 +15,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.ReadTimeoutException;
 import java.io.IOException;
 import java.util.List;
@@ -100,6 +101,14 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         updateFlow();
+    }
+
+    /** A Java client closes a connection after 15 seconds without input, and its own request postpones its next ping by 10 seconds. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof IdleStateEvent && inFlight > 0 && client.isJava()) {
+            write(new Frame(Frame.Kind.PONG, 0, new byte[0]));
+        }
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetAddress;
@@ -26,6 +27,8 @@ public final class Listener implements AutoCloseable {
 
     /** Clients send a ping at least every ten seconds. */
     private static final int IDLE_SECONDS = 30;
+    /** How often a client that awaits a response gets a sign of life. */
+    private static final int KEEP_ALIVE_SECONDS = 3;
     private static final int MAX_WRITES_PER_FLUSH = 256;
     private static final long DRAIN_POLL_MILLIS = 10;
 
@@ -51,6 +54,7 @@ public final class Listener implements AutoCloseable {
                     protected void initChannel(SocketChannel channel) {
                         InetAddress client = channel.remoteAddress().getAddress();
                         if (isAllowed.test(client) && connections.count() < maxConnections) {
+                            channel.pipeline().addLast(new IdleStateHandler(0, KEEP_ALIVE_SECONDS, 0));
                             channel.pipeline().addLast(new FlushConsolidationHandler(MAX_WRITES_PER_FLUSH, true),
                                     new ReadTimeoutHandler(IDLE_SECONDS), new FrameDecoder(),
                                     new Connection(channel, connections, handler, rejections));
