@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.client.Messages;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.IncomingRequest;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.spring.TransactionalCallerTest.Code;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import io.holdfast.spring.TransactionalJpaCallerTest.Article;
@@ -14,6 +17,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.PostPersist;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -143,6 +147,21 @@ class ListenerConnectionsTest extends JpaApplication {
                 }
             });
             assertThat(saga.get(30, TimeUnit.SECONDS)).isEqualTo("paid");
+            assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
+        });
+    }
+
+    @Test
+    void aRequestThatItsCallerHasOutrunWritesIndependently() {
+        Banks.with(Shop.class, Banks.Bank.class).run(context -> {
+            List<String> headers = new ArrayList<>();
+            context.getBean(Shop.class).order(() -> {
+                context.getBean(Banks.Money.class).hold(20);
+                headers.add(Objects.requireNonNull(OutgoingRequest.begin()).header());
+            });
+            DataSource database = context.getBean("db", DataSource.class);
+            IncomingRequest.of(context.getBean(ClientRuntime.class), headers.get(0))
+                    .handle(() -> context.getBean(Shop.class).local(() -> Banks.move(database, "free", "spent", 10)));
             assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
         });
     }

@@ -115,8 +115,9 @@ public final class BodyScope extends Scope {
     public void requireIndependence(String refusal) {
         if (!awaitIndependence()) {
             IllegalStateException failure = new IllegalStateException(refusal);
-            transaction.abort(failure);
-            throw failure;
+            if (transaction.tryAbort(failure)) {
+                throw failure;
+            }
         }
     }
 

@@ -88,6 +88,8 @@ public final class OpenTransaction {
     /** Whether the coordinator may know that every Try has succeeded, so that another process can confirm. */
     private volatile boolean mayBeHeld;
     private volatile boolean isConfirmedElsewhere;
+    /** Whether the caller of this guest has gone on to its commit without waiting for the response. */
+    private volatile boolean isOutrun;
     private volatile List<NewBranch> refusedBranches = List.of();
     /** Of a holder; null in the other roles. */
     private volatile @Nullable HeldRequest heldRequest;
@@ -262,9 +264,9 @@ public final class OpenTransaction {
         return role == Role.GUEST && terms.deadline().isZero();
     }
 
-    /** Whether this is an expired request for which the transaction does not wait, so that its writes are independent. */
+    /** Whether this is an expired or outrun request for which the transaction does not wait, so that its writes are independent. */
     boolean isLate() {
-        return isExpired() && reservations != null && !reservations.path().isUnjoinable();
+        return isOutrun || isExpired() && reservations != null && !reservations.path().isUnjoinable();
     }
 
     public String gid() {
@@ -495,6 +497,21 @@ public final class OpenTransaction {
             // The service that decides may ignore the answer of this one.
             cancel(why);
         }
+    }
+
+    /** As {@link #abort}. Returns false if it is too late for that, so that a refusal would only lose the work of this request. */
+    public boolean tryAbort(Throwable why) {
+        if (role != Role.GUEST || activity.isOver() || activity.failure() != null) {
+            abort(why);
+            return true;
+        }
+        if (!isOutrun) {
+            cancel(why);
+        }
+        if (!isOutrun) {
+            activity.fail(why);
+        }
+        return !isOutrun;
     }
 
     /** Something that a transaction does. */
@@ -768,6 +785,7 @@ public final class OpenTransaction {
                 isDecidedElsewhere = true;
                 isConfirmedElsewhere = actual instanceof Outcome.Confirmed;
             }
+            isOutrun = role == Role.GUEST && now != null && (now.isPrepared() || now.decision() == Decision.CONFIRM);
             isUnanswered = now == null;
             cause.addSuppressed(e);
         } catch (NoAnswerException e) {

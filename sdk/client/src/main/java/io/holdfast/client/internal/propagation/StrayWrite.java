@@ -62,6 +62,14 @@ public enum StrayWrite {
         return refusal;
     }
 
+    /** Throws the {@link #refusal}, unless the caller of this request has committed without waiting for it. The write is then independent. */
+    public void refuse(String message) {
+        IllegalStateException refusal = new IllegalStateException(message);
+        if (this != IN_BODY || !(Scope.current() instanceof BodyScope body) || body.transaction().tryAbort(refusal)) {
+            throw refusal;
+        }
+    }
+
     /** Continues a sentence such as "a statement writes". */
     public String explanation() {
         return explanation;

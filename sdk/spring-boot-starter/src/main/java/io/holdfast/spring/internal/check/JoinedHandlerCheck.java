@@ -36,9 +36,7 @@ public final class JoinedHandlerCheck {
      */
     public void verify(Supplier<Object> bean, Class<?> type, Method handler) {
         problems.computeIfAbsent(new MethodClassKey(handler, type), key -> problemOf(bean, type, handler))
-                .ifPresent(problem -> {
-                    throw StrayWrite.IN_BODY.refusal(problem);
-                });
+                .ifPresent(StrayWrite.IN_BODY::refuse);
     }
 
     private Optional<String> problemOf(Supplier<Object> bean, Class<?> type, Method handler) {

@@ -60,7 +60,7 @@ public final class BodyWrites {
         }
         StrayWrite stray = StrayWrite.ofCurrentThread();
         if (stray != null) {
-            throw stray.refusal("[holdfast " + CODE + "] a statement writes " + stray.explanation());
+            stray.refuse("[holdfast " + CODE + "] a statement writes " + stray.explanation());
         }
     }
 

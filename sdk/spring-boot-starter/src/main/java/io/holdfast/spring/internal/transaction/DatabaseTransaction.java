@@ -390,7 +390,10 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
             }
             SpringTransactions.refuseRollbackOnly(status.isRollbackOnly(), "a caller");
             connected();
-            members.forEach(Member::verify);
+            // The statement of one member can enlist the checks that other threads have queued.
+            for (int i = 0; i < members.size(); i++) {
+                members.get(i).verify();
+            }
             members.forEach(Member::prepare);
         }
         phase = Phase.COMMITTING;

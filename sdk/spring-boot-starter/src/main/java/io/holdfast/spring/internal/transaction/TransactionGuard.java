@@ -87,7 +87,7 @@ public final class TransactionGuard implements BeanPostProcessor {
             StrayWrite stray = CurrentScope.isInBody() && Library.JDBC.isPresent()
                     && DatabaseTransaction.isPossible(manager) ? null : StrayWrite.ofCurrentThread();
             if (stray != null) {
-                throw stray.refusal(nameOf(transaction) + " writes " + stray.explanation()
+                stray.refuse(nameOf(transaction) + " writes " + stray.explanation()
                         + ". If it only reads, use @Transactional(readOnly = true)");
             }
             if (RecordedSteps.isBetweenSteps()) {

@@ -49,7 +49,7 @@ public final class TransactionalEvents {
         }
         String problem = "a transactional listener of " + nameOf(event) + " would never run";
         if (CurrentScope.isInBody()) {
-            throw StrayWrite.IN_BODY.refusal(problem
+            StrayWrite.IN_BODY.refuse(problem
                     + ": another service decides this transaction. Publish the event in the Confirm or Cancel of a branch");
         }
         if (RecordedSteps.isBetweenSteps()) {
