@@ -4,10 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.fence.internal.PendingWork;
 import java.sql.Connection;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class PendingWorkIT {
+
+    @Test
+    void aPlainReadOnPostgresLeavesNothingPendingUnlikeAnAdvisoryLock() throws Exception {
+        Variant.POSTGRESQL_READ_COMMITTED.require();
+        try (Connection connection = Variant.POSTGRESQL_READ_COMMITTED.open()) {
+            connection.setAutoCommit(false);
+            Variant.execute(connection, "select count(*) from pg_class");
+            assertThat(PendingWork.isPossibleOn(connection)).isFalse();
+            Variant.execute(connection, "select pg_advisory_xact_lock(1)");
+            assertThat(PendingWork.isPossibleOn(connection)).isTrue();
+        }
+    }
 
     @ParameterizedTest
     @EnumSource(Variant.class)

@@ -1,7 +1,9 @@
 package io.holdfast.fence.internal;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 
 /** Asks the driver whether a commit would end anything. A statement could not tell, because it begins a transaction itself. */
@@ -9,6 +11,11 @@ public final class PendingWork {
 
     /** In the server status of the MariaDB protocol. */
     private static final int IN_TRANSACTION = 1;
+
+    /** A write or a row lock assigns a transaction id. At a higher isolation level, the snapshot protects later writes. */
+    private static final String ONLY_READ = "select txid_current_if_assigned() is null"
+            + " and current_setting('transaction_isolation') = 'read committed' and not exists (select from pg_locks"
+            + " where pid = pg_backend_pid() and locktype <> 'virtualxid' and mode <> 'AccessShareLock')";
 
     /** The getters that lead from the connection of a driver to a flag or a server status. */
     private record Probe(String connectionType, List<String> getters) {}
@@ -29,7 +36,7 @@ public final class PendingWork {
         }
         DriverState state = DriverState.of(connection);
         if (state != DriverState.UNKNOWN) {
-            return state != DriverState.IDLE;
+            return state == DriverState.FAILED || state == DriverState.OPEN && !hasOnlyRead(connection);
         }
         for (Probe probe : PROBES) {
             if (isIdle(connection, probe)) {
@@ -37,6 +44,13 @@ public final class PendingWork {
             }
         }
         return true;
+    }
+
+    /** PostgreSQL discards an open transaction after any later error, so one without effects is better ended at once. */
+    private static boolean hasOnlyRead(Connection postgres) throws SQLException {
+        try (Statement statement = postgres.createStatement(); ResultSet row = statement.executeQuery(ONLY_READ)) {
+            return row.next() && row.getBoolean(1);
+        }
     }
 
     private static boolean isIdle(Connection connection, Probe probe) {
