@@ -11,8 +11,13 @@ import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.Limits;
 import io.holdfast.core.Payload;
+import io.holdfast.core.RecoveryDirection;
+import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceClient;
+import io.holdfast.core.ResourceType;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.WorkflowStep;
+import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.StorageException;
 import io.holdfast.engine.codec.CommandEncoder;
 import io.holdfast.engine.codec.EntryWriter;
@@ -30,8 +35,8 @@ final class SampleLog {
 
     static final byte[] PAYLOAD = {0, -1, 'x'};
     static final int ENTRIES = 12;
-    /** One entry holds two commands, one holds three. */
-    static final int LINES = ENTRIES + 8;
+    /** Two entries hold several commands. */
+    static final int LINES = ENTRIES + 12;
     private static final long FIRST_WALL_MILLIS = 1_700_000_000_000L;
     private static final FileLogOptions SMALL = new FileLogOptions(64 << 10, 4, 1 << 20);
 
@@ -60,7 +65,11 @@ final class SampleLog {
                 new Command.Prepare("three", new Callback("http://a/check", 1), List.of()),
                 new Command.WaitPlanned("three", List.of(0), 61_000),
                 Command.Resolve.cancel("three", TransactionKind.TCC, "rolled back"),
-                new Command.RecordStep("four", new WorkflowStep("01", WorkflowStep.Phase.ACTION, true), Payload.EMPTY));
+                new Command.RecordStep("four", new WorkflowStep("01", WorkflowStep.Phase.ACTION, true), Payload.EMPTY),
+                new Command.Enlist("five", branch, new Resource(ResourceType.XA, "db",
+                        new ResourceClient("shop", "", "host", 1), RowLocks.NONE, false), 0),
+                new Command.Report("five", "01", Command.PhaseOne.READ_ONLY, Payload.EMPTY),
+                new Command.Conclude("five", Decision.CONFIRM), new Command.Recover("six", RecoveryDirection.FORWARD));
         return log;
     }
 
