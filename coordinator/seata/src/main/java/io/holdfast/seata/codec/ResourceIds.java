@@ -39,6 +39,11 @@ public final class ResourceIds {
         return storedId.startsWith("jdbc:") || GO_TCP.matcher(storedId).matches() || URL.matcher(storedId).matches();
     }
 
+    /** seata-go cuts a data source name at its first question mark, even within the password, which leaves {@code user:secret}. */
+    public static boolean mayExposePassword(String storedId) {
+        return storedId.indexOf(':') >= 0 && !isDatabase(storedId) && !hasHiddenCredentials(storedId);
+    }
+
     /** Whether the id names a different database on each host. */
     public static boolean isLocal(String storedId) {
         return LOOPBACK.matcher(database(storedId)).find();

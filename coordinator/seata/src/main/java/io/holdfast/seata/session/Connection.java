@@ -12,6 +12,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.DecoderException;
@@ -155,6 +156,10 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         boolean isJava = client.isJava() || frame.kind() == Frame.Kind.REQUEST && client.version() == 0
                 && !registration.version().startsWith("1.1.");
         client = client.registered(registration, isJava);
+        if (!isJava) {
+            // The Go client reconnects after a reset, but never after the end of the stream, which a killed server would send.
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        }
         registration.resourceIds().forEach(this::addResource);
         write(new Frame(Frame.Kind.RESPONSE, frame.id(), Messages.registered(registration.type())));
     }

@@ -13,6 +13,7 @@ import io.holdfast.core.Transaction;
 import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.operations.Bounds;
+import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.ExceptionCode;
 import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.Messages;
@@ -69,8 +70,9 @@ final class BranchRequests {
             return registerState(coordinator, invocation, request.xid());
         }
         boolean isAt = type == ResourceType.AT;
-        String id = ResourceIds.withoutCredentials(request.resourceId());
-        Resource resource = new Resource(type, id, invocation.origin(), isAt ? locks(request) : RowLocks.NONE, false);
+        String id = storedId(invocation, request);
+        Resource resource = new Resource(type, id, invocation.origin(), isAt ? locks(id, request) : RowLocks.NONE,
+                false);
         String address = Addresses.of(type, invocation.client().application(), id);
         BranchSpec branch = new BranchSpec(Long.toString(invocation.newId()), type == ResourceType.SAGA ? "" : address,
                 address, isAt ? Payload.EMPTY : payload(request.data()));
@@ -85,15 +87,26 @@ final class BranchRequests {
         return Bounds.payload("applicationData", data, Bounds.MAX_PAYLOAD_BYTES);
     }
 
+    /** @throws IllegalArgumentException if a Go client names no database, because its rows would be locked under another name */
+    private static String storedId(Invocation invocation, Request.OfResource request) {
+        String id = ResourceIds.withoutCredentials(request.resourceId());
+        boolean isDatabase = request.branchType() == BranchType.AT || request.branchType() == BranchType.XA;
+        if (isDatabase && !invocation.client().isJava() && ResourceIds.mayExposePassword(id)) {
+            throw new IllegalArgumentException(
+                    "the resource id is not of the form user:password@tcp(host:port)/database."
+                            + " seata-go cuts it at the first '?', so use a password without one");
+        }
+        return id;
+    }
+
     /** @throws IllegalArgumentException if the rows cannot be locked safely */
-    private RowLocks locks(Request.OfResource request) {
+    private RowLocks locks(String storedId, Request.OfResource request) {
         String other = otherCoordinator.get();
         if (!other.isEmpty()) {
             throw new IllegalArgumentException(
                     "AT is suspended, because its locks are not shared with the coordinator at " + other);
         }
-        return options.aliases().locks(ResourceIds.withoutCredentials(request.resourceId()),
-                LockKeys.parse(request.lockKey()));
+        return options.aliases().locks(storedId, LockKeys.parse(request.lockKey()));
     }
 
     /** A state machine needs only an id for its own log. Another transaction would never compensate the state. */
@@ -199,7 +212,7 @@ final class BranchRequests {
 
     /** The client holds the database lock of the rows, so what it has read is valid once their holder has committed. */
     CompletableFuture<byte[]> queryLocks(Coordinator coordinator, Invocation invocation, Request.OfResource request) {
-        RowLocks rows = locks(request);
+        RowLocks rows = locks(storedId(invocation, request), request);
         return coordinator.lockHolders(request.xid(), rows).thenCompose(holders -> {
             if (holders.isEmpty() || !invocation.mayWait()) {
                 return CompletableFuture.completedFuture(holders);

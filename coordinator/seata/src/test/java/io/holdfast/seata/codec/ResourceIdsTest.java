@@ -18,6 +18,14 @@ class ResourceIdsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"app:s3c, true", "app:s3/c, true", "app:s3cret@proxy(db)/shop, true",
+            "app:s3cret@tcp(db:3306)/shop, false",
+            "tcp(db:3306)/shop, false", "app:s3cret@unix(/run/db)/shop, false", "jdbc:h2:mem:shop, false"})
+    void aNameThatWasCutWithinItsPasswordIsRecognized(String id, boolean isExposed) {
+        assertThat(ResourceIds.mayExposePassword(ResourceIds.withoutCredentials(id))).isEqualTo(isExposed);
+    }
+
+    @ParameterizedTest
     @CsvSource({"jdbc:mysql://DB/shop, db:3306/shop", "jdbc:mariadb://db:3306/shop, db:3306/shop",
             "***@tcp(db)/shop, db:3306/shop", "jdbc:mysql://localhost:3307/shop, 127.0.0.1:3307/shop",
             "jdbc:postgresql://db/shop?currentSchema=public, db:5432/shop",

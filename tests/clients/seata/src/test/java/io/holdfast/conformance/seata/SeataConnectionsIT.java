@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,6 +74,26 @@ class SeataConnectionsIT {
 
             assertThat(server.get("transactions/" + xid).toString()).contains("db.invalid").doesNotContain("hunter2");
             assertThat(server.output()).doesNotContain("hunter2");
+        }
+    }
+
+    @Test
+    void goResourceIdThatEndsWithinItsPasswordIsRefused() throws Exception {
+        try (RawClient client = RawClient.go(server, "truncated")) {
+            String xid = client.begin();
+
+            assertThat(client.call(Requests.branch(xid, Requests.AT, "app:hunter2", "ACCOUNT:1;")).isSuccess())
+                    .isFalse();
+            assertThat(server.get("transactions/" + xid) + server.output()).doesNotContain("hunter2");
+        }
+    }
+
+    @Test
+    void goClientSeesAResetWhenTheServerIsKilled() throws Exception {
+        try (RawClient client = RawClient.go(server, "reconnecting")) {
+            server.kill();
+
+            assertThatThrownBy(client::read).isInstanceOf(SocketException.class);
         }
     }
 
