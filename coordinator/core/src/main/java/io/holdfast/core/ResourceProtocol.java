@@ -86,7 +86,8 @@ final class ResourceProtocol {
             // It only deletes the undo log.
             return List.of();
         }
-        if (isSequential) {
+        // Nobody has seen the writes of an XA branch, so its rollback needs no order.
+        if (isSequential && (resource.type() != ResourceType.XA || operation.isForward())) {
             return List.of(new Sequence.OfAll());
         }
         return switch (resource.type()) {

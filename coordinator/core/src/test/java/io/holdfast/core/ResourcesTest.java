@@ -254,6 +254,16 @@ class ResourcesTest {
     }
 
     @Test
+    void aSequentialRollbackOrdersAllBranchesExceptThoseOfXa() {
+        begin("strict", new KindTerms.Managed(true));
+        add("strict", ResourceType.TCC, "pay");
+        add("strict", ResourceType.TCC, "ship");
+        add("strict", ResourceType.XA, "db");
+        conclude("strict", Decision.CANCEL);
+        assertThat(s.owed()).contains("strict/1/cancel", "strict/2/cancel").doesNotContain("strict/0/cancel");
+    }
+
+    @Test
     void aFailedXaBranchTurnsTheCommitIntoARollbackAndAReadOnlyOneIsSkipped() {
         add(GID, ResourceType.XA, "db");
         add(GID, ResourceType.XA, "other");

@@ -86,7 +86,9 @@ public final class PhaseTwo {
     }
 
     private Result unknownToDatabase(Transaction transaction, Resource resource, Call call, Delivery delivery) {
-        if (!delivery.isFromOrigin() && clock.millis() - transaction.decidedWallMillis() < XA_HIDDEN_MILLIS) {
+        // A timeout can overtake a prepare that is still in progress.
+        boolean isCertain = delivery.isFromOrigin() && (call.operation().isForward() || resource.hasFailed());
+        if (!isCertain && clock.millis() - transaction.decidedWallMillis() < XA_HIDDEN_MILLIS) {
             return new Result.Ongoing("the database does not show the XA branch to this client");
         }
         return !call.operation().isForward() || call.mayBeRepetition() && !resource.hasFailed()

@@ -52,7 +52,7 @@ class PhaseTwoTest {
             TCC, CANCEL,  COMMITTED,                    true,  false, 0,  Unknown
             TCC, CANCEL,  ROLLBACK_FAILED_UNRETRYABLE,  true,  false, 0,  Unknown
             AT,  CANCEL,  ROLLBACK_FAILED_UNRETRYABLE,  true,  false, 0,  Failure
-            XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    true,  false, 0,  Success
+            XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    true,  false, 0,  Ongoing
             XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    false, true,  74, Ongoing
             XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    false, false, 75, Success
             XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      true,  false, 0,  Failure

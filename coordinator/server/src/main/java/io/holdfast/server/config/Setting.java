@@ -48,8 +48,8 @@ public enum Setting implements ConfigKey {
                     + " database, separated by spaces."),
     SEATA_LOCK_WAIT_MILLIS("seata.lockWaitMillis", Form.millis(SeataConfig.DEFAULT_LOCK_WAIT_MILLIS, 0, 5_000),
             "Maximum time that one request waits in the queue of a row lock. By default, a client repeats it 30 times."),
-    SEATA_SEQUENTIAL_CALLS("seata.sequentialCalls", new Form.Flag(),
-            "Calls all branches of a Seata transaction one at a time, as Seata does, instead of only those of the same resource."),
+    SEATA_SEQUENTIAL_CALLS("seata.sequentialCalls", new Form.Flag(true),
+            "Calls the branches of a Seata transaction one at a time, as Seata does. Disable it only if their resources are independent."),
     ALLOW("allow", new Form.Texts("127.0.0.0/8, ::1/128"),
             "Host names, IP addresses and CIDR blocks of the participants that the server may call. All"
                     + " other addresses are rejected.",

@@ -37,7 +37,7 @@ class SeataConfigTest {
     void portAloneAdvertisesTheBindAddress() throws IOException {
         assertThat(ConfigLoader.load(null, Map.of(Setting.SEATA_PORT, List.of("8091"))).seata())
                 .isEqualTo(new SeataConfig(8091, "127.0.0.1:8091",
-                        new TranslationOptions(DatabaseAliases.NONE, 100, false), List.of(), null));
+                        new TranslationOptions(DatabaseAliases.NONE, 100, true), List.of(), null));
         assertThat(seata("listen: '::1'\nseata.port: 8091").advertised()).isEqualTo("[::1]:8091");
     }
 
@@ -52,14 +52,14 @@ class SeataConfigTest {
                   resourceAliases:
                     - jdbc:mysql://db:3306/shop jdbc:mysql://proxy:6033/shop
                   lockWaitMillis: 0
-                  sequentialCalls: true
+                  sequentialCalls: false
                 """);
 
         assertThat(config.advertised()).isEqualTo("10.0.0.5:18091");
         assertThat(config.predecessors()).containsExactly(URI.create("tcp://10.0.0.6:8091"));
         assertThat(config.translation()).isEqualTo(new TranslationOptions(new DatabaseAliases(
                 Map.of("db:3306/shop", List.of("proxy:6033/shop"), "proxy:6033/shop", List.of("db:3306/shop"))), 0,
-                true));
+                false));
         assertThat(config.registry()).isNotNull();
         assertThat(config.toString()).doesNotContain("sesame");
     }

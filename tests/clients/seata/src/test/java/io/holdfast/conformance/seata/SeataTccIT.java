@@ -117,21 +117,21 @@ class SeataTccIT {
 
     // Scenarios 5 and 7; weaknesses 10 and 11
     @Test
-    void stuckBranchDelaysNoOtherAndIsConfirmedAfterAServerKill() throws Exception {
+    void stuckBranchIsConfirmedBeforeLaterOnesAfterAServerKill() throws Exception {
         order.failUntilRepaired("confirm stock");
         String xid = shop.begin(order.action("stock"), order.action("payment"));
 
         assertThat(shop.commit(xid)).isEqualTo("CommitRetrying");
 
-        assertThat(order.effects()).containsExactly("try stock", "try payment", "confirm payment");
+        assertThat(order.effects()).containsExactly("try stock", "try payment");
         assertThat(Integer.MAX_VALUE - order.remainingFailures()).as("attempts in ten seconds").isBetween(2, 8);
 
         deployment.server.kill();
         order.repair();
         deployment.killAndRestartServer();
 
-        eventually(() -> assertThat(order.effects()).containsExactly("try stock", "try payment", "confirm payment",
-                "confirm stock"));
+        eventually(() -> assertThat(order.effects()).containsExactly("try stock", "try payment", "confirm stock",
+                "confirm payment"));
     }
 
     // Scenario 8; weakness 4
