@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -48,6 +50,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -168,6 +171,50 @@ class MessagePhasesTest {
         }
     }
 
+    record UnluckyAuditor(Sender sender, JdbcTemplate db) {
+        @TransactionalEventListener
+        public void audit(String text) {
+            db.update("insert into audit values (?)", text);
+            sender.send(text);
+            // As the database does after a caught error.
+            db.execute("rollback");
+        }
+    }
+
+    private static TransactionalApplicationListener<?> listen(ApplicationContext context, Object auditor)
+            throws NoSuchMethodException {
+        ConfigurableApplicationContext source = ((AssertableApplicationContext) context).getSourceApplicationContext();
+        source.getBeanFactory().registerSingleton("auditor", auditor);
+        var listener = new TransactionalListeners.Factory().createApplicationListener("auditor", auditor.getClass(),
+                auditor.getClass().getMethod("audit", String.class));
+        new DirectFieldAccessor(listener).setPropertyValue("applicationContext", context);
+        source.addApplicationListener(listener);
+        return (TransactionalApplicationListener<?>) listener;
+    }
+
+    @Test
+    void aListenerFailsIfItsWorkAndMessageDoNotCommit() {
+        try (HikariDataSource pool = pool(2, true)) {
+            PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+            JdbcTemplate db = new JdbcTemplate(pool);
+            db.execute("create table audit (what varchar(10))");
+            List<Throwable> outcomes = new ArrayList<>();
+            run(pool, manager, context -> {
+                listen(context, new UnluckyAuditor(context.getBean(Sender.class), db))
+                        .addCallback(new TransactionalApplicationListener.SynchronizationCallback() {
+                            @Override
+                            public void postProcessEvent(ApplicationEvent event, @Nullable Throwable failure) {
+                                outcomes.add(failure);
+                            }
+                        });
+
+                new TransactionTemplate(manager).executeWithoutResult(status -> context.publishEvent("paid"));
+                assertThat(outcomes).singleElement().asString().contains("failed to commit");
+                assertThat(db.queryForList("select what from audit")).isEmpty();
+            });
+        }
+    }
+
     @Test
     void aWriteAfterTheMessageOfAListenerCommitsInAPoolWithoutAutoCommit() {
         try (HikariDataSource pool = pool(1, false)) {
@@ -175,13 +222,7 @@ class MessagePhasesTest {
             JdbcTemplate db = new JdbcTemplate(pool);
             db.execute("create table audit (what varchar(10))");
             run(pool, manager, context -> {
-                ConfigurableApplicationContext source = ((AssertableApplicationContext) context)
-                        .getSourceApplicationContext();
-                source.getBeanFactory().registerSingleton("auditor", new Auditor(context.getBean(Sender.class), db));
-                var listener = new TransactionalListeners.Factory().createApplicationListener("auditor", Auditor.class,
-                        Auditor.class.getMethod("audit", String.class));
-                new DirectFieldAccessor(listener).setPropertyValue("applicationContext", context);
-                source.addApplicationListener(listener);
+                listen(context, new Auditor(context.getBean(Sender.class), db));
 
                 new TransactionTemplate(manager).executeWithoutResult(status -> context.publishEvent("paid"));
                 assertDelivered("paid");

@@ -60,7 +60,7 @@ final class ListenerCommits {
                     end.listenerFailed();
                 }
             }
-            scope.close();
+            scope.close(hasReturned);
         }
     }
 
@@ -87,7 +87,8 @@ final class ListenerCommits {
     static void ended(TransactionExecution transaction) {
         ListenerCommits scope = scopeOf(transaction);
         if (scope != null) {
-            scope.close();
+            // The caller's own transaction has ended, and it must learn that outcome.
+            scope.close(false);
         }
     }
 
@@ -140,7 +141,8 @@ final class ListenerCommits {
         return owner.work.computeIfAbsent(holder, same -> new Work(connection, endOf(holder)));
     }
 
-    private void close() {
+    /** @param throwsFailure whether a failed commit fails the listener, as that of its own transaction would. Otherwise it is logged */
+    private void close(boolean throwsFailure) {
         // Transactions on different databases can end in any order.
         if (equals(INNERMOST.get())) {
             INNERMOST.set(outer);
@@ -153,8 +155,23 @@ final class ListenerCommits {
         if (transaction != null) {
             transaction.end().close();
         }
-        if (work != null) {
-            work.values().forEach(Work::commit);
+        if (work == null) {
+            return;
+        }
+        IllegalStateException failure = null;
+        for (Work onConnection : work.values()) {
+            try {
+                onConnection.commit();
+            } catch (IllegalStateException e) {
+                if (throwsFailure && failure == null) {
+                    failure = e;
+                } else {
+                    LOG.error(e.getMessage(), e.getCause());
+                }
+            }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 
@@ -175,16 +192,18 @@ final class ListenerCommits {
             messages.add(message);
         }
 
-        /** Never throws: the caller's own transaction has ended, and it must learn that outcome. */
         private void commit() {
             try {
-                if (!connection.isClosed() && !connection.getAutoCommit()) {
+                if (connection.isClosed()) {
+                    throw new IllegalStateException("its connection is closed");
+                }
+                if (!connection.getAutoCommit()) {
                     commitOpen();
                 }
             } catch (SQLException | IllegalStateException e) {
-                LOG.error("The work of a listener that sent a message was not committed. Query the coordinator to see"
-                        + " whether these messages are delivered: {}",
-                        messages.stream().map(Commits.Part::gid).toList(), e);
+                throw new IllegalStateException("The work of a listener that sent a message failed to commit. Query"
+                        + " the coordinator to see whether these messages are delivered: "
+                        + messages.stream().map(Commits.Part::gid).toList(), e);
             } finally {
                 messages.forEach(Commits.Part::ended);
             }
