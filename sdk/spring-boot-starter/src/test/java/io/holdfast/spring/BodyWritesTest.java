@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
@@ -16,6 +17,8 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,7 @@ import javax.sql.DataSource;
 import javax.tools.ToolProvider;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
+import org.apache.ibatis.jdbc.SqlRunner;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.jooq.DSLContext;
@@ -45,13 +49,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
@@ -127,6 +135,35 @@ class BodyWritesTest {
             }
             assertThat(bean.getDataSource()).isSameAs(database);
         });
+    }
+
+    static class WithRunner {
+        @Autowired
+        DataSource database;
+
+        @GlobalTransaction
+        public void order() throws SQLException {
+            try (Connection connection = database.getConnection()) {
+                new SqlRunner(connection).update(WRITE);
+            }
+        }
+    }
+
+    static class WithPopulator {
+        @Autowired
+        DataSource database;
+
+        @GlobalTransaction
+        public void order() {
+            new ResourceDatabasePopulator(new ClassPathResource("refill.sql")).execute(database);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {WithRunner.class, WithPopulator.class})
+    void aWriteThroughAJdbcUtilityFailsTheStartup(Class<?> caller) {
+        application().withConfiguration(AutoConfigurations.of(JoiningAutoConfiguration.class)).withBean(caller)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T13]"));
     }
 
     @Test

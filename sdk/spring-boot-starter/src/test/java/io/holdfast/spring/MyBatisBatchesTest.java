@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.Holdfast;
 import io.holdfast.client.Workflow;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import io.holdfast.spring.MessagesTest.Post;
@@ -88,6 +89,24 @@ class MyBatisBatchesTest {
                                     });
                                 }
                             }));
+            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("credit");
+            assertThat(entries()).containsExactly("before", "after");
+        });
+    }
+
+    @Test
+    void theStatementsOfACallbackAreCommittedWithItsSaga() {
+        application().run(context -> {
+            transaction.executeWithoutResult(status -> TransactionSynchronizationManager
+                    .registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            ledger(context).add("before");
+                            context.getBean(Holdfast.class).saga()
+                                    .then(context.getBean(MessagesTest.Mail.class)::send, "credit").start();
+                            ledger(context).add("after");
+                        }
+                    }));
             assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("credit");
             assertThat(entries()).containsExactly("before", "after");
         });

@@ -1,11 +1,13 @@
 package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.spring.internal.instrumentation.EntityChecks;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
 import io.holdfast.spring.internal.transaction.TransactionGuard;
 import jakarta.persistence.CollectionTable;
@@ -20,6 +22,8 @@ import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.Table;
 import jakarta.persistence.Version;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import javax.sql.DataSource;
+import org.hibernate.SessionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +40,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
@@ -114,8 +121,54 @@ class OpenInViewTest {
         })).isEqualTo(isChangedBefore ? "4 0 2" : "4 0 1");
     }
 
+    /** Lets the Confirm run only after the caller has returned and reloaded its entities. */
+    private void orderWithLateConfirm(ApplicationContext context) throws SQLException, InterruptedException {
+        Holdfast holdfast = context.getBean(Holdfast.class);
+        JdbcTemplate db = new JdbcTemplate(pool);
+        try (Connection rival = pool.getConnection()) {
+            rival.setAutoCommit(false);
+            holdfast.tcc().waitUpTo(Duration.ofMillis(500)).run(() -> {
+                context.getBean(Stock.class).reserve("tea");
+                new JdbcTemplate(new SingleConnectionDataSource(rival, true))
+                        .queryForList("select * from stock for update");
+            }).get();
+            rival.rollback();
+        }
+        while (db.queryForList("select 1 from stock where held = 0").isEmpty()) {
+            Thread.sleep(10);
+        }
+    }
+
     @Test
-    void soDoesOneAfterATransactionOfAListener() {
+    void aWriteOfTheRequestKeepsAConfirmThatRanAfterTheWait() {
+        assertThat(afterRequest((context, shelf) -> {
+            assertThatCode(() -> orderWithLateConfirm(context)).doesNotThrowAnyException();
+            assertThat(shelf.amounts.held).isOne();
+        })).isEqualTo("4 0 1");
+    }
+
+    @Test
+    void aWriteToTheColumnOfSuchAConfirmFails() {
+        assertThatThrownBy(() -> afterRequest((context, shelf) -> {
+            assertThatCode(() -> orderWithLateConfirm(context)).doesNotThrowAnyException();
+            shelf.amounts.held += 2;
+        })).isInstanceOf(OptimisticLockingFailureException.class)
+                .hasMessageContaining("could erase the write of a branch");
+    }
+
+    @Test
+    void aStatelessSessionCanInsert() {
+        assertThat(afterRequest((context, shelf) -> {
+            VersionedShelf second = new VersionedShelf();
+            second.id = 2;
+            ((EntityManagerFactory) TransactionSynchronizationManager.getResourceMap().keySet().iterator().next())
+                    .unwrap(SessionFactory.class).inStatelessTransaction(session -> session.insert(second));
+            assertThat(new JdbcTemplate(pool).update("delete from stock where id = 2")).isOne();
+        })).isEqualTo("5 0 1");
+    }
+
+    @Test
+    void aLaterWriteKeepsTheBranchesOfAListenersTransaction() {
         assertThat(afterRequest((context, shelf) -> new TransactionTemplate(new JpaTransactionManager(
                 (EntityManagerFactory) TransactionSynchronizationManager.getResourceMap().keySet().iterator().next()))
                 .executeWithoutResult(
@@ -288,6 +341,7 @@ class OpenInViewTest {
                     Amounts.class.getName()));
             jpa.setJpaPropertyMap(Map.of("jakarta.persistence.validation.mode", "none"));
             jpa.afterPropertiesSet();
+            new EntityChecks(check -> false).postProcessAfterInitialization(jpa, "entities");
             try (EntityManagerFactory factory = Objects.requireNonNull(jpa.getObject());
                     EntityManager request = factory.createEntityManager()) {
                 TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(request));

@@ -421,28 +421,38 @@ public final class ClientRuntime extends Client {
         } finally {
             trace.close();
         }
-        if (outcome instanceof Outcome.Confirmed) {
+        if (outcome instanceof Outcome.Confirmed<T> confirmed) {
+            if (!confirmed.done()) {
+                surroundings.besideBranches();
+            }
             surroundings.afterBranches();
         } else if (outcome instanceof Outcome.Cancelled) {
             awaitBranches(outcome);
             surroundings.afterCancel();
+        } else if (outcome instanceof Outcome.Pending) {
+            surroundings.besideBranches();
         }
         return outcome;
     }
 
     /** Before phase 2 has ended, a reload would cache the very values that it changes, and a failure handler would write them back. */
     public void awaitBranches(Outcome<?> outcome) {
-        boolean isNeeded = outcome instanceof Outcome.Confirmed<?> confirmed
-                ? !confirmed.done() && surroundings.cachesRows()
-                : surroundings.cachesRows() || surroundings.writesWholeRows();
-        if (outcome.gid().isEmpty() || !isNeeded) {
-            return;
+        boolean isNeeded = surroundings.cachesRows()
+                || !(outcome instanceof Outcome.Confirmed) && surroundings.writesWholeRows();
+        boolean isDone = outcome.gid().isEmpty()
+                || outcome instanceof Outcome.Confirmed<?> confirmed && confirmed.done();
+        if (!isDone && !(isNeeded && awaitEnd(outcome.gid()))) {
+            surroundings.besideBranches();
         }
+    }
+
+    private boolean awaitEnd(String gid) {
         try {
             surroundings.beforeWaiting();
-            link.await(outcome.gid(), Link.Until.FINISHED, settings.waiting());
+            return link.await(gid, Link.Until.FINISHED, settings.waiting()).state().isFinished();
         } catch (RefusedException | NoAnswerException e) {
             // The outcome is known. A transaction without branches has not even begun.
+            return false;
         }
     }
 

@@ -62,6 +62,10 @@ public interface Surroundings {
     default void afterBranches() {
     }
 
+    /** Called when the caller continues although branches may still write, so that even what it loads next can become stale. */
+    default void besideBranches() {
+    }
+
     /**
      * Called before a body writes outside its transaction, with what it has cached: that must be neither stale nor changed.
      *

@@ -30,9 +30,9 @@ public final class AbortedTransactions {
         refuse(transaction, "the transaction before " + listener);
     }
 
-    /** As {@link #refuse}, for what a listener has written on the connection of its message. */
-    public static void refuseAfterMessage(Connection transaction) {
-        refuse(transaction, "the work of a listener that sent a message");
+    /** As {@link #refuse}, for what a listener has written on the connection of an ended transaction. */
+    public static void refuseListenerWork(Connection transaction) {
+        refuse(transaction, "the work of a transactional listener");
     }
 
     private static void refuse(Connection transaction, String subject) {
@@ -77,9 +77,9 @@ public final class AbortedTransactions {
         return state == DriverState.FAILED || state == DriverState.IDLE;
     }
 
-    /** Whether the PostgreSQL driver knows that the open transaction has failed. */
-    public static boolean hasFailed(Connection transaction) {
-        return DriverState.of(transaction) == DriverState.FAILED;
+    /** The transaction has ended, so its errors do not concern later statements on the connection. */
+    public static void ended(Connection transaction) {
+        RollbackObserver.forget(transaction);
     }
 
     /** Whether the database is known to have rolled back or aborted the open transaction. */

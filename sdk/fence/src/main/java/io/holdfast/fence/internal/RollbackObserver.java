@@ -51,6 +51,13 @@ final class RollbackObserver implements InvocationHandler {
         return observer == null ? null : observer.rollback;
     }
 
+    static void forget(Connection connection) {
+        RollbackObserver observer = of(connection);
+        if (observer != null) {
+            observer.rollback = null;
+        }
+    }
+
     private static @Nullable RollbackObserver of(Connection connection) {
         return Proxy.isProxyClass(connection.getClass())
                 && Proxy.getInvocationHandler(connection) instanceof RollbackObserver observer ? observer : null;

@@ -346,10 +346,13 @@ public final class CommitDecision implements LocalTransaction.Member {
 
     private void resolve(Decision decision, String reason, Duration waiting) {
         try {
-            transaction.resolve(decision, reason, waiting);
+            if (transaction.resolve(decision, reason, waiting).state().isFinished()) {
+                return;
+            }
         } catch (RefusedException | NoAnswerException e) {
             LOG.warn("The decision to {} transaction {} was not acknowledged, so the coordinator has to read it from"
                     + " the database: {}", decision, gid, e.getMessage());
         }
+        client.surroundings().besideBranches();
     }
 }

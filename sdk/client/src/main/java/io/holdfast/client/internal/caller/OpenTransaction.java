@@ -737,8 +737,8 @@ public final class OpenTransaction {
                 terms.limit(), trace.context()));
     }
 
-    void resolve(Decision decision, String reason, Duration wait) {
-        client.link().resolve(gid,
+    TransactionStatus resolve(Decision decision, String reason, Duration wait) {
+        return client.link().resolve(gid,
                 new Choice(decision, reason, Map.of(), List.of(), wait, terms.limit(), trace.context()));
     }
 

@@ -25,6 +25,20 @@ public final class WritingCalls {
             .compile("(get|is|has|component)[A-Z0-9].*|toString|equals|hashCode");
     private static final Map<String, Pattern> PLAIN_JDBC = Map.of(
             "java.sql.Statement", Pattern.compile("execute(Large)?(Update|Batch)"));
+    /** Utilities that run statements on a connection or data source, where nothing observes them. */
+    private static final Map<String, Pattern> JDBC_HELPERS = Map.ofEntries(
+            Map.entry("org.apache.ibatis.jdbc.SqlRunner", Pattern.compile("insert|update|delete|run")),
+            Map.entry("org.apache.ibatis.jdbc.ScriptRunner", Pattern.compile("runScript")),
+            Map.entry("org.springframework.jdbc.datasource.init.DatabasePopulator",
+                    Pattern.compile("populate|execute")),
+            Map.entry("org.springframework.jdbc.datasource.init.DatabasePopulatorUtils", Pattern.compile("execute")),
+            Map.entry("org.springframework.jdbc.datasource.init.ScriptUtils", Pattern.compile("executeSqlScript")),
+            Map.entry("org.apache.commons.dbutils.AbstractQueryRunner",
+                    Pattern.compile("update|insert(Batch)?|batch|execute")),
+            Map.entry("com.alibaba.druid.util.JdbcUtils", Pattern.compile("execute(Update)?|insertToTable")),
+            Map.entry("cn.hutool.db.AbstractDb", Pattern.compile("(insert|upsert|execute).*|update|del")),
+            Map.entry("org.jdbi.v3.core.Handle", Pattern.compile("execute|create(Update|Batch|Script)|prepareBatch")),
+            Map.entry("org.sql2o.Query", Pattern.compile("execute(Update|Batch)")));
     private static final Map<String, Pattern> LIBRARIES = Map.ofEntries(
             Map.entry("org.springframework.jdbc.core.JdbcOperations", Pattern.compile("update|batchUpdate")),
             Map.entry("org.springframework.jdbc.core.namedparam.NamedParameterJdbcOperations",
@@ -55,7 +69,7 @@ public final class WritingCalls {
     }
 
     public static boolean includes(Call call) {
-        return isPlainJdbc(call) || isListed(call, LIBRARIES) || isDeclaredWrite(call);
+        return isPlainJdbc(call) || isOfJdbcHelper(call) || isListed(call, LIBRARIES) || isDeclaredWrite(call);
     }
 
     /** Whether it reads through one of these libraries. */
@@ -111,6 +125,10 @@ public final class WritingCalls {
     /** No library is involved that could check the statement when it runs. */
     public static boolean isPlainJdbc(Call call) {
         return isListed(call, PLAIN_JDBC);
+    }
+
+    public static boolean isOfJdbcHelper(Call call) {
+        return isListed(call, JDBC_HELPERS);
     }
 
     private static boolean isListed(Call call, Map<String, Pattern> methods) {

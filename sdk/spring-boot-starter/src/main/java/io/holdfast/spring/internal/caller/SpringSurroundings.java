@@ -14,6 +14,7 @@ import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.spring.internal.jpa.EntitiesInBody;
 import io.holdfast.spring.internal.jpa.OpenSessions;
+import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.StaleEntities;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
 import io.holdfast.spring.internal.listener.RunningListeners;
@@ -185,6 +186,16 @@ public final class SpringSurroundings extends TenantSurroundings {
         if (mayHaveIdleSession()) {
             StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values());
             StaleEntities.reload(SuspendedSessions.holders());
+        } else if (!CurrentScope.isActive()) {
+            besideBranches();
+        }
+    }
+
+    @Override
+    public void besideBranches() {
+        if (Library.HIBERNATE.isPresent()) {
+            RacingEntities.guard(TransactionSynchronizationManager.getResourceMap().values());
+            RacingEntities.guard(SuspendedSessions.holders());
         }
     }
 

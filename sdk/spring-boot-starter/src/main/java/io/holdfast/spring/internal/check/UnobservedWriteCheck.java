@@ -20,7 +20,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.springframework.core.NativeDetector;
 
-/** Check T13 for the writes that nothing observes at run time: those of plain JDBC, and of templates that the code creates or that no field shows. */
+/** Check T13 for the writes that nothing observes at run time: those of plain JDBC and its utilities, and of templates that the code creates or that no field shows. */
 final class UnobservedWriteCheck {
 
     private static final Pattern TEMPLATE = Pattern
@@ -79,7 +79,7 @@ final class UnobservedWriteCheck {
                 || region.calls().stream().anyMatch(
                         call -> call.type().getName().equals(JDBC_CLIENT) && call.methodName().equals("create"));
         return region.calls().stream()
-                .filter(call -> takesConnection
+                .filter(call -> WritingCalls.isOfJdbcHelper(call) || takesConnection
                         && (WritingCalls.isPlainJdbc(call) || isDriverWrite(call)
                                 || isOfStatement(call, "execute") && !readsResults)
                         || (createsTemplate || call.receiver() == null) && isTemplateWrite(call)

@@ -9,6 +9,7 @@ import io.holdfast.spring.internal.jpa.EntitiesInBody;
 import io.holdfast.spring.internal.jpa.EntitiesWithoutTransaction;
 import io.holdfast.spring.internal.jpa.EntityLoads;
 import io.holdfast.spring.internal.jpa.EntityWrites;
+import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.StaleMerges;
 import io.holdfast.spring.internal.transaction.EntitiesBetweenCalls;
 import io.holdfast.spring.internal.workflow.DecidingReads;
@@ -54,6 +55,8 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
     private void watch(AbstractEntityManagerFactoryBean factory) {
         if (factory.getNativeEntityManagerFactory() instanceof SessionFactoryImplementor sessions) {
             EventListenerRegistry events = sessions.getServiceRegistry().requireService(EventListenerRegistry.class);
+            // Listeners are prepended, so the other checks see an entity before this one changes it.
+            RacingEntities.watch(events);
             EntitiesBetweenSteps.watch(events);
             if (isOn.test(DecidingReads.CODE)) {
                 StaleMerges.watch(events);

@@ -64,6 +64,11 @@ public final class BoundConnections {
                 .map(ConnectionHolder::getConnection);
     }
 
+    /** Null if the holder would have to acquire one. */
+    public static @Nullable Connection current(ConnectionHolder holder) {
+        return (Connection) ReflectionUtils.getField(CONNECTION, holder);
+    }
+
     /** The holder keeps the replacement while its connection is requested. */
     public static void replace(ConnectionHolder holder, Connection replacement) {
         ReflectionUtils.setField(CONNECTION, holder, replacement);

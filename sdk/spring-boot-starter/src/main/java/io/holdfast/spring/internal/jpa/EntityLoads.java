@@ -1,7 +1,7 @@
 package io.holdfast.spring.internal.jpa;
 
 import java.lang.reflect.Method;
-import java.util.Objects;
+import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
@@ -10,6 +10,7 @@ import org.hibernate.event.spi.PostInsertEventListener;
 import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.event.spi.PostLoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -31,13 +32,19 @@ public record EntityLoads(Observer observer) implements PostLoadEventListener, P
 
     @Override
     public void onPostLoad(PostLoadEvent event) {
-        observer.see(event.getEntity(), event.getPersister(), event.getSession());
+        show(event.getEntity(), event.getPersister(), event.getSession());
     }
 
     @Override
     public void onPostInsert(PostInsertEvent event) {
-        observer.see(event.getEntity(), event.getPersister(), (SharedSessionContractImplementor) Objects
-                .requireNonNull(ReflectionUtils.invokeMethod(SESSION_OF_INSERT, event)));
+        show(event.getEntity(), event.getPersister(), ReflectionUtils.invokeMethod(SESSION_OF_INSERT, event));
+    }
+
+    /** A stateless session manages no entities. Hibernate 6 passes null for it. */
+    private void show(Object entity, EntityPersister persister, @Nullable Object session) {
+        if (session instanceof SessionImplementor stateful) {
+            observer.see(entity, persister, stateful);
+        }
     }
 
     @Override

@@ -1,8 +1,12 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.fence.internal.AbortedTransactions;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jpa.ChangedByCommit;
 import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.settings.Library;
+import java.sql.Connection;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -46,6 +50,7 @@ final class EndOfTransaction implements TransactionSynchronization {
     @Override
     public void afterCommit() {
         hasCallbacks = true;
+        forgetErrors();
         if (Library.HIBERNATE.isPresent() && transaction.getClass().getNestHost() != DataSourceTransactionManager.class
                 && ApplicationCallbacks.firstAfterCommit() != null) {
             forgetEntities = ChangedByCommit.record();
@@ -64,7 +69,23 @@ final class EndOfTransaction implements TransactionSynchronization {
             hasCallbacks = true;
             wasRollbackOnly = holder.isRollbackOnly();
             isLeftOpen = !isEnding && !TransactionProgress.isRollingBack();
+            if (!isLeftOpen) {
+                forgetErrors();
+            }
         }
+    }
+
+    private void forgetErrors() {
+        Connection connection = BoundConnections.current(holder);
+        if (connection != null) {
+            AbortedTransactions.ended(connection);
+        }
+    }
+
+    /** The connection, if the transaction has ended and the pool would discard what listeners write on it; otherwise null. */
+    @Nullable
+    Connection withoutFinalCommit() {
+        return hasCallbacks && !isLeftOpen && !restoresAutoCommit() ? BoundConnections.current(holder) : null;
     }
 
     boolean isLeftOpen() {
@@ -76,8 +97,12 @@ final class EndOfTransaction implements TransactionSynchronization {
         if (!hasCallbacks || !hasFailedListener && (wasRollbackOnly || !holder.isRollbackOnly())) {
             return false;
         }
+        return !restoresAutoCommit();
+    }
+
+    private boolean restoresAutoCommit() {
         DirectFieldAccessor fields = new DirectFieldAccessor(transaction);
-        return !fields.isReadableProperty(RESTORES_AUTO_COMMIT)
-                || Boolean.FALSE.equals(fields.getPropertyValue(RESTORES_AUTO_COMMIT));
+        return fields.isReadableProperty(RESTORES_AUTO_COMMIT)
+                && Boolean.TRUE.equals(fields.getPropertyValue(RESTORES_AUTO_COMMIT));
     }
 }

@@ -22,7 +22,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Commits the connection of an ended transaction after a listener has sent a message on it. A commit in {@code send()} would release the locks
+ * Commits the connection of an ended transaction after a listener has sent a message on it, or begun a global transaction. A commit in {@code send()} would release the locks
  * that the listener still relies on, so it happens when the annotated listener returns, or else after the last callback. An instance is the
  * scope of one transaction or listener, and belongs to one thread.
  */
@@ -119,6 +119,17 @@ final class ListenerCommits {
         }
     }
 
+    /** A listener begins a global transaction, so its writes must commit even in a pool without auto-commit. */
+    static void keepWrites() {
+        TransactionSynchronizationManager.getResourceMap().forEach((key, holder) -> {
+            EndOfTransaction end = endOf(holder);
+            Connection connection = end == null ? null : end.withoutFinalCommit();
+            if (connection != null && key instanceof DataSource database) {
+                on(database, connection);
+            }
+        });
+    }
+
     /** The work on this thread's connection to a database; null if nothing would commit it. */
     static @Nullable Work on(DataSource database, Connection connection) {
         Object holder = TransactionSynchronizationManager.getResource(database);
@@ -201,20 +212,33 @@ final class ListenerCommits {
                     commitOpen();
                 }
             } catch (SQLException | IllegalStateException e) {
-                throw new IllegalStateException("The work of a listener that sent a message failed to commit. Query"
-                        + " the coordinator to see whether these messages are delivered: "
-                        + messages.stream().map(Commits.Part::gid).toList(), e);
+                rollBack(e);
+                throw new IllegalStateException("The work of a transactional listener failed to commit"
+                        + (messages.isEmpty()
+                                ? ""
+                                : ". Query the coordinator to see whether these messages are delivered: "
+                                        + messages.stream().map(Commits.Part::gid).toList()),
+                        e);
             } finally {
                 messages.forEach(Commits.Part::ended);
             }
         }
 
+        /** The return to auto-commit mode would commit the statements that have followed a deadlock. */
+        private void rollBack(Exception failure) {
+            try {
+                connection.rollback();
+                AbortedTransactions.ended(connection);
+            } catch (SQLException e) {
+                failure.addSuppressed(e);
+            }
+        }
+
         private void commitOpen() throws SQLException {
             if (end != null && end.discardsListenerWrites()) {
-                connection.rollback();
                 throw new IllegalStateException("a listener has failed, and the pool has auto-commit disabled");
             }
-            AbortedTransactions.refuseAfterMessage(connection);
+            AbortedTransactions.refuseListenerWork(connection);
             for (Commits.Part message : messages) {
                 message.requireMarker(connection);
                 try {

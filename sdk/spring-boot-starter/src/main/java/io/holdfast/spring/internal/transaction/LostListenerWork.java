@@ -13,7 +13,7 @@ public final class LostListenerWork {
 
     /** Before a Saga, or a TCC without a database transaction. */
     public static void refuse() {
-        refuseAfterSqlError();
+        requireStatementsKept();
         if (Library.HIBERNATE.isPresent()) {
             EntitiesAfterCommit.beforeRemoteEffect();
         }
@@ -21,17 +21,23 @@ public final class LostListenerWork {
 
     /** Before a transactional caller, which may still merge the changed entities. */
     static void refuseUnlessMergeable() {
-        refuseAfterSqlError();
+        requireStatementsKept();
         if (Library.HIBERNATE.isPresent()) {
             EntitiesAfterCommit.beforeNewTransaction();
         }
     }
 
-    private static void refuseAfterSqlError() {
-        if (Library.JDBC.isPresent() && BoundConnections.ofJdbcManagers().anyMatch(AbortedTransactions::hasFailed)) {
-            throw new IllegalStateException(
-                    "a transactional listener has continued after an SQL error, so PostgreSQL discards the writes"
-                            + " of all listeners on that connection. Write with @Transactional(propagation = REQUIRES_NEW)");
+    private static void requireStatementsKept() {
+        if (!Library.JDBC.isPresent()) {
+            return;
         }
+        if (BoundConnections.ofJdbcManagers().anyMatch(AbortedTransactions::hasLostWrites)) {
+            throw new IllegalStateException(
+                    "a transactional listener has continued after an SQL error, with which the database has discarded the"
+                            + " writes of all listeners on that connection. Write with @Transactional(propagation = REQUIRES_NEW)");
+        }
+        MyBatisBatches.register();
+        MyBatisBatches.runQueued();
+        ListenerCommits.keepWrites();
     }
 }

@@ -120,9 +120,7 @@ public final class SpringCommits implements Commits {
     /** A listener that runs after the submission of a message may still abort the transaction. */
     static void requireMarkers() {
         if (TransactionSynchronizationManager.isSynchronizationActive() && !markers().isEmpty()
-                && TransactionSynchronizationManager.getSynchronizations().stream()
-                        .anyMatch(
-                                callback -> ApplicationCallbacks.overrides(callback, "beforeCommit", boolean.class))) {
+                && ApplicationCallbacks.hasAnyBeforeCommit()) {
             markers().stream().filter(Submission.class::isInstance)
                     .forEach(marker -> marker.message.requireMarker(marker.connection));
         }
@@ -214,6 +212,9 @@ public final class SpringCommits implements Commits {
      */
     private String afterCompletion(Sender sender, Connection connection) throws SQLException {
         ListenerCommits.requireNoFailedWork(database, connection);
+        if (!connection.getAutoCommit()) {
+            AbortedTransactions.refuseMessage(connection);
+        }
         boolean hasJpaEnded = Library.JPA.isPresent() && BoundConnections.isHeldByManager(database) && !jdbc.isActive()
                 && (EntityTransactions.hasEnded(database)
                         || Library.HIBERNATE.isPresent() && CallAfterCommit.isRunning());

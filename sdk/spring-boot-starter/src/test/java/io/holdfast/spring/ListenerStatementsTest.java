@@ -1,0 +1,142 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.client.Holdfast;
+import io.holdfast.spring.MessagePhasesTest.Sender;
+import io.holdfast.spring.MessagesTest.Mail;
+import io.holdfast.spring.MessagesTest.Post;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.runner.ContextConsumer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The message or Saga of a transaction callback does not outlive the statements before it. */
+class ListenerStatementsTest {
+
+    private final DataSource database = Databases.fresh();
+    private final HikariDataSource pool = new HikariDataSource();
+    private final JdbcTemplate db = new JdbcTemplate(pool);
+    private final PlatformTransactionManager manager = new DataSourceTransactionManager(pool);
+    private final TransactionTemplate transaction = new TransactionTemplate(manager);
+    private final Post post = new Post();
+    private final List<Throwable> refusals = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        pool.close();
+    }
+
+    private void run(ContextConsumer<ApplicationContext> test) {
+        pool.setDataSource(database);
+        db.execute("create table audit (what varchar(10))");
+        Applications.with(HoldfastAutoConfiguration.class).withPropertyValues("holdfast.server=embedded")
+                .withBean(DataSource.class, () -> pool).withBean(PlatformTransactionManager.class, () -> manager)
+                .withBean(Post.class, () -> post).withBean(Sender.class).run(test::accept);
+    }
+
+    private static void afterCompletion(Runnable callback) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                callback.run();
+            }
+        });
+    }
+
+    private void write(String what) {
+        db.update("insert into audit values (?)", what);
+    }
+
+    private List<String> written() {
+        return new JdbcTemplate(database).queryForList("select what from audit", String.class);
+    }
+
+    private void catchDeadlock() {
+        assertThatThrownBy(() -> db.execute("call signal('40001', 'deadlock')")).hasStackTraceContaining("deadlock");
+        db.execute("rollback");
+    }
+
+    private static void startSaga(ApplicationContext context) {
+        context.getBean(Holdfast.class).saga().then(context.getBean(Mail.class)::send, "saga").start();
+    }
+
+    @Test
+    void neitherFollowsACaughtDeadlock() {
+        run(context -> transaction.executeWithoutResult(status -> afterCompletion(() -> {
+            write("lost");
+            catchDeadlock();
+            refusals.add(catchThrowable(() -> context.getBean(Sender.class).send("message")));
+            refusals.add(catchThrowable(() -> startSaga(context)));
+        })));
+        assertThat(refusals).satisfiesExactly(
+                message -> assertThat(message).hasMessageContaining("rolled back its earlier writes"),
+                saga -> assertThat(saga).hasMessageContaining("has discarded the writes"));
+    }
+
+    @Test
+    void aWriteAfterADeadlockDoesNotCommitWithoutTheMessageBeforeIt() {
+        run(context -> transaction.executeWithoutResult(status -> afterCompletion(() -> {
+            write("before");
+            context.getBean(Sender.class).send("message");
+            catchDeadlock();
+            write("after");
+        })));
+        assertThat(written()).isEmpty();
+    }
+
+    @Test
+    void theDeadlockOfTheEndedTransactionDoesNotConcernItsCallback() {
+        run(context -> {
+            transaction.executeWithoutResult(status -> {
+                afterCompletion(() -> transaction.executeWithoutResult(joined -> {
+                    write("failed");
+                    context.getBean(Sender.class).send("message");
+                }));
+                catchDeadlock();
+                status.setRollbackOnly();
+            });
+            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("message");
+        });
+        assertThat(written()).containsExactly("failed");
+    }
+
+    @Test
+    void aDeadlockInBeforeCompletionFailsTheCommitOfAMessage() {
+        run(context -> assertThatThrownBy(() -> transaction.executeWithoutResult(status -> {
+            context.getBean(Sender.class).send("message");
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCompletion() {
+                    catchDeadlock();
+                }
+            });
+        })).hasMessageContaining("has rolled back message"));
+    }
+
+    @Test
+    void theWritesBeforeASagaCommitInAPoolWithoutAutoCommit() {
+        pool.setAutoCommit(false);
+        run(context -> {
+            transaction.executeWithoutResult(status -> afterCompletion(() -> {
+                write("debit");
+                startSaga(context);
+            }));
+            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("saga");
+        });
+        assertThat(written()).containsExactly("debit");
+    }
+}
