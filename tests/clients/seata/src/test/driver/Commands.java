@@ -14,10 +14,14 @@ import org.springframework.context.ApplicationContext;
 final class Commands {
 
     private final ApplicationContext beans;
+    private final Boundaries boundaries;
+    private final Databases databases;
     private final Map<String, GlobalTransaction> begun = new ConcurrentHashMap<>();
 
     Commands(ApplicationContext beans) {
         this.beans = beans;
+        boundaries = beans.getBean(Boundaries.class);
+        databases = beans.getBean(Databases.class);
     }
 
     String run(JsonNode command) throws Exception {
@@ -39,9 +43,10 @@ final class Commands {
                     RootContext.bind(argument);
                     yield steps(command.get(2));
                 }
-                case "transactional" -> beans.getBean(Boundaries.class).transactional(() -> steps(command.get(1)));
-                case "lockedRead" -> beans.getBean(Boundaries.class)
-                        .locked(() -> beans.getBean(Databases.class).read(argument, command.get(2).asText()));
+                case "transactional" -> transactional(command.get(1));
+                case "measure" ->
+                    Load.measure(command.get(1).asInt(), command.get(2).asInt(), () -> transactional(command.get(3)));
+                case "lockedRead" -> boundaries.locked(() -> databases.read(argument, command.get(2).asText()));
                 case "stateMachine" -> beans.getBean(StateMachineEngine.class)
                         .start(argument, null, new HashMap<>(Map.of("order", command.get(2).asText()))).getId();
                 default -> throw new IllegalArgumentException("unknown command " + command);
@@ -58,8 +63,11 @@ final class Commands {
         return transaction.getXid();
     }
 
+    private String transactional(JsonNode steps) throws Exception {
+        return boundaries.transactional(() -> steps(steps));
+    }
+
     private String steps(JsonNode steps) throws Exception {
-        Databases databases = beans.getBean(Databases.class);
         for (JsonNode step : steps) {
             String target = step.path(1).asText();
             String argument = step.path(2).asText();
@@ -69,6 +77,7 @@ final class Commands {
                 case "atUnacknowledged" -> databases.unacknowledged(target, argument);
                 case "xa" -> databases.xa(target, argument, true);
                 case "xaRolledBack" -> databases.xa(target, argument, false);
+                case "xaAfterCaughtError" -> databases.xaAfterCaughtError(target, argument);
                 case "action" -> beans.getBean(target, Action.class).run(argument);
                 case "throw" -> throw new IllegalStateException("the business logic has failed");
                 default -> throw new IllegalArgumentException("unknown step " + step);

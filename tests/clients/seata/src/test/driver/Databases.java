@@ -82,6 +82,18 @@ public final class Databases {
         }
     }
 
+    void xaAfterCaughtError(String database, String sql) throws SQLException {
+        try (Connection connection = sources.get(database).getConnection()) {
+            connection.setAutoCommit(false);
+            execute(connection, sql);
+            try {
+                execute(connection, "update account set balance = 1 / 0");
+            } catch (SQLException expected) {
+                connection.commit();
+            }
+        }
+    }
+
     String read(String database, String sql) throws SQLException {
         try (Connection connection = sources.get(database).getConnection();
                 PreparedStatement statement = connection.prepareStatement(sql);

@@ -73,7 +73,10 @@ final class ResourceProtocol {
                 draft.needAttention(Text.clip("the " + (operation.isForward() ? "commit" : "rollback") + " of branch "
                         + branch.branchId() + " is blocked: " + branch.lastError()));
             }
-            occupied.addAll(sequences);
+            // The XA branches behind a blocked commit would otherwise keep their database locks until an operator acts.
+            if (!operation.isForward() || branch.progress(operation) != Progress.FAILED) {
+                occupied.addAll(sequences);
+            }
             allDone = false;
         }
         if (allDone) {

@@ -274,6 +274,19 @@ class ResourcesTest {
     }
 
     @Test
+    void aBlockedCommitDoesNotDelayTheRemainingBranches() {
+        begin("strict", new KindTerms.Managed(true));
+        add("strict", ResourceType.XA, "db");
+        add("strict", ResourceType.XA, "other");
+        conclude("strict", Decision.CONFIRM);
+        assertThat(s.owed()).containsExactly("strict/0/confirm");
+        s.apply(new Command.Answered("strict", 0, Operation.CONFIRM, false, false, "not prepared"));
+        assertThat(s.owed()).containsExactly("strict/1/confirm");
+        s.apply(new Command.Answered("strict", 1, Operation.CONFIRM, true, false, ""));
+        assertThat(s.transaction("strict").isBlocked()).isTrue();
+    }
+
+    @Test
     void aBlockedXaCommitCountsAsFailedWhenItIsRetried() {
         add(GID, ResourceType.XA, "db");
         conclude(GID, Decision.CONFIRM);

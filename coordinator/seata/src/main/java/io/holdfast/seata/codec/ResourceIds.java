@@ -10,6 +10,8 @@ public final class ResourceIds {
 
     private static final String HIDDEN = "***";
     private static final Pattern GO_ADDRESS = Pattern.compile("^.*@(?=(?:tcp[46]?|unix)?(?:\\([^()]*\\))?/)");
+    private static final Pattern GO_PROTOCOL = Pattern.compile("(?:^|@)(?:tcp[46]?|unix)\\([^()]*\\)/");
+    private static final Pattern RELIABLE_PREPARE = Pattern.compile("jdbc:(?:mysql|mariadb|oracle):");
     private static final Pattern URL_CREDENTIALS = Pattern.compile("(?<=://|:thin:|:oci:)[^?]+@");
     private static final Pattern PASSWORD = Pattern.compile("(?i)(password|pwd)=[^&; ]*");
     private static final Pattern GO_TCP = Pattern.compile("(?:\\*\\*\\*@)?(?:tcp[46]?\\(([^()]*)\\))?/([^?]*).*");
@@ -37,6 +39,16 @@ public final class ResourceIds {
 
     public static boolean isDatabase(String storedId) {
         return storedId.startsWith("jdbc:") || GO_TCP.matcher(storedId).matches() || URL.matcher(storedId).matches();
+    }
+
+    /** Whether the id has the form of Go's MySQL driver, with its protocol and address. */
+    public static boolean isDataSourceName(String id) {
+        return !id.startsWith("jdbc:") && GO_PROTOCOL.matcher(id).find();
+    }
+
+    /** Whether the database certainly fails the prepare of an aborted XA branch. PostgreSQL rolls it back, and reports success. */
+    public static boolean reportsFailedPrepare(String storedId) {
+        return RELIABLE_PREPARE.matcher(storedId).lookingAt() || isDataSourceName(storedId);
     }
 
     /** seata-go cuts a data source name at its first question mark, even within the password, which leaves {@code user:secret}. */

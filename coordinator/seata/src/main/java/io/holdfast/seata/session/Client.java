@@ -1,7 +1,9 @@
 package io.holdfast.seata.session;
 
 import io.holdfast.seata.codec.Message;
+import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.ProtocolException;
+import io.holdfast.seata.codec.ResourceIds;
 import java.net.InetSocketAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,6 +19,7 @@ public record Client(int version, boolean isJava, String application, String gro
 
     public static final int VERSION_2_0 = 200;
     static final int VERSION_2_3 = 203;
+    private static final int GO_RESOURCE_MANAGER_VERSION = 105;
     private static final Pattern VERSION = Pattern.compile("(\\d{1,3})\\.(\\d{1,2})\\b.*");
     private static final int MAX_NAME_CHARS = 256;
 
@@ -25,8 +28,8 @@ public record Client(int version, boolean isJava, String application, String gro
         return new Client(0, false, "", "", address.getAddress().getHostAddress(), address.getPort());
     }
 
-    /** @param asJava whether it has sent what only the Java client sends */
-    Client registered(Message.Registration registration, boolean asJava) {
+    /** @param awaitsResponse whether the frame is a request, and not a one-way message */
+    Client registered(Message.Registration registration, boolean awaitsResponse) {
         if (registration.application().length() > MAX_NAME_CHARS || registration.group().length() > MAX_NAME_CHARS) {
             throw new ProtocolException(
                     "the application id and the transaction group may have " + MAX_NAME_CHARS + " characters");
@@ -34,6 +37,25 @@ public record Client(int version, boolean isJava, String application, String gro
         Matcher number = VERSION.matcher(registration.version());
         return new Client(
                 number.matches() ? 100 * Integer.parseInt(number.group(1)) + Integer.parseInt(number.group(2)) : 0,
-                asJava, registration.application(), registration.group(), host, port);
+                isJava(registration, awaitsResponse), registration.application(), registration.group(), host, port);
+    }
+
+    /** Only the Java client awaits the response to the registration of a transaction manager, and has no data source names. */
+    private boolean isJava(Message.Registration registration, boolean awaitsResponse) {
+        if (registration.type() == MessageType.REGISTER_TM) {
+            return awaitsResponse;
+        }
+        return (isJava || version == 0 && awaitsResponse)
+                && registration.resourceIds().stream().noneMatch(ResourceIds::isDataSourceName);
+    }
+
+    /**
+     * The Go client registers its resources like Java's 1.5.2, and its transaction manager may have used another connection. Unlike that Java
+     * client by default, it does not merge the requests of a resource manager.
+     */
+    Client afterUnmergedRequestOfResourceManager() {
+        return isJava && version == GO_RESOURCE_MANAGER_VERSION
+                ? new Client(version, false, application, group, host, port)
+                : this;
     }
 }

@@ -4,6 +4,7 @@ import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.Frame;
 import io.holdfast.seata.codec.Message;
 import io.holdfast.seata.codec.MessageReader;
+import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.ProtocolException;
 import io.holdfast.seata.codec.Request;
@@ -40,17 +41,23 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     private final Connections connections;
     private final RequestHandler handler;
     private final Rejections rejections;
+    private final GoAdmission goAdmission;
     /** The ids as the client has sent them, by their form without credentials. */
     private final Map<String, String> resources = new ConcurrentHashMap<>();
     private volatile Client client;
+    /** Whether the connection has registered as a transaction manager. */
+    private boolean isTransactionManager;
     private int inFlight;
     private boolean closesWhenIdle;
+    private boolean closesWithReset;
 
-    Connection(SocketChannel channel, Connections connections, RequestHandler handler, Rejections rejections) {
+    Connection(SocketChannel channel, Connections connections, RequestHandler handler, Rejections rejections,
+            GoAdmission goAdmission) {
         this.channel = channel;
         this.connections = connections;
         this.handler = handler;
         this.rejections = rejections;
+        this.goAdmission = goAdmission;
         this.client = Client.unregistered(channel.remoteAddress());
     }
 
@@ -139,7 +146,12 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     private void receive(Frame frame) {
         switch (MessageReader.read(frame.body())) {
             case Message.Registration registration -> register(frame, registration);
-            case Message.Single single -> respond(frame.id(), handle(single, true));
+            case Message.Single single -> {
+                if (!isTransactionManager) {
+                    identify(client.afterUnmergedRequestOfResourceManager());
+                }
+                respond(frame.id(), handle(single, true));
+            }
             case Message.Merged merged -> receive(frame.id(), merged);
             case Message.BranchResponse response -> {
                 if (!connections.calls().complete(response, this)) {
@@ -151,17 +163,21 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         }
     }
 
-    /** Only the Java client awaits the response to its first message, and only the Go client reports version 1.1. */
     private void register(Frame frame, Message.Registration registration) {
-        boolean isJava = client.isJava() || frame.kind() == Frame.Kind.REQUEST && client.version() == 0
-                && !registration.version().startsWith("1.1.");
-        client = client.registered(registration, isJava);
-        if (!isJava) {
-            // The Go client reconnects after a reset, but never after the end of the stream, which a killed server would send.
-            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        identify(client.registered(registration, frame.kind() == Frame.Kind.REQUEST));
+        isTransactionManager |= registration.type() == MessageType.REGISTER_TM;
+        if (!goAdmission.ignores(client, registration)) {
+            registration.resourceIds().forEach(this::addResource);
+            write(new Frame(Frame.Kind.RESPONSE, frame.id(), Messages.registered(registration.type())));
         }
-        registration.resourceIds().forEach(this::addResource);
-        write(new Frame(Frame.Kind.RESPONSE, frame.id(), Messages.registered(registration.type())));
+    }
+
+    private void identify(Client identified) {
+        client = identified;
+        if (!identified.isJava() && !closesWithReset) {
+            // The Go client reconnects after a reset, but never after the end of the stream, which a killed server would send.
+            closesWithReset = channel.config().setOption(ChannelOption.SO_LINGER, 0);
+        }
     }
 
     private void addResource(String id) {
@@ -194,6 +210,10 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     }
 
     private CompletableFuture<byte[]> handle(Message.Single single, boolean mayWait) {
+        byte[] refusal = goAdmission.refusal(client, single.request());
+        if (refusal != null) {
+            return CompletableFuture.completedFuture(refusal);
+        }
         // The branches of a state machine name its states, which are no resources.
         if (single.request() instanceof Request.OfResource request && request.branchType() != BranchType.SAGA) {
             addResource(request.resourceId());

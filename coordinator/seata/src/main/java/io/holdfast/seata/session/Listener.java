@@ -40,12 +40,14 @@ public final class Listener implements AutoCloseable {
      * Opens the port.
      *
      * @param isAllowed the protocol has no authentication, so the address of a client decides
+     * @param allowsGo see {@link GoAdmission}
      * @throws IllegalStateException if the port cannot be bound
      */
-    public Listener(InetSocketAddress address, Predicate<InetAddress> isAllowed, int maxConnections,
+    public Listener(InetSocketAddress address, Predicate<InetAddress> isAllowed, boolean allowsGo, int maxConnections,
             Connections connections, RequestHandler handler, MeterRegistry registry) {
         this.connections = connections;
         Rejections rejections = new Rejections(registry);
+        GoAdmission goAdmission = new GoAdmission(allowsGo, rejections);
         threads = new MultiThreadIoEventLoopGroup(Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
                 new DefaultThreadFactory("holdfast-seata", true), NioIoHandler.newFactory());
         var bound = new ServerBootstrap().group(threads).channel(NioServerSocketChannel.class)
@@ -57,7 +59,7 @@ public final class Listener implements AutoCloseable {
                             channel.pipeline().addLast(new IdleStateHandler(0, KEEP_ALIVE_SECONDS, 0));
                             channel.pipeline().addLast(new FlushConsolidationHandler(MAX_WRITES_PER_FLUSH, true),
                                     new ReadTimeoutHandler(IDLE_SECONDS), new FrameDecoder(),
-                                    new Connection(channel, connections, handler, rejections));
+                                    new Connection(channel, connections, handler, rejections, goAdmission));
                         } else {
                             rejections.closed(client.getHostAddress(), isAllowed.test(client)
                                     ? "the limit of " + maxConnections + " connections is reached"

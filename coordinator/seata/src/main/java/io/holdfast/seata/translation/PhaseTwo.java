@@ -13,6 +13,7 @@ import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.seata.codec.BranchStatus;
 import io.holdfast.seata.codec.BranchType;
+import io.holdfast.seata.codec.ResourceIds;
 import io.holdfast.seata.session.BranchCall;
 import io.holdfast.seata.session.Delivery;
 import java.nio.charset.StandardCharsets;
@@ -91,9 +92,16 @@ public final class PhaseTwo {
         if (!isCertain && clock.millis() - transaction.decidedWallMillis() < XA_HIDDEN_MILLIS) {
             return new Result.Ongoing("the database does not show the XA branch to this client");
         }
-        return !call.operation().isForward() || call.mayBeRepetition() && !resource.hasFailed()
+        if (!call.operation().isForward()) {
+            return new Result.Success(true);
+        }
+        if (!call.mayBeRepetition() || resource.hasFailed()) {
+            return new Result.Failure("the database has no such prepared transaction, so its writes may be lost");
+        }
+        return ResourceIds.reportsFailedPrepare(resource.id())
                 ? new Result.Success(true)
-                : new Result.Failure("the database has no such prepared transaction, so its writes may be lost");
+                : new Result.Failure("the database has no such prepared transaction. Either an earlier attempt has"
+                        + " committed it, or its prepare has rolled it back after a caught SQL error");
     }
 
     private static Result failed(BranchCall call, Delivery delivery) {

@@ -33,13 +33,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PhaseTwoTest {
 
-    private static Transaction decided(ResourceType type, Decision decision) {
+    private static Transaction decided(ResourceType type, String resourceId, Decision decision) {
         Core core = new Core();
         core.step(new Entry(1, 0, 0, List.of(new Command.Activate(Core.VERSION),
                 new Command.Begin("x", Mode.TCC, 1, CallPolicy.NATIVE, SagaOrder.SEQUENTIAL, Attributes.NONE, List.of())
                         .as(new KindTerms.Managed(false)),
                 new Command.Enlist("x", new BranchSpec("7", "seata:x", "seata:x", Payload.EMPTY),
-                        new Resource(type, "db", new ResourceClient("shop", "", "host", 1), RowLocks.NONE, false), 0),
+                        new Resource(type, resourceId, new ResourceClient("shop", "", "host", 1), RowLocks.NONE, false),
+                        0),
                 new Command.Conclude("x", decision))));
         return Objects.requireNonNull(core.find("x"));
     }
@@ -62,15 +63,29 @@ class PhaseTwoTest {
             """)
     void onlyACertainResponseCompletesABranch(ResourceType type, Decision decision, BranchStatus response,
             boolean isFromOrigin, boolean isRepetition, long seconds, String expected) {
+        assertThat(call(decided(type, "jdbc:mysql://db/shop", decision), decision, response, isFromOrigin, isRepetition,
+                seconds)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jdbc:mariadb://db/shop, Success", "***@tcp(db:3306)/shop, Success",
+            "jdbc:postgresql://db/shop, Failure", "jdbc:kingbase8://db/shop, Failure"})
+    void aMissingXaBranchProvesAnEarlierCommitOnlyIfItsPrepareWasReliable(String resourceId, String expected) {
+        assertThat(call(decided(ResourceType.XA, resourceId, Decision.CONFIRM), Decision.CONFIRM,
+                BranchStatus.COMMIT_FAILED_XAER_NOTA, true, true, 0)).isEqualTo(expected);
+    }
+
+    private static String call(Transaction transaction, Decision decision, BranchStatus response, boolean isFromOrigin,
+            boolean isRepetition, long seconds) {
         PhaseTwo phaseTwo = new PhaseTwo(
                 call -> CompletableFuture
                         .completedFuture(new Delivery(Delivery.End.RESPONSE, response, isFromOrigin, "")),
                 command -> new CompletableFuture<>(), InstantSource.fixed(Instant.ofEpochSecond(seconds)));
-        Result result = phaseTwo.call(decided(type, decision),
+        Result result = phaseTwo.call(transaction,
                 new Participants.Call("x", Mode.TCC, "7",
                         decision == Decision.CONFIRM ? Operation.CONFIRM : Operation.CANCEL,
                         "seata:x", Payload.EMPTY, List.of(), 1, "", "seata", "1.1", isRepetition))
                 .join();
-        assertThat(result.getClass().getSimpleName()).isEqualTo(expected);
+        return result.getClass().getSimpleName();
     }
 }

@@ -108,6 +108,7 @@ public final class ConfigLoader {
         return new SeataConfig(port, advertised,
                 new TranslationOptions(aliases(), (int) number(Setting.SEATA_LOCK_WAIT_MILLIS),
                         flag(Setting.SEATA_SEQUENTIAL_CALLS)),
+                flag(Setting.SEATA_ALLOW_GO_CLIENTS),
                 texts(Setting.SEATA_PREDECESSORS).stream()
                         .map(address -> SeataConfig.address(Setting.SEATA_PREDECESSORS, address)).toList(),
                 registry == null ? null : DiscoveryConfig.ofSeata(Setting.SEATA_REGISTRY, registry, advertised));

@@ -72,7 +72,7 @@ public final class SeataServer implements AutoCloseable {
         host.participants().start(new PhaseTwo(service::deliver, host.engine()::submit, clock));
         host.endpoints().start(service);
         listener = new Listener(new InetSocketAddress(server.listenAddress(), config.port()),
-                address -> address.isLoopbackAddress() || server.trusted().contains(address),
+                address -> address.isLoopbackAddress() || server.trusted().contains(address), config.allowsGoClients(),
                 OpenFiles.ofThisProcess().connections() / 2, service.connections(), service, host.registry());
         var unused = scheduler.scheduleWithFixedDelay(predecessors::check, 1, 1, TimeUnit.SECONDS);
         unused = scheduler.scheduleWithFixedDelay(

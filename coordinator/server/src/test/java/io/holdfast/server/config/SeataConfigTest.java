@@ -37,7 +37,7 @@ class SeataConfigTest {
     void portAloneAdvertisesTheBindAddress() throws IOException {
         assertThat(ConfigLoader.load(null, Map.of(Setting.SEATA_PORT, List.of("8091"))).seata())
                 .isEqualTo(new SeataConfig(8091, "127.0.0.1:8091",
-                        new TranslationOptions(DatabaseAliases.NONE, 100, true), List.of(), null));
+                        new TranslationOptions(DatabaseAliases.NONE, 100, true), false, List.of(), null));
         assertThat(seata("listen: '::1'\nseata.port: 8091").advertised()).isEqualTo("[::1]:8091");
     }
 
@@ -53,6 +53,7 @@ class SeataConfigTest {
                     - jdbc:mysql://db:3306/shop jdbc:mysql://proxy:6033/shop
                   lockWaitMillis: 0
                   sequentialCalls: false
+                  allowGoClients: true
                 """);
 
         assertThat(config.advertised()).isEqualTo("10.0.0.5:18091");
@@ -60,6 +61,7 @@ class SeataConfigTest {
         assertThat(config.translation()).isEqualTo(new TranslationOptions(new DatabaseAliases(
                 Map.of("db:3306/shop", List.of("proxy:6033/shop"), "proxy:6033/shop", List.of("db:3306/shop"))), 0,
                 false));
+        assertThat(config.allowsGoClients()).isTrue();
         assertThat(config.registry()).isNotNull();
         assertThat(config.toString()).doesNotContain("sesame");
     }

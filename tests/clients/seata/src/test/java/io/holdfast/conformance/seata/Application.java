@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A child JVM with an unmodified Seata client. Its methods throw {@link ClientException}. Thread-safe. */
+/** A child process with an unmodified Seata client. Its methods throw {@link ClientException}. Thread-safe. */
 final class Application implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -32,18 +32,17 @@ final class Application implements AutoCloseable {
     private final Map<Integer, CompletableFuture<JsonNode>> pending = new ConcurrentHashMap<>();
 
     /** @param properties system properties as {@code NAME=VALUE}, of Seata or of the driver's {@code Wiring} */
-    Application(ClientVersion version, String name, Dialect dialect, List<Server> servers, String... properties)
+    Application(ClientVersion version, String name, Dialect dialect, List<? extends Endpoint> servers,
+            String... properties)
             throws Exception {
+        this(name, servers, javaDriver(version, name, dialect, servers, properties));
+    }
+
+    /** Starts a driver once the servers are ready. */
+    Application(String name, List<? extends Endpoint> servers, ProcessBuilder driver) throws IOException {
         log = Workspace.newLog(name);
-        List<String> arguments = new ArrayList<>(List.of("--add-opens=java.base/java.lang=ALL-UNNAMED",
-                "-Dnet.bytebuddy.experimental=true", "-Dorg.slf4j.simpleLogger.showDateTime=true",
-                "-Dservice.default.grouplist=" + servers.stream().map(server -> "127.0.0.1:" + server.seataPort())
-                        .collect(Collectors.joining(";")),
-                "-Ddriver.application=" + name, "-Ddriver.url=" + dialect.driverUrl()));
-        Stream.of(properties).forEach(property -> arguments.add("-D" + property));
-        arguments.addAll(List.of("-cp", version.classPath() + File.pathSeparator + Workspace.DRIVER, "driver.Driver"));
-        servers.forEach(Server::awaitReady);
-        process = Workspace.start(Workspace.java(arguments).redirectError(log.toFile()));
+        servers.forEach(Endpoint::awaitReady);
+        process = Workspace.start(driver.redirectError(log.toFile()));
         Thread.ofPlatform().daemon().start(this::readOutcomes);
         try {
             call("ready");
@@ -51,6 +50,24 @@ final class Application implements AutoCloseable {
             kill();
             throw e;
         }
+    }
+
+    private static ProcessBuilder javaDriver(ClientVersion version, String name, Dialect dialect,
+            List<? extends Endpoint> servers, String... properties) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of("--add-opens=java.base/java.lang=ALL-UNNAMED",
+                "-Dnet.bytebuddy.experimental=true", "-Dorg.slf4j.simpleLogger.showDateTime=true",
+                "-Dservice.default.grouplist="
+                        + servers.stream().map(Endpoint::address).collect(Collectors.joining(";")),
+                "-Ddriver.application=" + name, "-Ddriver.url=" + dialect.driverUrl()));
+        Stream.of(properties).forEach(property -> arguments.add("-D" + property));
+        arguments.addAll(List.of("-cp", version.classPath() + File.pathSeparator + Workspace.DRIVER, "driver.Driver"));
+        return Workspace.java(arguments);
+    }
+
+    /** Makes the Go driver open its database and create its action. */
+    Application openResources() {
+        call("openResources");
+        return this;
     }
 
     String begin() {
@@ -97,6 +114,11 @@ final class Application implements AutoCloseable {
     /** Returns the xid. */
     String runStateMachine(String name, Order order) {
         return call("stateMachine", name, order.id());
+    }
+
+    /** Lets each writer repeat {@link #transactional} for a time. */
+    Measurement measure(int writers, int seconds, Step... steps) throws IOException {
+        return JSON.readValue(call("measure", writers, seconds, Step.encode(steps)), Measurement.class);
     }
 
     private String call(Object... command) {

@@ -42,7 +42,8 @@ record ClientVersion(String number) {
             String classPath = CLASS_PATHS.get(this);
             if (classPath == null) {
                 Path directory = Files.createDirectories(Workspace.BUILD.resolve("seata-" + number));
-                String libraries = resolve(directory.resolve("classpath.txt"));
+                String libraries = Libraries.resolve("libraries.xml", directory.resolve("classpath.txt"),
+                        "-Dseata.group=" + namespace(), "-Dseata.version=" + number);
                 classPath = compile(directory, libraries) + File.pathSeparator + libraries;
                 CLASS_PATHS.put(this, classPath);
             }
@@ -53,24 +54,6 @@ record ClientVersion(String number) {
     /** Both the Maven group and the package prefix. */
     private String namespace() {
         return isAtLeast("2.1") ? "org.apache.seata" : "io.seata";
-    }
-
-    private String resolve(Path list) throws IOException, InterruptedException {
-        Path pom = Workspace.DRIVER.resolve("libraries.xml");
-        if (!Files.exists(list) || Files.getLastModifiedTime(list).compareTo(Files.getLastModifiedTime(pom)) < 0) {
-            Files.deleteIfExists(list);
-            Path log = Workspace.newLog("maven");
-            List<String> command = new ArrayList<>(List.of(System.getProperty("holdfast.maven"), "-B", "-ntp", "-f",
-                    pom.toString(), "-Dmaven.repo.local=" + System.getProperty("holdfast.repository"),
-                    "-Dseata.group=" + namespace(), "-Dseata.version=" + number, "-Dmdep.outputFile=" + list,
-                    "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath"));
-            Stream.of(System.getenv().getOrDefault("HOLDFAST_MAVEN_ARGS", "").split("\\s+", -1))
-                    .filter(argument -> !argument.isEmpty()).forEach(command::add);
-            Process maven = Workspace
-                    .start(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()));
-            assertThat(maven.waitFor()).as("the exit code of Maven; see %s", log).isZero();
-        }
-        return Files.readString(list).strip();
     }
 
     private Path compile(Path directory, String libraries) throws IOException {

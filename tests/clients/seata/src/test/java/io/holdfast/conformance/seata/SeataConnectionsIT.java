@@ -21,7 +21,7 @@ class SeataConnectionsIT {
 
     @BeforeAll
     static void start() throws Exception {
-        server = Server.launch("{}");
+        server = Server.launchForGo();
     }
 
     @BeforeEach

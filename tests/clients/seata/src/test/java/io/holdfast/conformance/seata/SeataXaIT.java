@@ -3,6 +3,7 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
 import java.util.EnumMap;
@@ -93,6 +94,31 @@ class SeataXaIT {
         }
 
         assertEndedWith(70, 130);
+    }
+
+    @Test
+    void branchThatPostgresqlHasDiscardedIsFlaggedAlthoughItsCommitWasRepeated() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL && ClientVersion.SELECTED.isAtLeast("1.5"));
+        String xid = bank.begin();
+        try (Application branch = deployment.start("careless", "driver.mode=xa")) {
+            branch.join(xid, Step.of("xaAfterCaughtError", deployment.orders, payer.update(-30)));
+        }
+        bank.join(xid, payee.addWithXa(30));
+        // A connection that is lost during the first call leaves open whether it has committed.
+        try (RawClient lost = RawClient.java(deployment.server, "careless").offer(resourceOfFirstBranch(xid))) {
+            lost.send(Requests.commit(xid));
+            lost.nextCall();
+        }
+
+        try (Application _ = deployment.start("careless", "driver.mode=xa")) {
+            eventually(Duration.ofMinutes(3), () -> assertThat(deployment.server.get("transactions/" + xid).toString())
+                    .contains("is blocked", "after a caught SQL error"));
+        }
+        eventually(() -> assertEndedWith(100, 130));
+    }
+
+    private String resourceOfFirstBranch(String xid) throws Exception {
+        return deployment.server.get("transactions/" + xid).findPath("resource").path("id").asText();
     }
 
     // Weakness 14

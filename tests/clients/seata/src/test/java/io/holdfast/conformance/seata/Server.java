@@ -21,10 +21,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** The packaged server as a process. It keeps its data and ports across restarts. */
-final class Server implements AutoCloseable {
+final class Server implements Endpoint, AutoCloseable {
 
     /** Generous, because a JVM starts slowly on a busy machine. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+    private static final String ALLOWS_GO = "seata.allowGoClients: true\n";
     private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -46,6 +47,10 @@ final class Server implements AutoCloseable {
         return new Server(FreePort.choose(), yaml);
     }
 
+    static Server launchForGo() throws IOException {
+        return launch(ALLOWS_GO);
+    }
+
     /** The id of each node is {@code n} and its index. */
     static List<Server> launchCluster(int size) throws IOException {
         List<Integer> ports = new ArrayList<>();
@@ -57,7 +62,7 @@ final class Server implements AutoCloseable {
         }
         List<Server> nodes = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            nodes.add(new Server(ports.get(i), "cluster:\n  node: n" + i + "\n  members:\n" + members));
+            nodes.add(new Server(ports.get(i), ALLOWS_GO + "cluster:\n  node: n" + i + "\n  members:\n" + members));
         }
         return nodes;
     }
@@ -69,14 +74,16 @@ final class Server implements AutoCloseable {
                 Integer.toString(seataPort))).redirectErrorStream(true).redirectOutput(log.toFile()));
     }
 
-    Server awaitReady() {
+    @Override
+    public Server awaitReady() {
         eventually(START_TIMEOUT,
                 () -> assertThat(!process.isAlive() || output().contains(" listening on http")).isTrue());
         assertThat(process.isAlive()).as("the server is running; see %s", log).isTrue();
         return this;
     }
 
-    int seataPort() {
+    @Override
+    public int seataPort() {
         return seataPort;
     }
 

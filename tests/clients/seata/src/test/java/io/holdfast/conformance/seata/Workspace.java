@@ -13,6 +13,9 @@ final class Workspace {
     private static final Path ROOT = Path.of(System.getProperty("holdfast.root"));
     private static final String TARGET = System.getProperty("holdfast.target", "target");
     private static final Path MODULE = ROOT.resolve("tests/clients/seata");
+    /** Tests need a fast start, and the benchmark needs optimised code. */
+    private static final List<String> JVM_OPTIONS = List.of(System
+            .getProperty("holdfast.jvmOptions", "-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1").split(" ", -1));
     private static final AtomicInteger LOGS = new AtomicInteger();
 
     static final Path DRIVER = MODULE.resolve("src/test/driver");
@@ -30,8 +33,8 @@ final class Workspace {
     static ProcessBuilder java(List<String> arguments) {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-Xmx384m",
-                        "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+                        "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+        command.addAll(JVM_OPTIONS);
         command.addAll(arguments);
         return new ProcessBuilder(command);
     }

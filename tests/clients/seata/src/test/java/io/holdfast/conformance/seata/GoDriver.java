@@ -1,0 +1,46 @@
+package io.holdfast.conformance.seata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.testkit.component.Components;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Builds and starts the program in {@code src/test/go}. seata-go supports only MySQL's protocol. */
+final class GoDriver {
+
+    private static final Path EXECUTABLE = Workspace.BUILD.resolve("go-driver");
+    private static final String CONFIGURATION = """
+            seata:
+              application-id: %s
+              tx-service-group: default_tx_group
+              service:
+                vgroup-mapping: {default_tx_group: default}
+                grouplist: {default: "%s"}
+            """;
+
+    private GoDriver() {
+    }
+
+    static void build() throws Exception {
+        Components.require("install Go, from 1.21", "go");
+        Path log = Workspace.newLog("go");
+        Process go = Workspace
+                .start(new ProcessBuilder("go", "build", "-buildvcs=false", "-o", EXECUTABLE.toString(), ".")
+                        .directory(Workspace.DRIVER.resolveSibling("go").toFile()).redirectErrorStream(true)
+                        .redirectOutput(log.toFile()));
+        assertThat(go.waitFor()).as("the exit code of Go; see %s", log).isZero();
+    }
+
+    static Application start(String name, Server server) throws Exception {
+        Path configuration = Files.writeString(Workspace.BUILD.resolve(name + ".yml"),
+                CONFIGURATION.formatted(name, server.address()));
+        URI orders = URI.create(Dialect.MARIADB.database("orders").url().substring("jdbc:".length()));
+        return new Application(name, List.of(server),
+                new ProcessBuilder(EXECUTABLE.toString(), configuration.toString(),
+                        "root:@tcp(" + orders.getAuthority() + ")" + orders.getPath()
+                                + "?multiStatements=true&interpolateParams=true"));
+    }
+}
