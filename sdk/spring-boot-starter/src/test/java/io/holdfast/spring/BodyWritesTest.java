@@ -49,6 +49,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyIn;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -159,8 +161,19 @@ class BodyWritesTest {
         }
     }
 
+    static class WithCopy {
+        @Autowired
+        JdbcTemplate db;
+
+        @GlobalTransaction
+        public void order() {
+            db.execute((ConnectionCallback<CopyIn>) raw -> raw.unwrap(PGConnection.class).getCopyAPI()
+                    .copyIn("copy stock from stdin"));
+        }
+    }
+
     @ParameterizedTest
-    @ValueSource(classes = {WithRunner.class, WithPopulator.class})
+    @ValueSource(classes = {WithRunner.class, WithPopulator.class, WithCopy.class})
     void aWriteThroughAJdbcUtilityFailsTheStartup(Class<?> caller) {
         application().withConfiguration(AutoConfigurations.of(JoiningAutoConfiguration.class)).withBean(caller)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T13]"));

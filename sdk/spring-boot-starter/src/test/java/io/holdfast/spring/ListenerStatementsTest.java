@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -127,16 +129,51 @@ class ListenerStatementsTest {
         })).hasMessageContaining("has rolled back message"));
     }
 
-    @Test
-    void theWritesBeforeASagaCommitInAPoolWithoutAutoCommit() {
-        pool.setAutoCommit(false);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theWritesBeforeASagaCommitBeforeItAndLaterOnesAtTheEnd(boolean autoCommit) {
+        pool.setAutoCommit(autoCommit);
+        List<String> visible = new ArrayList<>();
         run(context -> {
             transaction.executeWithoutResult(status -> afterCompletion(() -> {
-                write("debit");
+                write("before");
                 startSaga(context);
+                visible.addAll(written());
+                write("after");
             }));
             assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("saga");
         });
-        assertThat(written()).containsExactly("debit");
+        assertThat(visible).containsExactly("before");
+        assertThat(written()).containsExactly("before", "after");
+    }
+
+    @Test
+    void aWriteThatReliesOnALockWhichThatCommitHasReleasedIsRefused() {
+        run(context -> transaction.executeWithoutResult(status -> afterCompletion(() -> {
+            db.queryForList("select * from audit for update");
+            write("before");
+            startSaga(context);
+            refusals.add(catchThrowable(() -> write("unlocked")));
+            db.queryForList("select * from audit for update");
+            write("locked");
+        })));
+        assertThat(refusals).singleElement().asString().contains("released its locks");
+        assertThat(written()).containsExactly("before", "locked");
+    }
+
+    @Test
+    void aCallbackThatHasOnlyLockedKeepsItsLocks() {
+        run(context -> {
+            write("first");
+            transaction.executeWithoutResult(status -> afterCompletion(() -> {
+                db.queryForList("select * from audit for update");
+                startSaga(context);
+                refusals.add(catchThrowable(
+                        () -> new JdbcTemplate(database).queryForList("select * from audit for update nowait")));
+                write("second");
+            }));
+        });
+        assertThat(refusals).singleElement().asString().contains("Timeout trying to lock");
+        assertThat(written()).containsExactly("first", "second");
     }
 }

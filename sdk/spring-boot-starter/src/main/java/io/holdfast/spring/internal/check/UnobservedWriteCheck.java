@@ -79,8 +79,8 @@ final class UnobservedWriteCheck {
                 || region.calls().stream().anyMatch(
                         call -> call.type().getName().equals(JDBC_CLIENT) && call.methodName().equals("create"));
         return region.calls().stream()
-                .filter(call -> WritingCalls.isOfJdbcHelper(call) || takesConnection
-                        && (WritingCalls.isPlainJdbc(call) || isDriverWrite(call)
+                .filter(call -> WritingCalls.isOfJdbcHelper(call) || isDriverWrite(call) || takesConnection
+                        && (WritingCalls.isPlainJdbc(call)
                                 || isOfStatement(call, "execute") && !readsResults)
                         || (createsTemplate || call.receiver() == null) && isTemplateWrite(call)
                         || createsTemplate && call.type().getName().startsWith(JDBC_CLIENT)

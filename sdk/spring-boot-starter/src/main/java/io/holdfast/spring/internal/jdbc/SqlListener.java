@@ -13,11 +13,17 @@ public final class SqlListener {
     }
 
     public static Connection on(Connection connection, Consumer<String> listener) {
-        return on(Connection.class, connection, listener);
+        return on(connection, listener, () -> {
+        });
+    }
+
+    /** @param ended called after each commit or rollback of a whole transaction */
+    public static Connection on(Connection connection, Consumer<String> listener, Runnable ended) {
+        return on(Connection.class, connection, listener, ended);
     }
 
     /** Every method of a connection or statement that takes SQL takes it first. */
-    private static <T> T on(Class<T> type, T target, Consumer<String> listener) {
+    private static <T> T on(Class<T> type, T target, Consumer<String> listener, Runnable ended) {
         return type.cast(Proxy.newProxyInstance(SqlListener.class.getClassLoader(), new Class<?>[]{type},
                 (proxy, method, arguments) -> {
                     String name = method.getName();
@@ -29,8 +35,11 @@ public final class SqlListener {
                         listener.accept(sql);
                     }
                     Object result = TimedConnection.call(target, method, arguments);
+                    if (arguments == null && (name.equals("commit") || name.equals("rollback"))) {
+                        ended.run();
+                    }
                     return name.equals("createStatement") && result instanceof Statement statement
-                            ? on(Statement.class, statement, listener)
+                            ? on(Statement.class, statement, listener, ended)
                             : result;
                 }));
     }

@@ -64,7 +64,7 @@ public final class BypassedEntities {
         });
     }
 
-    /** Called when a branch updates rows without these entities. */
+    /** Called when a branch updates or locks rows without these entities. */
     public static void beforeUpdate(Predicate<String> isWrittenTable, LocalTransaction caller) {
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             if (!session.getPersistenceContextInternal().isFlushing()) {
@@ -99,7 +99,7 @@ public final class BypassedEntities {
             Optional.ofNullable(copies.latestOf(entry))
                     .flatMap(copy -> EntityState.staleAttribute(entry, copy, session)).ifPresent(attribute -> {
                         throw new OptimisticLockingFailureException(entry.getEntityName() + " " + entry.getId()
-                                + " was loaded before a branch updated its table, and " + attribute
+                                + " was loaded before a branch updated or locked rows of its table, and " + attribute
                                 + " has changed since."
                                 + " Refresh the entity first. A Try in the transaction of its caller can also change the entity instead of using an update query");
                     });

@@ -1,14 +1,15 @@
 package io.holdfast.spring.internal.jpa;
 
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.OptimisticLockException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
-import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.util.ConcurrentReferenceHashMap;
 
 /**
@@ -36,11 +37,15 @@ public final class RacingEntities {
 
     /** @param resources what Spring has bound to the thread. Their sessions are guarded until they close */
     public static void guard(Collection<Object> resources) {
-        for (Object resource : resources) {
-            if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()) {
-                SESSIONS.add(holder.getEntityManager().getDelegate());
-            }
-        }
+        sessions(resources).forEach(SESSIONS::add);
+    }
+
+    public static boolean guardsAny(Collection<Object> resources) {
+        return sessions(resources).anyMatch(SESSIONS::contains);
+    }
+
+    private static Stream<Object> sessions(Collection<Object> resources) {
+        return StaleEntities.sessions(resources).stream().map(EntityManager::getDelegate);
     }
 
     /** Hibernate itself refuses the update of a row that is deleted or has a newer version. */

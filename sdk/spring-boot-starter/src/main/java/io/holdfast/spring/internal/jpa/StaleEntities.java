@@ -68,7 +68,7 @@ public final class StaleEntities {
         return entities;
     }
 
-    private static List<EntityManager> sessions(Collection<Object> resources) {
+    static List<EntityManager> sessions(Collection<Object> resources) {
         return resources.stream().filter(EntityManagerHolder.class::isInstance)
                 .map(holder -> ((EntityManagerHolder) holder).getEntityManager()).filter(EntityManager::isOpen)
                 .toList();

@@ -49,7 +49,7 @@ public final class RunningListeners {
 
     /** Makes a task part of the listener that submits it. Returns the same object outside a listener. */
     public static Runnable carry(Runnable task) {
-        return phase().bind(task);
+        return phase().bind(PendingConfirms.carry(task));
     }
 
     public static ListenerPhase phase() {

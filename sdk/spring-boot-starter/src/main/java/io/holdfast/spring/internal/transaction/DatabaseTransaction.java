@@ -12,6 +12,7 @@ import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.CommittingProcedures;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.SessionConnections;
+import io.holdfast.spring.internal.listener.PendingConfirms;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -472,6 +473,10 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         restoreSession.run();
         phase = Phase.ENDED;
         end(0, Ending.COMMITTED);
+        if (decides() && !followUps.isEmpty()) {
+            PendingConfirms pending = PendingConfirms.begin();
+            followUps.add(mayWait -> pending.end());
+        }
     }
 
     /** Spring also reports a rollback after a commit whose response was lost. */

@@ -11,7 +11,9 @@ import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
+import org.springframework.jdbc.datasource.SmartDataSource;
 import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Tracks whether the connection of one transaction has failed work on it while the callbacks run, which a message must not commit. */
 final class EndOfTransaction implements TransactionSynchronization {
@@ -20,6 +22,8 @@ final class EndOfTransaction implements TransactionSynchronization {
 
     private final JdbcTransactionObjectSupport transaction;
     private final ConnectionHolder holder;
+    private @Nullable ListenerStatements statements;
+    private boolean hasApplicationCallbacks;
     private boolean isEnding;
     private boolean hasCallbacks;
     private boolean isLeftOpen;
@@ -38,8 +42,11 @@ final class EndOfTransaction implements TransactionSynchronization {
         isEnding = true;
     }
 
-    void listenerFailed() {
-        hasFailedListener = true;
+    void listenerEnded(boolean hasFailed) {
+        hasFailedListener |= hasFailed;
+        if (statements != null) {
+            statements.listenerEnded();
+        }
     }
 
     @Override
@@ -48,9 +55,14 @@ final class EndOfTransaction implements TransactionSynchronization {
     }
 
     @Override
+    public void beforeCompletion() {
+        hasApplicationCallbacks = ApplicationCallbacks.firstAfterCommit() != null;
+    }
+
+    @Override
     public void afterCommit() {
         hasCallbacks = true;
-        forgetErrors();
+        observeListeners();
         if (Library.HIBERNATE.isPresent() && transaction.getClass().getNestHost() != DataSourceTransactionManager.class
                 && ApplicationCallbacks.firstAfterCommit() != null) {
             forgetEntities = ChangedByCommit.record();
@@ -70,22 +82,30 @@ final class EndOfTransaction implements TransactionSynchronization {
             wasRollbackOnly = holder.isRollbackOnly();
             isLeftOpen = !isEnding && !TransactionProgress.isRollingBack();
             if (!isLeftOpen) {
-                forgetErrors();
+                observeListeners();
             }
         }
     }
 
-    private void forgetErrors() {
+    private void observeListeners() {
         Connection connection = BoundConnections.current(holder);
-        if (connection != null) {
-            AbortedTransactions.ended(connection);
+        if (connection == null) {
+            return;
+        }
+        AbortedTransactions.ended(connection);
+        // A data source that shares one connection would close it if it got a proxy back.
+        if (hasApplicationCallbacks && TransactionSynchronizationManager.getResourceMap().entrySet().stream()
+                .anyMatch(bound -> holder.equals(bound.getValue()) && !(bound.getKey() instanceof SmartDataSource))) {
+            statements = new ListenerStatements();
+            holder.requested();
+            BoundConnections.replace(holder, statements.observe(connection));
         }
     }
 
-    /** The connection, if the transaction has ended and the pool would discard what listeners write on it; otherwise null. */
+    /** Null until the transaction has ended, and if its listeners are not observed. */
     @Nullable
-    Connection withoutFinalCommit() {
-        return hasCallbacks && !isLeftOpen && !restoresAutoCommit() ? BoundConnections.current(holder) : null;
+    ListenerStatements statements() {
+        return statements;
     }
 
     boolean isLeftOpen() {

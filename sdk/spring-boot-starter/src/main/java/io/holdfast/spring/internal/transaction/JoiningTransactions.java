@@ -125,7 +125,8 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     @Override
     public void beforeStatement(String sql) {
         hasStatements = true;
-        if (Library.HIBERNATE.isPresent() && SqlText.mayChangeExistingRows(sql)) {
+        // Hibernate does not know a lock in native SQL, and returns the entity that the caller has loaded.
+        if (Library.HIBERNATE.isPresent() && (SqlText.mayChangeExistingRows(sql) || SqlText.locks(sql))) {
             Set<String> words = SqlText.words(sql);
             BypassedEntities.beforeUpdate(table -> words.contains("call") || words.contains(SqlText.tableName(table)),
                     caller);

@@ -16,6 +16,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -54,10 +55,10 @@ final class ListenerCommits {
             listener.run();
             hasReturned = true;
         } finally {
-            for (int i = 0; !hasReturned && i < holders.size(); i++) {
-                EndOfTransaction end = endOf(holders.get(i));
+            for (Object holder : holders) {
+                EndOfTransaction end = endOf(holder);
                 if (end != null) {
-                    end.listenerFailed();
+                    end.listenerEnded(!hasReturned);
                 }
             }
             scope.close(hasReturned);
@@ -119,15 +120,23 @@ final class ListenerCommits {
         }
     }
 
-    /** A listener begins a global transaction, so its writes must commit even in a pool without auto-commit. */
-    static void keepWrites() {
-        TransactionSynchronizationManager.getResourceMap().forEach((key, holder) -> {
-            EndOfTransaction end = endOf(holder);
-            Connection connection = end == null ? null : end.withoutFinalCommit();
-            if (connection != null && key instanceof DataSource database) {
-                on(database, connection);
+    /**
+     * A listener begins a global transaction. Its earlier writes commit now, and its later ones when it returns.
+     *
+     * @throws IllegalStateException if the commit fails
+     */
+    static void beforeGlobalTransaction() {
+        for (Map.Entry<Object, Object> bound : List
+                .copyOf(TransactionSynchronizationManager.getResourceMap().entrySet())) {
+            EndOfTransaction end = endOf(bound.getValue());
+            ListenerStatements statements = end == null ? null : end.statements();
+            Work work = statements != null && bound.getKey() instanceof DataSource database
+                    ? on(database, ((ConnectionHolder) bound.getValue()).getConnection())
+                    : null;
+            if (statements != null && work != null && statements.hasWritten()) {
+                work.commitEarly(statements);
             }
-        });
+        }
     }
 
     /** The work on this thread's connection to a database; null if nothing would commit it. */
@@ -203,6 +212,17 @@ final class ListenerCommits {
             messages.add(message);
         }
 
+        private void commitEarly(ListenerStatements statements) {
+            try {
+                if (!connection.getAutoCommit()) {
+                    statements.beforeEarlyCommit();
+                }
+            } catch (SQLException closed) {
+                // The commit reports it.
+            }
+            commit();
+        }
+
         private void commit() {
             try {
                 if (connection.isClosed()) {
@@ -221,6 +241,7 @@ final class ListenerCommits {
                         e);
             } finally {
                 messages.forEach(Commits.Part::ended);
+                messages.clear();
             }
         }
 
@@ -235,7 +256,7 @@ final class ListenerCommits {
         }
 
         private void commitOpen() throws SQLException {
-            if (end != null && end.discardsListenerWrites()) {
+            if (end != null && end.discardsListenerWrites() && PendingWork.isPossibleOn(connection)) {
                 throw new IllegalStateException("a listener has failed, and the pool has auto-commit disabled");
             }
             AbortedTransactions.refuseListenerWork(connection);

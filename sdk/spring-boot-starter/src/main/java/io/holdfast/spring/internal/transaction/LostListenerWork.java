@@ -38,6 +38,6 @@ public final class LostListenerWork {
         }
         MyBatisBatches.register();
         MyBatisBatches.runQueued();
-        ListenerCommits.keepWrites();
+        ListenerCommits.beforeGlobalTransaction();
     }
 }

@@ -7,7 +7,9 @@ import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.check.SilentRollbacks;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jpa.HiddenEntities;
+import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
+import io.holdfast.spring.internal.listener.PendingConfirms;
 import io.holdfast.spring.internal.routing.ShardingHints;
 import io.holdfast.spring.internal.settings.Library;
 import java.lang.reflect.Method;
@@ -26,6 +28,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -109,6 +112,10 @@ public final class TransactionGuard implements BeanPostProcessor {
             }
             if (Library.JPA.isPresent() && failure == null && transaction.isNewTransaction()) {
                 SuspendedSessions.begun(transaction);
+                if (Library.HIBERNATE.isPresent()
+                        && (PendingConfirms.arePossible() || RacingEntities.guardsAny(SuspendedSessions.holders()))) {
+                    RacingEntities.guard(TransactionSynchronizationManager.getResourceMap().values());
+                }
             }
             if (Library.JDBC.isPresent() && failure == null && transaction.isNewTransaction()
                     && !transaction.isReadOnly()) {

@@ -1,0 +1,153 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.spring.TransactionalCallerTest.Shop;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration;
+import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
+import org.springframework.boot.test.context.runner.ContextConsumer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** A transactional caller, its listeners and its branches write one row, whose entity has no version. */
+class UnversionedEntitiesTest extends JpaApplication {
+
+    @Entity(name = "Crate")
+    static class Crate {
+        @Id
+        public long id = 1;
+        public int free = 100;
+        public int sold;
+        public String note = "";
+    }
+
+    static class Crates implements Banks.Money {
+        private final EntityManager entities;
+
+        Crates(EntityManagerFactory factory) {
+            entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
+        }
+
+        private Crate locked() {
+            return (Crate) entities.createNativeQuery("select * from Crate for update", Crate.class).getSingleResult();
+        }
+
+        @Override
+        @Transactional
+        public void hold(int amount) {
+            locked().free -= amount;
+        }
+
+        @Override
+        public void take(int amount) {
+            locked().sold += amount;
+        }
+
+        @Override
+        public void release(int amount) {
+            locked().free += amount;
+        }
+    }
+
+    @EnableAsync
+    static class Background {
+        @Async
+        public CompletableFuture<Object> get(Supplier<Object> work) {
+            return CompletableFuture.completedFuture(work.get());
+        }
+    }
+
+    private void run(ContextConsumer<ApplicationContext> test) {
+        application(Crate.class)
+                .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class,
+                        TaskExecutionAutoConfiguration.class, JoiningAutoConfiguration.class))
+                .withPropertyValues("holdfast.wait=30s").withBean(Crates.class).withBean(Shop.class)
+                .withBean(Background.class)
+                .run(context -> {
+                    context.getBean(Shop.class).local(() -> entities(context).persist(new Crate()));
+                    test.accept(context);
+                });
+    }
+
+    private JdbcTemplate other() {
+        return new JdbcTemplate(pool.getDataSource());
+    }
+
+    private Collection<Object> row() {
+        return other().queryForMap("select free, sold, note from Crate").values();
+    }
+
+    private static void orderAndListen(ApplicationContext context, Runnable listener) throws Exception {
+        context.getBean(Shop.class).order(() -> {
+            context.getBean(Banks.Money.class).hold(30);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    listener.run();
+                }
+            });
+        });
+    }
+
+    @Test
+    void aTryThatLocksAStaleEntityInNativeSqlFails() {
+        run(context -> {
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                entities(context).find(Crate.class, 1L);
+                other().update("update Crate set free = 90");
+                context.getBean(Banks.Money.class).hold(30);
+            })).hasStackTraceContaining("free has changed since");
+            assertThat(row()).containsExactly(90, 0, "");
+        });
+    }
+
+    @Test
+    void aSlowListenerKeepsTheConfirm() {
+        run(context -> {
+            TransactionTemplate own = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            orderAndListen(context, () -> own.executeWithoutResult(status -> {
+                Crate crate = entities(context).find(Crate.class, 1L);
+                while (!row().contains(30)) {
+                    LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+                }
+                crate.note = "mailed";
+            }));
+            assertThat(row()).containsExactly(70, 30, "mailed");
+        });
+    }
+
+    @Test
+    void anAsyncListenerStartsAfterTheConfirm() {
+        run(context -> {
+            CompletableFuture<Object> seen = new CompletableFuture<>();
+            orderAndListen(context, () -> {
+                var unused = context.getBean(Background.class).get(this::row).thenAccept(seen::complete);
+                LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+            });
+            assertThat(seen).succeedsWithin(Duration.ofSeconds(30)).asString().isEqualTo("[70, 30, ]");
+        });
+    }
+}
