@@ -12,13 +12,17 @@ import io.holdfast.spring.MessagesTest.Post;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.h2.jdbc.JdbcConnection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -147,18 +151,38 @@ class ListenerStatementsTest {
         assertThat(written()).containsExactly("before", "after");
     }
 
-    @Test
-    void aWriteThatReliesOnALockWhichThatCommitHasReleasedIsRefused() {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # before the Saga                                          | after it                       | refused
+            select * from audit for update; insert into audit values 1 | select * from audit for update | true
+            update audit set what = 1; select * from audit             |                                | true
+            update audit set what = 1                                  | select * from audit            | true
+            select * from audit; update audit set what = 1             |                                | false
+            insert into audit values 1; select * from audit            | select * from audit            | false
+            """)
+    void aWriteIsRefusedIfItCanRelyOnALockThatThisCommitHasReleased(String before, String after, boolean isRefused) {
         run(context -> transaction.executeWithoutResult(status -> afterCompletion(() -> {
-            db.queryForList("select * from audit for update");
-            write("before");
+            new JdbcTemplate(database).update("insert into audit values 'first'");
+            Stream.of(before.split(";")).forEach(db::execute);
             startSaga(context);
-            refusals.add(catchThrowable(() -> write("unlocked")));
-            db.queryForList("select * from audit for update");
-            write("locked");
+            Stream.ofNullable(after).forEach(db::execute);
+            refusals.add(catchThrowable(() -> write("last")));
         })));
-        assertThat(refusals).singleElement().asString().contains("released its locks");
-        assertThat(written()).containsExactly("before", "locked");
+        assertThat(refusals).singleElement()
+                .matches(failure -> String.valueOf(failure).contains("released its locks") == isRefused);
+        assertThat(written().contains("last")).isNotEqualTo(isRefused);
+    }
+
+    @Test
+    void aWriteOutsideTheObservedConnectionCommitsBeforeASaga() {
+        List<String> visible = new ArrayList<>();
+        run(context -> transaction.executeWithoutResult(status -> afterCompletion(() -> {
+            db.execute((ConnectionCallback<Boolean>) observed -> observed.unwrap(JdbcConnection.class).createStatement()
+                    .execute("insert into audit values 'hidden'"));
+            startSaga(context);
+            visible.addAll(written());
+        })));
+        assertThat(visible).containsExactly("hidden");
     }
 
     @Test

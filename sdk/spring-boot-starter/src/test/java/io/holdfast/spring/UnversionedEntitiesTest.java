@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.Holdfast;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -11,8 +12,10 @@ import jakarta.persistence.Id;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -68,6 +71,28 @@ class UnversionedEntitiesTest extends JpaApplication {
         @Override
         public void release(int amount) {
             locked().free += amount;
+        }
+    }
+
+    static class Notifying extends Crates {
+        private final ApplicationContext context;
+
+        Notifying(EntityManagerFactory factory, ApplicationContext context) {
+            super(factory);
+            this.context = context;
+        }
+
+        @Override
+        @Transactional
+        public void take(int amount) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    new JdbcTemplate(context.getBean(DataSource.class)).update("update Crate set note = 'notified'");
+                    context.getBean(Holdfast.class).saga().then(context.getBean(MessagesTest.Mail.class)::send, "sold")
+                            .start();
+                }
+            });
         }
     }
 
@@ -137,6 +162,21 @@ class UnversionedEntitiesTest extends JpaApplication {
             }));
             assertThat(row()).containsExactly(70, 30, "mailed");
         });
+    }
+
+    @Test
+    void theJdbcWriteOfABranchListenerCommitsBeforeItsSagaInAPoolWithoutAutoCommit() {
+        pool.setAutoCommit(false);
+        application(Crate.class).withPropertyValues("holdfast.wait=30s")
+                .withConfiguration(
+                        AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
+                .withBean(Notifying.class).run(context -> {
+                    other().update("insert into Crate (id, free, sold, note) values (1, 100, 0, '')");
+                    Banks.hold(context, 1).get();
+                    assertThat(post.sent.poll(30, TimeUnit.SECONDS))
+                            .isEqualTo("sold");
+                    assertThat(row()).contains("notified");
+                });
     }
 
     @Test

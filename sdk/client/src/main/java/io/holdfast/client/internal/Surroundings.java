@@ -62,6 +62,10 @@ public interface Surroundings {
     default void afterBranches() {
     }
 
+    /** Called instead of {@link #requireNoDatabaseTransaction} before a Saga that may start within the transaction of a fence. */
+    default void beforeSagaOfOperation() {
+    }
+
     /** Called when the caller continues although branches may still write, so that even what it loads next can become stale. */
     default void besideBranches() {
     }

@@ -98,6 +98,8 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         }
         if (isWaitedFor || !(scope instanceof BranchScope branch && branch.isCalledUntilDone())) {
             client.surroundings().requireNoDatabaseTransaction("a global transaction begins");
+        } else {
+            client.surroundings().beforeSagaOfOperation();
         }
         if (scope instanceof BranchScope branch) {
             branch.sagas().requireSomethingToUndo(client.link());

@@ -245,6 +245,13 @@ public final class SpringSurroundings extends TenantSurroundings {
     }
 
     @Override
+    public void beforeSagaOfOperation() {
+        if (isBetweenTransactions()) {
+            LostListenerWork.refuse();
+        }
+    }
+
+    @Override
     public ListenerPhase listenerPhase() {
         return RunningListeners.phase();
     }

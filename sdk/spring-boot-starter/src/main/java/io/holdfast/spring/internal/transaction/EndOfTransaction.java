@@ -42,10 +42,13 @@ final class EndOfTransaction implements TransactionSynchronization {
         isEnding = true;
     }
 
-    void listenerEnded(boolean hasFailed) {
-        hasFailedListener |= hasFailed;
+    void listenerFailed() {
+        hasFailedListener = true;
+    }
+
+    void betweenListeners() {
         if (statements != null) {
-            statements.listenerEnded();
+            statements.betweenListeners();
         }
     }
 
@@ -57,6 +60,11 @@ final class EndOfTransaction implements TransactionSynchronization {
     @Override
     public void beforeCompletion() {
         hasApplicationCallbacks = ApplicationCallbacks.firstAfterCommit() != null;
+        if (hasApplicationCallbacks && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            // The holder of a JPA transaction forgets its connection after each use.
+            holder.requested();
+            var unused = holder.getConnection();
+        }
     }
 
     @Override

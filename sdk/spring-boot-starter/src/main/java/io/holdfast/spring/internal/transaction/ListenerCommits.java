@@ -12,6 +12,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,17 +50,23 @@ final class ListenerCommits {
     static void inListener(Runnable listener) {
         List<Object> holders = List.copyOf(TransactionSynchronizationManager.getResourceMap().values());
         ListenerCommits scope = new ListenerCommits(null, holders::contains);
+        List<EndOfTransaction> ends = holders.stream().flatMap(holder -> Stream.ofNullable(endOf(holder))).toList();
+        // One listener can publish the event of another.
+        boolean isOutermost = scope.outer == null || scope.outer.transaction != null;
+        if (isOutermost) {
+            ends.forEach(EndOfTransaction::betweenListeners);
+        }
         INNERMOST.set(scope);
         boolean hasReturned = false;
         try {
             listener.run();
             hasReturned = true;
         } finally {
-            for (Object holder : holders) {
-                EndOfTransaction end = endOf(holder);
-                if (end != null) {
-                    end.listenerEnded(!hasReturned);
-                }
+            if (!hasReturned) {
+                ends.forEach(EndOfTransaction::listenerFailed);
+            }
+            if (isOutermost) {
+                ends.forEach(EndOfTransaction::betweenListeners);
             }
             scope.close(hasReturned);
         }
@@ -133,7 +140,7 @@ final class ListenerCommits {
             Work work = statements != null && bound.getKey() instanceof DataSource database
                     ? on(database, ((ConnectionHolder) bound.getValue()).getConnection())
                     : null;
-            if (statements != null && work != null && statements.hasWritten()) {
+            if (statements != null && work != null && statements.mayHaveWritten()) {
                 work.commitEarly(statements);
             }
         }
@@ -214,12 +221,13 @@ final class ListenerCommits {
 
         private void commitEarly(ListenerStatements statements) {
             try {
-                if (!connection.getAutoCommit()) {
-                    statements.beforeEarlyCommit();
+                if (!PendingWork.isPossibleOn(connection)) {
+                    return;
                 }
-            } catch (SQLException closed) {
+            } catch (SQLException lost) {
                 // The commit reports it.
             }
+            statements.beforeEarlyCommit();
             commit();
         }
 

@@ -4,56 +4,49 @@ import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.spring.internal.jdbc.SqlListener;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import java.sql.Connection;
-import java.util.HashSet;
-import java.util.Set;
 
 /**
  * Follows what listeners write and lock on the connection of an ended transaction. Their writes commit before they begin a global transaction,
- * whose branches could not see them otherwise. That releases their locks, so a later write that relies on one is refused. For one thread.
+ * whose branches could not see them otherwise. That releases their locks, so a later write is refused if it can depend on something that the
+ * listener has read since its first lock. For one thread.
  */
 final class ListenerStatements {
 
-    /** The words of the locking queries, which include the names of their tables. */
-    private final Set<String> locked = new HashSet<>();
-    private final Set<String> released = new HashSet<>();
     private boolean hasWritten;
+    /** By a query, or by a write to existing rows. */
+    private boolean hasLocked;
+    private boolean hasReadSinceLock;
+    private boolean hasLostLocks;
 
     Connection observe(Connection connection) {
-        return AbortedTransactions.observed(SqlListener.on(connection, this::before, () -> {
-            hasWritten = false;
-            locked.clear();
-        }));
+        return AbortedTransactions.observed(SqlListener.on(connection, this::before, () -> hasWritten = false));
     }
 
-    boolean hasWritten() {
-        return hasWritten;
+    /** A query can write through a function, and Hibernate bypasses this connection, so only a lock alone proves the opposite. */
+    boolean mayHaveWritten() {
+        return hasWritten || !hasLocked;
     }
 
     void beforeEarlyCommit() {
-        released.addAll(locked);
+        hasLostLocks = hasLocked;
     }
 
-    void listenerEnded() {
-        locked.clear();
-        released.clear();
+    /** One listener does not rely on the locks of another. */
+    void betweenListeners() {
+        hasLocked = false;
+        hasReadSinceLock = false;
+        hasLostLocks = false;
     }
 
     private void before(String sql) {
-        if (SqlText.mayChangeData(sql)) {
-            if (reliesOnReleasedLock(sql)) {
-                throw new IllegalStateException("this listener has begun a global transaction, which has committed its"
-                        + " writes and released its locks. Write before that call, or lock the rows again");
-            }
-            hasWritten = true;
-        } else if (SqlText.locks(sql)) {
-            Set<String> words = SqlText.words(sql);
-            locked.addAll(words);
-            released.removeAll(words);
+        boolean writes = SqlText.mayChangeData(sql);
+        if (writes && hasLostLocks && hasReadSinceLock) {
+            throw new IllegalStateException("this listener has begun a global transaction, which has committed its"
+                    + " writes and released its locks, so what it has read may be stale. Write before that call, or"
+                    + " send a message instead");
         }
-    }
-
-    private boolean reliesOnReleasedLock(String write) {
-        return SqlText.writtenTables(write).anyMatch(released::contains) || SqlText.mayChangeExistingRows(write)
-                && released.stream().anyMatch(word -> word.contains("advisory_xact_lock"));
+        hasWritten |= writes;
+        hasLocked |= SqlText.locks(sql) || SqlText.mayChangeExistingRows(sql);
+        hasReadSinceLock |= hasLocked && (!writes || SqlText.mayReturnRows(sql));
     }
 }
