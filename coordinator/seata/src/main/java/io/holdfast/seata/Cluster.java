@@ -37,7 +37,9 @@ public interface Cluster {
         /** Make a phase 2 call on one of your connections. */
         CALL,
         /** Take a phase 2 response that has arrived here. */
-        RESPONSE
+        RESPONSE,
+        /** Tell when your port has opened. */
+        OPENED
     }
 
     /** The other node has certainly not acted on a message. */

@@ -37,6 +37,7 @@ public final class SeataService implements RequestHandler {
     private final IdGenerator ids;
     private final RequestRouter requests;
     private final CallRouter calls;
+    private final Availability availability;
     private final Map<MessageType, Timer> latencies = new ConcurrentHashMap<>();
     private final MeterRegistry registry;
     private volatile boolean refusesBegins;
@@ -55,6 +56,7 @@ public final class SeataService implements RequestHandler {
         this.ids = new IdGenerator(clock);
         this.requests = new RequestRouter(cluster, translator);
         this.calls = new CallRouter(cluster, connections);
+        this.availability = new Availability(cluster, clock.millis());
         Gauge.builder("holdfast.seata.connections", connections, Connections::count)
                 .description("Open connections of Seata clients").register(registry);
     }
@@ -71,6 +73,11 @@ public final class SeataService implements RequestHandler {
     /** Makes a phase 2 call through any node. */
     public CompletableFuture<Delivery> deliver(BranchCall call) {
         return calls.deliver(call);
+    }
+
+    /** Whether every node has accepted requests since that time. */
+    public CompletableFuture<Boolean> isUninterruptedSince(long wallMillis) {
+        return availability.isUninterruptedSince(wallMillis);
     }
 
     @Override
@@ -116,6 +123,7 @@ public final class SeataService implements RequestHandler {
         return switch (relay) {
             case REQUEST -> translator.execute(Invocation.decode(body));
             case CALL -> connections.deliver(BranchCall.decode(body)).thenApply(Delivery::encode);
+            case OPENED -> CompletableFuture.completedFuture(availability.opened());
             case RESPONSE -> {
                 if (MessageReader.read(body) instanceof Message.BranchResponse response) {
                     connections.calls().complete(response, null);

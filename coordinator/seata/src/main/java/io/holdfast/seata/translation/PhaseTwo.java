@@ -1,22 +1,15 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.api.TransactionKind;
-import io.holdfast.core.Command;
-import io.holdfast.core.KindTerms;
-import io.holdfast.core.RecoveryDirection;
-import io.holdfast.core.Reply;
 import io.holdfast.core.Resource;
-import io.holdfast.core.ResourceClient;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
-import io.holdfast.seata.codec.BranchStatus;
 import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.ResourceIds;
 import io.holdfast.seata.session.BranchCall;
 import io.holdfast.seata.session.Delivery;
-import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -30,25 +23,17 @@ public final class PhaseTwo {
      * and keeps that session for another 10.
      */
     private static final long XA_HIDDEN_MILLIS = 75_000;
-    /** The id of a call that addresses a state machine as a whole. */
-    private static final long STATE_MACHINE = -1;
 
     private final Function<BranchCall, CompletableFuture<Delivery>> transport;
-    private final Function<Command, CompletableFuture<Reply>> commands;
     private final InstantSource clock;
 
-    public PhaseTwo(Function<BranchCall, CompletableFuture<Delivery>> transport,
-            Function<Command, CompletableFuture<Reply>> commands, InstantSource clock) {
+    public PhaseTwo(Function<BranchCall, CompletableFuture<Delivery>> transport, InstantSource clock) {
         this.transport = transport;
-        this.commands = commands;
         this.clock = clock;
     }
 
     /** @param transaction one whose branches are resources */
     public CompletableFuture<Result> call(Transaction transaction, Call call) {
-        if (transaction.isPrepared() && transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine) {
-            return recover(machine, call);
-        }
         Resource resource = Objects
                 .requireNonNull(Objects.requireNonNull(transaction.branch(call.branchId())).resource());
         // A state machine has compensated the writes itself, so their undo log is only deleted.
@@ -104,7 +89,7 @@ public final class PhaseTwo {
                         + " committed it, or its prepare has rolled it back after a caught SQL error");
     }
 
-    private static Result failed(BranchCall call, Delivery delivery) {
+    static Result failed(BranchCall call, Delivery delivery) {
         return switch (delivery.end()) {
             case NO_RECEIVER -> new Result.Unknown(Trouble.NOT_CONNECTED,
                     "no Seata client with the resource " + call.resourceId() + " is connected");
@@ -113,36 +98,5 @@ public final class PhaseTwo {
             case RESPONSE -> new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
                     delivery.error().isEmpty() ? "the Seata client returned " + delivery.status() : delivery.error());
         };
-    }
-
-    /** The result of a callback is the decision: success confirms, and failure cancels. */
-    private CompletableFuture<Result> recover(KindTerms.StateMachine machine, Call call) {
-        boolean isForward = machine.direction() == RecoveryDirection.FORWARD;
-        // The client compares the name of the global status.
-        String status = switch (machine.direction()) {
-            case AFTER_TIMEOUT -> "TimeoutRollbacking";
-            case FORWARD -> "CommitRetrying";
-            case BACKWARD -> "RollbackRetrying";
-        };
-        String resourceId = machine.callback().owner();
-        BranchCall sent = new BranchCall(isForward, call.gid(), STATE_MACHINE, BranchType.SAGA, resourceId,
-                status.getBytes(StandardCharsets.UTF_8),
-                new ResourceClient(resourceId.substring(0, resourceId.lastIndexOf('#')), "", "", 0),
-                BranchCall.Audience.APPLICATION, true, call.timeoutMillis());
-        return transport.apply(sent).thenCompose(delivery -> {
-            if (delivery.status() == (isForward
-                    ? BranchStatus.ROLLBACK_FAILED_RETRYABLE
-                    : BranchStatus.COMMIT_FAILED_RETRYABLE)) {
-                return commands
-                        .apply(new Command.Recover(call.gid(),
-                                isForward ? RecoveryDirection.BACKWARD : RecoveryDirection.FORWARD))
-                        .handle((reply, failure) -> new Result.Ongoing("the state machine changes its direction"));
-            }
-            return CompletableFuture.completedFuture(switch (delivery.status()) {
-                case COMMITTED -> new Result.Success(false);
-                case ROLLBACKED, PHASE_ONE_FAILED -> new Result.Failure("the state machine has not succeeded");
-                default -> failed(sent, delivery);
-            });
-        });
     }
 }

@@ -80,7 +80,7 @@ class PhaseTwoTest {
         PhaseTwo phaseTwo = new PhaseTwo(
                 call -> CompletableFuture
                         .completedFuture(new Delivery(Delivery.End.RESPONSE, response, isFromOrigin, "")),
-                command -> new CompletableFuture<>(), InstantSource.fixed(Instant.ofEpochSecond(seconds)));
+                InstantSource.fixed(Instant.ofEpochSecond(seconds)));
         Result result = phaseTwo.call(transaction,
                 new Participants.Call("x", Mode.TCC, "7",
                         decision == Decision.CONFIRM ? Operation.CONFIRM : Operation.CANCEL,

@@ -1,7 +1,9 @@
 package io.holdfast.server.seata;
 
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
+import io.holdfast.seata.translation.MachineRecovery;
 import io.holdfast.seata.translation.PhaseTwo;
 import io.holdfast.server.participant.ForwardingParticipants;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +17,16 @@ public final class SeataParticipants extends ForwardingParticipants {
     private static final Result NO_PORT = new Result.Unknown(Trouble.NOT_CONNECTED,
             "this server does not accept Seata's clients: start it with --seata");
 
-    private volatile @Nullable PhaseTwo phaseTwo;
+    private record Calls(PhaseTwo branches, MachineRecovery machines) {
+
+        CompletableFuture<Result> call(Transaction transaction, Call call) {
+            return transaction.isPrepared() && transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine
+                    ? machines.call(transaction, machine, call)
+                    : branches.call(transaction, call);
+        }
+    }
+
+    private volatile @Nullable Calls started;
     private volatile BiConsumer<String, String> reachable = (address, partition) -> {
     };
 
@@ -23,8 +34,8 @@ public final class SeataParticipants extends ForwardingParticipants {
         super(next);
     }
 
-    void start(PhaseTwo calls) {
-        phaseTwo = calls;
+    void start(PhaseTwo branches, MachineRecovery machines) {
+        started = new Calls(branches, machines);
     }
 
     void reachable(String address) {
@@ -48,7 +59,7 @@ public final class SeataParticipants extends ForwardingParticipants {
             next.callFor(transaction, call, whenDone);
             return;
         }
-        PhaseTwo calls = phaseTwo;
+        Calls calls = started;
         if (calls == null) {
             whenDone.accept(NO_PORT);
             return;

@@ -7,6 +7,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.seata.Cluster;
 import io.holdfast.seata.SeataService;
 import io.holdfast.seata.session.Listener;
+import io.holdfast.seata.translation.MachineRecovery;
 import io.holdfast.seata.translation.PhaseTwo;
 import io.holdfast.seata.translation.Translator;
 import io.holdfast.server.cluster.ClusterPart;
@@ -69,7 +70,9 @@ public final class SeataServer implements AutoCloseable {
                 config.translation(), () -> otherCoordinator(predecessors), clock, host.registry());
         service = new SeataService(config.advertised(), cluster, translator, host.participants()::reachable, clock,
                 host.registry());
-        host.participants().start(new PhaseTwo(service::deliver, host.engine()::submit, clock));
+        host.participants()
+                .start(new PhaseTwo(service::deliver, clock),
+                        new MachineRecovery(service::deliver, host.engine(), service::isUninterruptedSince));
         host.endpoints().start(service);
         listener = new Listener(new InetSocketAddress(server.listenAddress(), config.port()),
                 address -> address.isLoopbackAddress() || server.trusted().contains(address), config.allowsGoClients(),

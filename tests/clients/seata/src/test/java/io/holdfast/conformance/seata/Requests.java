@@ -28,6 +28,10 @@ final class Requests {
         return body(1, 300_000, "raw");
     }
 
+    static byte[] beginStateMachine(int timeoutMillis) {
+        return body(1, timeoutMillis, "$Saga_raw");
+    }
+
     static byte[] commit(String xid) {
         return body(7, xid, "");
     }

@@ -109,6 +109,21 @@ class SeataClusterIT {
         }
     }
 
+    @Test
+    void stateMachineIsRecoveredOnlyWhileEveryNodeCouldHaveReceivedItsReport() throws Exception {
+        Server leader = leader();
+        try (RawClient client = RawClient.java(leader, "agency").offer("agency#default_tx_group")) {
+            client.call(Requests.beginStateMachine(1_000));
+            client.complete(client.nextCall());
+
+            followers().getFirst().kill();
+            String xid = client.call(Requests.beginStateMachine(1_000)).xid();
+
+            eventually(() -> assertThat(leader.get("transactions/" + xid).toString())
+                    .contains("may have succeeded without a report"));
+        }
+    }
+
     // Weakness 5
     @Test
     void commitThatCannotBeStoredIsNotAcknowledged() throws Exception {

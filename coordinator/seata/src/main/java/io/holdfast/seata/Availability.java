@@ -1,0 +1,33 @@
+package io.holdfast.seata;
+
+import io.holdfast.seata.codec.FieldReader;
+import io.holdfast.seata.codec.FieldWriter;
+import java.util.concurrent.CompletableFuture;
+
+/** Tells whether a request of a client may have been lost because a node was down. Thread-safe. */
+final class Availability {
+
+    private final Cluster cluster;
+    private final long openedWallMillis;
+
+    Availability(Cluster cluster, long openedWallMillis) {
+        this.cluster = cluster;
+        this.openedWallMillis = openedWallMillis;
+    }
+
+    /** The response to {@link Cluster.Relay#OPENED}. */
+    byte[] opened() {
+        return new FieldWriter().int64(openedWallMillis).toBytes();
+    }
+
+    /** Whether the port of every node has been open since that time. It never fails. */
+    CompletableFuture<Boolean> isUninterruptedSince(long wallMillis) {
+        CompletableFuture<Boolean> all = CompletableFuture.completedFuture(openedWallMillis <= wallMillis);
+        for (String node : cluster.others()) {
+            all = all.thenCombine(cluster.send(node, Cluster.Relay.OPENED, new byte[0])
+                    .thenApply(body -> new FieldReader(body).int64() <= wallMillis).exceptionally(unreachable -> false),
+                    Boolean::logicalAnd);
+        }
+        return all;
+    }
+}
