@@ -186,6 +186,21 @@ class ListenerStatementsTest {
     }
 
     @Test
+    void aQueryOfAnOlderSnapshotIsRefused() {
+        pool.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
+        run(context -> {
+            write("first");
+            transaction.executeWithoutResult(status -> afterCompletion(() -> {
+                db.queryForList("select * from audit for update");
+                db.queryForList("select * from audit");
+                startSaga(context);
+                refusals.add(catchThrowable(() -> db.queryForList("select * from audit")));
+            }));
+        });
+        assertThat(refusals).singleElement().asString().contains("would read a snapshot");
+    }
+
+    @Test
     void aCallbackThatHasOnlyLockedKeepsItsLocks() {
         run(context -> {
             write("first");

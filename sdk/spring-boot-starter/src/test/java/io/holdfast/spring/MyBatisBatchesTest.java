@@ -7,12 +7,14 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.Workflow;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import io.holdfast.spring.MessagesTest.Post;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Insert;
 import org.apache.ibatis.annotations.Options;
+import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSessionFactory;
@@ -32,6 +34,9 @@ import org.springframework.transaction.support.TransactionTemplate;
 class MyBatisBatchesTest {
 
     interface Ledger {
+        @Select("select count(*) from ledger")
+        int size();
+
         @Insert("insert into ledger (what) values (#{what})")
         void add(String what);
 
@@ -110,6 +115,23 @@ class MyBatisBatchesTest {
             assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("credit");
             assertThat(entries()).containsExactly("before", "after");
         });
+    }
+
+    @Test
+    void aCallbackReadsAgainAfterItsSaga() {
+        List<Integer> sizes = new ArrayList<>();
+        application().run(context -> transaction.executeWithoutResult(status -> TransactionSynchronizationManager
+                .registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        sizes.add(ledger(context).size());
+                        context.getBean(Holdfast.class).saga()
+                                .then(context.getBean(MessagesTest.Mail.class)::send, "credit").run().get();
+                        db.update("insert into ledger (what) values ('of the action')");
+                        sizes.add(ledger(context).size());
+                    }
+                })));
+        assertThat(sizes).containsExactly(0, 1);
     }
 
     @Test

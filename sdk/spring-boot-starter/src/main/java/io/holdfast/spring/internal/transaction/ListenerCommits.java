@@ -140,8 +140,8 @@ final class ListenerCommits {
             Work work = statements != null && bound.getKey() instanceof DataSource database
                     ? on(database, ((ConnectionHolder) bound.getValue()).getConnection())
                     : null;
-            if (statements != null && work != null && statements.mayHaveWritten()) {
-                work.commitEarly(statements);
+            if (statements != null && work != null) {
+                work.beforeGlobalTransaction(statements);
             }
         }
     }
@@ -219,9 +219,13 @@ final class ListenerCommits {
             messages.add(message);
         }
 
-        private void commitEarly(ListenerStatements statements) {
+        private void beforeGlobalTransaction(ListenerStatements statements) {
             try {
                 if (!PendingWork.isPossibleOn(connection)) {
+                    return;
+                }
+                if (!statements.mayHaveWritten()) {
+                    statements.keepsLocks(connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED);
                     return;
                 }
             } catch (SQLException lost) {

@@ -17,9 +17,22 @@ final class ListenerStatements {
     private boolean hasLocked;
     private boolean hasReadSinceLock;
     private boolean hasLostLocks;
+    private boolean hasPlainQuery;
+    private boolean hasOldSnapshot;
 
     Connection observe(Connection connection) {
-        return AbortedTransactions.observed(SqlListener.on(connection, this::before, () -> hasWritten = false));
+        return AbortedTransactions.observed(SqlListener.on(connection, this::before, this::ended));
+    }
+
+    private void ended() {
+        hasWritten = false;
+        hasPlainQuery = false;
+        hasOldSnapshot = false;
+    }
+
+    /** The transaction stays open while branches write. */
+    void keepsLocks(boolean usesSnapshot) {
+        hasOldSnapshot = usesSnapshot && hasPlainQuery;
     }
 
     /** A query can write through a function, and Hibernate bypasses this connection, so only a lock alone proves the opposite. */
@@ -36,6 +49,7 @@ final class ListenerStatements {
         hasLocked = false;
         hasReadSinceLock = false;
         hasLostLocks = false;
+        hasOldSnapshot = false;
     }
 
     private void before(String sql) {
@@ -45,6 +59,13 @@ final class ListenerStatements {
                     + " writes and released its locks, so what it has read may be stale. Write before that call, or"
                     + " send a message instead");
         }
+        boolean isPlainQuery = !writes && !SqlText.locks(sql);
+        if (isPlainQuery && hasOldSnapshot) {
+            throw new IllegalStateException(
+                    "this listener holds locks, and its query would read a snapshot that is older"
+                            + " than its global transaction. Use a locking query, or READ COMMITTED");
+        }
+        hasPlainQuery |= isPlainQuery;
         hasWritten |= writes;
         hasLocked |= SqlText.locks(sql) || SqlText.mayChangeExistingRows(sql);
         hasReadSinceLock |= hasLocked && (!writes || SqlText.mayReturnRows(sql));

@@ -38,6 +38,9 @@ public final class LostListenerWork {
         }
         MyBatisBatches.register();
         MyBatisBatches.runQueued();
+        if (Library.MYBATIS_SPRING.isPresent()) {
+            MyBatisCaches.clearSessions();
+        }
         ListenerCommits.beforeGlobalTransaction();
     }
 }

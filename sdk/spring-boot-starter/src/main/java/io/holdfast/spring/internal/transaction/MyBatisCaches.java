@@ -43,7 +43,7 @@ public final class MyBatisCaches implements TransactionSynchronization {
         }
     }
 
-    /** A scope without a transaction, such as {@code NOT_SUPPORTED}, keeps one session, whose cache would hide what branches write. */
+    /** A scope without a transaction, such as {@code NOT_SUPPORTED} or {@code afterCommit}, keeps one session, whose cache would hide what branches write. */
     public static void clearSessions() {
         for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
             if (resource instanceof SqlSessionHolder holder) {
