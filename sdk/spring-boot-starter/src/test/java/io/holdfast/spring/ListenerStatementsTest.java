@@ -135,7 +135,7 @@ class ListenerStatementsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theWritesBeforeASagaCommitBeforeItAndLaterOnesAtTheEnd(boolean autoCommit) {
+    void theWritesBeforeASagaCommitBeforeIt(boolean autoCommit) {
         pool.setAutoCommit(autoCommit);
         List<String> visible = new ArrayList<>();
         run(context -> {
@@ -143,22 +143,30 @@ class ListenerStatementsTest {
                 write("before");
                 startSaga(context);
                 visible.addAll(written());
-                write("after");
+                context.getBean(Sender.class).send("message");
             }));
-            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("saga");
+            assertThat(List.of(post.sent.take(), post.sent.take())).containsExactlyInAnyOrder("saga", "message");
         });
         assertThat(visible).containsExactly("before");
-        assertThat(written()).containsExactly("before", "after");
+    }
+
+    @Test
+    void theWritesAfterASagaCommitInAPoolWithoutAutoCommit() {
+        pool.setAutoCommit(false);
+        run(context -> transaction.executeWithoutResult(status -> afterCompletion(() -> {
+            startSaga(context);
+            write("after");
+        })));
+        assertThat(written()).containsExactly("after");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # before the Saga                                          | after it                       | refused
             select * from audit for update; insert into audit values 1 | select * from audit for update | true
-            update audit set what = 1; select * from audit             |                                | true
-            update audit set what = 1                                  | select * from audit            | true
-            select * from audit; update audit set what = 1             |                                | false
-            insert into audit values 1; select * from audit            | select * from audit            | false
+            update audit set what = 1                                  |                                | true
+            insert into audit values 1                                 |                                | true
+            select * from audit                                        | select * from audit            | false
             """)
     void aWriteIsRefusedIfItCanRelyOnALockThatThisCommitHasReleased(String before, String after, boolean isRefused) {
         run(context -> transaction.executeWithoutResult(status -> afterCompletion(() -> {

@@ -109,11 +109,10 @@ class MyBatisBatchesTest {
                             ledger(context).add("before");
                             context.getBean(Holdfast.class).saga()
                                     .then(context.getBean(MessagesTest.Mail.class)::send, "credit").start();
-                            ledger(context).add("after");
                         }
                     }));
             assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("credit");
-            assertThat(entries()).containsExactly("before", "after");
+            assertThat(entries()).containsExactly("before");
         });
     }
 

@@ -25,7 +25,6 @@ public final class SqlText {
     private static final Pattern LOCKS = Pattern.compile("(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?(?:update|share)\\b"
             + "|lock\\s++in\\s++share\\s++mode|pg_(?:try_)?advisory_|get_lock\\b)");
     private static final Pattern CHANGES_ROWS = Pattern.compile("(?i)\\b(?:update|delete|merge|replace|call)\\b");
-    private static final Pattern RETURNS_ROWS = Pattern.compile("(?i)\\b(?:returning|select|call|last_insert_id)\\b");
     private static final Pattern TARGET = Pattern.compile(
             "(?i)\\b(?:into|update(?:\\s++(?:only|ignore|low_priority))*|delete\\s++from(?:\\s++only)?)\\s++([`\"]?(?:\\w++[`\"]?\\.[`\"]?)?\\w++)");
     private static final Pattern QUALIFIERS = Pattern.compile(".*\\.|\\W");
@@ -101,11 +100,6 @@ public final class SqlText {
     /** As {@link #mayChangeData}, and false for a plain insert. */
     public static boolean mayChangeExistingRows(String sql) {
         return CHANGES_ROWS.matcher(sql).find() && mayChangeData(sql);
-    }
-
-    /** For a statement that may change data. */
-    public static boolean mayReturnRows(String sql) {
-        return RETURNS_ROWS.matcher(sql).find();
     }
 
     /** The table that a statement writes, with its schema if it names one, and without quotes. */

@@ -146,6 +146,12 @@ final class ListenerCommits {
         }
     }
 
+    /** Null unless the transaction of this thread on a database has ended, and its listeners are observed. */
+    static @Nullable ListenerStatements statementsOn(DataSource database) {
+        EndOfTransaction end = endOf(TransactionSynchronizationManager.getResource(database));
+        return end == null ? null : end.statements();
+    }
+
     /** The work on this thread's connection to a database; null if nothing would commit it. */
     static @Nullable Work on(DataSource database, Connection connection) {
         Object holder = TransactionSynchronizationManager.getResource(database);

@@ -7,18 +7,18 @@ import java.sql.Connection;
 
 /**
  * Follows what listeners write and lock on the connection of an ended transaction. Their writes commit before they begin a global transaction,
- * whose branches could not see them otherwise. That releases their locks, so a later write is refused if it can depend on something that the
- * listener has read since its first lock. For one thread.
+ * whose branches could not see them otherwise. Other requests can then change the same rows, so the listener must not write again. For one
+ * thread.
  */
 final class ListenerStatements {
 
     private boolean hasWritten;
-    /** By a query, or by a write to existing rows. */
+    /** By the running listener, with a query or a write. */
     private boolean hasLocked;
-    private boolean hasReadSinceLock;
     private boolean hasLostLocks;
     private boolean hasPlainQuery;
     private boolean hasOldSnapshot;
+    private boolean isSending;
 
     Connection observe(Connection connection) {
         return AbortedTransactions.observed(SqlListener.on(connection, this::before, this::ended));
@@ -47,27 +47,33 @@ final class ListenerStatements {
     /** One listener does not rely on the locks of another. */
     void betweenListeners() {
         hasLocked = false;
-        hasReadSinceLock = false;
         hasLostLocks = false;
         hasOldSnapshot = false;
     }
 
+    /** The statements for the marker of a message are not those of the listener. */
+    void sending(boolean isActive) {
+        isSending = isActive;
+    }
+
     private void before(String sql) {
-        boolean writes = SqlText.mayChangeData(sql);
-        if (writes && hasLostLocks && hasReadSinceLock) {
-            throw new IllegalStateException("this listener has begun a global transaction, which has committed its"
-                    + " writes and released its locks, so what it has read may be stale. Write before that call, or"
-                    + " send a message instead");
+        if (isSending) {
+            return;
         }
-        boolean isPlainQuery = !writes && !SqlText.locks(sql);
-        if (isPlainQuery && hasOldSnapshot) {
+        boolean writes = SqlText.mayChangeData(sql);
+        if (writes && hasLostLocks) {
+            throw new IllegalStateException("this listener has begun a global transaction, which has committed its"
+                    + " writes and released its locks, so another write could overwrite a newer change. Write before"
+                    + " that call, send a message instead, or write with @Transactional(propagation = REQUIRES_NEW)");
+        }
+        boolean locks = writes || SqlText.locks(sql);
+        if (!locks && hasOldSnapshot) {
             throw new IllegalStateException(
                     "this listener holds locks, and its query would read a snapshot that is older"
                             + " than its global transaction. Use a locking query, or READ COMMITTED");
         }
-        hasPlainQuery |= isPlainQuery;
+        hasPlainQuery |= !locks;
         hasWritten |= writes;
-        hasLocked |= SqlText.locks(sql) || SqlText.mayChangeExistingRows(sql);
-        hasReadSinceLock |= hasLocked && (!writes || SqlText.mayReturnRows(sql));
+        hasLocked |= locks;
     }
 }

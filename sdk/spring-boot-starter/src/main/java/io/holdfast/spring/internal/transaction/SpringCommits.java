@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -71,6 +72,8 @@ public final class SpringCommits implements Commits {
             MyBatisBatches.runQueued();
         }
         Connection connection = DataSourceUtils.getConnection(database);
+        Optional<ListenerStatements> ofListener = Optional.ofNullable(ListenerCommits.statementsOn(database));
+        ofListener.ifPresent(statements -> statements.sending(true));
         try {
             return progress == TransactionProgress.COMPLETED
                     ? afterCompletion(sender, connection)
@@ -83,6 +86,7 @@ public final class SpringCommits implements Commits {
             UnsentMessage.record(e, connection);
             throw e;
         } finally {
+            ofListener.ifPresent(statements -> statements.sending(false));
             DataSourceUtils.releaseConnection(connection, database);
         }
     }
