@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# Measures Holdfast beside Seata's server with the same Seata client, and prints a table. It takes about eight minutes.
+#
+#   scripts/seata-benchmark.sh
+#
+# Needs MariaDB, and root for a network namespace, because Seata's server listens on all addresses.
+# Exit codes: 0 success, 1 failure, 3 missing prerequisite.
+set -u
+
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
+cd "$root" || exit 3
+JAVA_HOME=$(tools/cli/src/main/dist/bin/find-java) || exit
+export JAVA_HOME HOLDFAST_REQUIRE_ALL=1
+unshare --net ip link set lo up || {
+    echo "seata-benchmark: cannot create a network namespace; run as root, with unshare and ip" >&2
+    exit 3
+}
+
+read -ra extra <<<"${HOLDFAST_MAVEN_ARGS:-}"
+maven=(mvn -B -q -ntp "${extra[@]}" -P 'nightly,!checked' -Dspotless.check.skip -Dholdfast.target=target/nightly-build
+    -pl tests/clients/seata -am verify -Dsurefire.failIfNoSpecifiedTests=false '-Dholdfast.jvmOptions=-Xmx1g -XX:+UseParallelGC')
+"${maven[@]}" '-Dtest=SeataBenchmark#downloadLibraries' >&2 || exit 1
+unshare --net bash -c 'ip link set lo up && exec "$@"' - "${maven[@]}" --offline '-Dtest=SeataBenchmark#compare' >&2 || exit 1
+cat tests/clients/seata/target/nightly-build/seata-benchmark.md
