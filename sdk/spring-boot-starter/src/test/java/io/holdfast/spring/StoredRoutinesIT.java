@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.Holdfast;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import io.holdfast.testkit.component.MariaDbServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -11,10 +12,13 @@ import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 /** Routines write and commit although the SQL of their caller does not show it. */
 class StoredRoutinesIT {
 
@@ -24,6 +28,7 @@ class StoredRoutinesIT {
             DataSource database = postgres.getPostgresDatabase();
             List.of("create table orders as select 1 as id",
                     "create function bump() returns int language sql as $$update orders -- the buyer's row\n set id = 2 returning id$$",
+                    "create view claimed as select id from orders for update",
                     "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
                     .forEach(new JdbcTemplate(database)::execute);
             Banks.on(database, Shop.class).withPropertyValues("holdfast.fence.create=always")
@@ -35,6 +40,8 @@ class StoredRoutinesIT {
                         assertThatThrownBy(() -> shop.global(() -> jdbc.execute("select bump()")))
                                 .hasMessageContaining("T13");
                         shop.global(() -> assertThat(jdbc.queryForObject("select peek()", Integer.class)).isEqualTo(1));
+                        assertListenerCannotWriteAfterItsTcc(context, "select bump()");
+                        assertListenerCannotWriteAfterItsTcc(context, "select * from claimed");
                     });
         }
     }
@@ -47,6 +54,7 @@ class StoredRoutinesIT {
             DataSource database = new DriverManagerDataSource(server.url("bank"));
             List.of("create table orders (id int, note text)",
                     "create function save() returns int begin insert into orders values (1, ''); return 1; end",
+                    "create function claim() returns int return (select max(id) from orders for update)",
                     "create function indirectly() returns int return save()",
                     "create function twice(n int) returns int begin # never insert into orders\n return 2 * n; end",
                     "create procedure committing() begin if true then # it's time\n commit; end if; end",
@@ -89,7 +97,23 @@ class StoredRoutinesIT {
                         shop.order(() -> jdbc.execute("call plain()"));
 
                         assertThat(jdbc.queryForList("select id from orders", Integer.class)).containsExactly(3);
+                        assertListenerCannotWriteAfterItsTcc(context, "select claim()");
                     });
         }
+    }
+
+    private static void assertListenerCannotWriteAfterItsTcc(ApplicationContext context, String lockingQuery) {
+        Shop shop = context.getBean(Shop.class);
+        JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+        assertThatThrownBy(() -> shop.local(
+                () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        jdbc.execute(lockingQuery);
+                        context.getBean(Holdfast.class).tcc().run(() -> {
+                        });
+                        jdbc.update("update orders set id = 9");
+                    }
+                }))).hasMessageContaining("released its locks");
     }
 }

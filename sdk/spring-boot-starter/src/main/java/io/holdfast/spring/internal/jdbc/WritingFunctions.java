@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the stored functions of PostgreSQL, MariaDB and MySQL that change data, by their definitions in the catalog. Thread-safe. */
-final class WritingFunctions {
+public final class WritingFunctions {
 
     private static final Logger LOG = LoggerFactory.getLogger(WritingFunctions.class);
     private static final Pattern CALL = Pattern.compile("(?<![\\p{L}\\w$])([\\p{L}\\w$]++)[`\"]?+\\s*+\\(");
@@ -40,34 +40,44 @@ final class WritingFunctions {
     /** By JDBC URL, because a router has several databases. */
     private static final Map<String, Names> KNOWN = new ConcurrentHashMap<>();
 
-    private record Names(Set<String> names, long readNanos) {}
+    private record Names(Set<String> writing, Set<String> all, long readNanos) {}
 
     private WritingFunctions() {
     }
 
     /** Cheap. The query of the catalog is exempt, because it may pass the same checks as a statement of the application. */
-    static boolean mayBeCalledBy(String sql) {
+    public static boolean mayBeCalledBy(String sql) {
         return sql.indexOf('(') >= 0 && !sql.equals(POSTGRESQL);
     }
 
-    static boolean areCalledBy(String sql, Connection connection) throws SQLException {
+    public static boolean areCalledBy(String sql, Connection connection) throws SQLException {
+        Set<String> writing = namesOf(connection).writing();
+        return !writing.isEmpty() && !Collections.disjoint(writing, callsIn(sql));
+    }
+
+    /** Whether any stored routine has one of these names. Even one that does not write may take locks. */
+    public static boolean isAnyRoutine(Set<String> names, Connection connection) throws SQLException {
+        return !names.isEmpty() && !Collections.disjoint(namesOf(connection).all(), names);
+    }
+
+    private static Names namesOf(Connection connection) throws SQLException {
         DatabaseMetaData database = connection.getMetaData();
         String catalog = CATALOGS.get(String.valueOf(database.getDatabaseProductName()));
         if (catalog == null) {
-            return false;
+            return new Names(Set.of(), Set.of(), 0);
         }
         long now = System.nanoTime();
         KNOWN.values().removeIf(known -> now - known.readNanos() > REFRESH_NANOS);
         String url = DatabaseUrls.of(database);
         Names known = KNOWN.get(url);
         if (known == null) {
-            known = new Names(read(catalog, connection), now);
+            known = read(catalog, connection, now);
             KNOWN.put(url, known);
         }
-        return !known.names().isEmpty() && !Collections.disjoint(known.names(), callsIn(sql));
+        return known;
     }
 
-    private static Set<String> read(String catalog, Connection connection) {
+    private static Names read(String catalog, Connection connection, long nowNanos) {
         Map<String, Set<String>> calls = new HashMap<>();
         Set<String> writing = new HashSet<>();
         try (Statement statement = connection.createStatement(); ResultSet routines = statement.executeQuery(catalog)) {
@@ -95,10 +105,11 @@ final class WritingFunctions {
                 }
             });
         }
-        return writing;
+        return new Names(writing, calls.keySet(), nowNanos);
     }
 
-    private static Set<String> callsIn(String sql) {
+    /** The names that are followed by a parenthesis, in lower case. */
+    public static Set<String> callsIn(String sql) {
         return CALL.matcher(sql).results().map(call -> call.group(1).toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
     }

@@ -104,9 +104,9 @@ final class EndOfTransaction implements TransactionSynchronization {
         // A data source that shares one connection would close it if it got a proxy back.
         if (hasApplicationCallbacks && TransactionSynchronizationManager.getResourceMap().entrySet().stream()
                 .anyMatch(bound -> holder.equals(bound.getValue()) && !(bound.getKey() instanceof SmartDataSource))) {
-            statements = new ListenerStatements();
+            statements = new ListenerStatements(connection);
             holder.requested();
-            BoundConnections.replace(holder, statements.observe(connection));
+            BoundConnections.replace(holder, statements.observed());
         }
     }
 

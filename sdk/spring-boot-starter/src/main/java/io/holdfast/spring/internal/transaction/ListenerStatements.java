@@ -3,7 +3,12 @@ package io.holdfast.spring.internal.transaction;
 import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.spring.internal.jdbc.SqlListener;
 import io.holdfast.spring.internal.jdbc.SqlText;
+import io.holdfast.spring.internal.jdbc.WritingFunctions;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.Set;
+import org.springframework.jdbc.UncategorizedSQLException;
 
 /**
  * Follows what listeners write and lock on the connection of an ended transaction. Their writes commit before they begin a global transaction,
@@ -12,6 +17,9 @@ import java.sql.Connection;
  */
 final class ListenerStatements {
 
+    private final Connection connection;
+    /** The names that queries of the running listener have called. */
+    private final Set<String> called = new HashSet<>();
     private boolean hasWritten;
     /** By the running listener, with a query or a write. */
     private boolean hasLocked;
@@ -20,7 +28,11 @@ final class ListenerStatements {
     private boolean hasOldSnapshot;
     private boolean isSending;
 
-    Connection observe(Connection connection) {
+    ListenerStatements(Connection connection) {
+        this.connection = connection;
+    }
+
+    Connection observed() {
         return AbortedTransactions.observed(SqlListener.on(connection, this::before, this::ended));
     }
 
@@ -35,8 +47,14 @@ final class ListenerStatements {
         hasOldSnapshot = usesSnapshot && hasPlainQuery;
     }
 
-    /** A query can write through a function, and Hibernate bypasses this connection, so only a lock alone proves the opposite. */
-    boolean mayHaveWritten() {
+    /** For a transaction with pending work. Hibernate bypasses this connection, so only a lock alone proves the opposite. */
+    boolean mayHaveWritten() throws SQLException {
+        // PostgreSQL has pending work only if it holds more than the locks of a read, as a view can.
+        if (WritingFunctions.isAnyRoutine(called, connection) || hasPlainQuery && !hasWritten && !hasLocked
+                && "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
+            hasWritten = true;
+            hasLocked = true;
+        }
         return hasWritten || !hasLocked;
     }
 
@@ -46,6 +64,7 @@ final class ListenerStatements {
 
     /** One listener does not rely on the locks of another. */
     void betweenListeners() {
+        called.clear();
         hasLocked = false;
         hasLostLocks = false;
         hasOldSnapshot = false;
@@ -61,7 +80,7 @@ final class ListenerStatements {
             return;
         }
         boolean writes = SqlText.mayChangeData(sql);
-        if (writes && hasLostLocks) {
+        if (hasLostLocks && (writes || callsWritingFunction(sql))) {
             throw new IllegalStateException("this listener has begun a global transaction, which has committed its"
                     + " writes and released its locks, so another write could overwrite a newer change. Write before"
                     + " that call, send a message instead, or write with @Transactional(propagation = REQUIRES_NEW)");
@@ -75,5 +94,16 @@ final class ListenerStatements {
         hasPlainQuery |= !locks;
         hasWritten |= writes;
         hasLocked |= locks;
+        if (!writes && WritingFunctions.mayBeCalledBy(sql)) {
+            called.addAll(WritingFunctions.callsIn(sql));
+        }
+    }
+
+    private boolean callsWritingFunction(String sql) {
+        try {
+            return WritingFunctions.mayBeCalledBy(sql) && WritingFunctions.areCalledBy(sql, connection);
+        } catch (SQLException e) {
+            throw new UncategorizedSQLException("Cannot determine whether the query writes", sql, e);
+        }
     }
 }
