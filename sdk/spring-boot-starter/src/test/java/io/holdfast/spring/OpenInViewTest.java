@@ -47,9 +47,11 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -145,6 +147,21 @@ class OpenInViewTest {
             assertThatCode(() -> orderWithLateConfirm(context)).doesNotThrowAnyException();
             assertThat(shelf.amounts.held).isOne();
         })).isEqualTo("4 0 1");
+    }
+
+    @Test
+    void anEntityThatARollbackHasDetachedCannotEraseSuchAConfirm() {
+        assertThat(afterRequest((context, shelf) -> {
+            assertThatCode(() -> orderWithLateConfirm(context)).doesNotThrowAnyException();
+            EntityManagerFactory factory = (EntityManagerFactory) TransactionSynchronizationManager.getResourceMap()
+                    .keySet().iterator().next();
+            TransactionTemplate transaction = new TransactionTemplate(new JpaTransactionManager(factory));
+            transaction.executeWithoutResult(TransactionStatus::setRollbackOnly);
+            shelf.visits = 7;
+            assertThatThrownBy(() -> transaction.executeWithoutResult(
+                    status -> SharedEntityManagerCreator.createSharedEntityManager(factory).merge(shelf)))
+                    .hasMessageContaining("could erase the write of a branch");
+        })).isEqualTo("4 0 0");
     }
 
     @Test

@@ -37,6 +37,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** A transactional caller, its listeners and its branches write one row, whose entity has no version. */
 class UnversionedEntitiesTest extends JpaApplication {
 
+    private static final int THROUGH_SYNONYM = 7;
+
     @Entity(name = "Crate")
     static class Crate {
         @Id
@@ -60,6 +62,10 @@ class UnversionedEntitiesTest extends JpaApplication {
         @Override
         @Transactional
         public void hold(int amount) {
+            if (amount == THROUGH_SYNONYM) {
+                entities.createNativeQuery("update stock set free = free - 7").executeUpdate();
+                return;
+            }
             locked().free -= amount;
         }
 
@@ -145,6 +151,19 @@ class UnversionedEntitiesTest extends JpaApplication {
                 context.getBean(Banks.Money.class).hold(30);
             })).hasStackTraceContaining("free has changed since");
             assertThat(row()).containsExactly(90, 0, "");
+        });
+    }
+
+    @Test
+    void theCallerKeepsWhatATryHasWrittenUnderAnotherTableName() {
+        run(context -> {
+            other().execute("create synonym stock for Crate");
+            context.getBean(Shop.class).order(() -> {
+                Crate crate = entities(context).find(Crate.class, 1L);
+                context.getBean(Banks.Money.class).hold(THROUGH_SYNONYM);
+                crate.note = "ordered";
+            });
+            assertThat(row()).containsExactly(93, 7, "ordered");
         });
     }
 

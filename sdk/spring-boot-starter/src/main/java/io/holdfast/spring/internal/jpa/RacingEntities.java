@@ -3,14 +3,19 @@ package io.holdfast.spring.internal.jpa;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.OptimisticLockException;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Set;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.hibernate.Hibernate;
+import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
-import org.springframework.util.ConcurrentReferenceHashMap;
+import org.hibernate.event.spi.MergeContext;
+import org.hibernate.event.spi.MergeEvent;
+import org.hibernate.event.spi.MergeEventListener;
 
 /**
  * Protects the writes of branches from a session that could not be reloaded after them, for example because their Confirms are still running.
@@ -18,8 +23,46 @@ import org.springframework.util.ConcurrentReferenceHashMap;
  */
 public final class RacingEntities {
 
-    private static final Set<Object> SESSIONS = Collections
-            .newSetFromMap(new ConcurrentReferenceHashMap<>(16, ConcurrentReferenceHashMap.ReferenceType.WEAK));
+    private static final Map<SharedSessionContractImplementor, Guard> GUARDS = new ConcurrentHashMap<>();
+
+    /** Belongs to its session, and ends with it. */
+    private static final class Guard implements SessionEventListener {
+
+        private static final long serialVersionUID = 1L;
+        /** A batch job clears its session to limit its memory. */
+        private static final int MAX_ENTRIES = 10_000;
+
+        private final transient SharedSessionContractImplementor session;
+        /** What the session has loaded. A rollback detaches these entities, and the request may still save them. */
+        private final transient Map<Object, EntityEntry> entries;
+
+        Guard(SharedSessionContractImplementor session) {
+            this.session = session;
+            entries = new IdentityHashMap<>(StaleEntities.loadedBy(session));
+            session.getEventListenerManager().addListener(this);
+        }
+
+        void loaded(Object entity) {
+            EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
+            if (entry != null && (entries.size() < MAX_ENTRIES || entries.containsKey(entity))) {
+                entries.put(entity, entry);
+            }
+        }
+
+        void beforeMerge(Object entity) {
+            EntityEntry entry = entries.get(entity);
+            if (entry != null && entry.getLoadedState() != null && session.isTransactionInProgress()
+                    && session.getPersistenceContextInternal().getEntry(entity) == null) {
+                requireCurrent(entry, session);
+                entries.remove(entity);
+            }
+        }
+
+        @Override
+        public void end() {
+            GUARDS.remove(session);
+        }
+    }
 
     private RacingEntities() {
     }
@@ -27,25 +70,55 @@ public final class RacingEntities {
     public static void watch(EventListenerRegistry events) {
         events.prependListeners(EventType.FLUSH_ENTITY, event -> {
             SharedSessionContractImplementor session = event.getSession();
-            if (SESSIONS.contains(session) && session.isTransactionInProgress()
+            if (GUARDS.containsKey(session) && session.isTransactionInProgress()
                     && EntityState.isLoaded(event.getEntityEntry())
                     && EntityState.isChanged(event.getEntity(), event.getEntityEntry(), session)) {
                 merge(event.getEntity(), event.getEntityEntry(), session);
+            }
+        });
+        events.appendListeners(EventType.POST_LOAD, event -> {
+            Guard guard = event.getSession() == null ? null : GUARDS.get(event.getSession());
+            if (guard != null) {
+                guard.loaded(event.getEntity());
+            }
+        });
+        events.prependListeners(EventType.MERGE, new MergeEventListener() {
+            @Override
+            public void onMerge(MergeEvent event) {
+                Guard guard = GUARDS.get(event.getSession());
+                if (guard != null && Hibernate.isInitialized(event.getOriginal())) {
+                    guard.beforeMerge(Hibernate.unproxy(event.getOriginal()));
+                }
+            }
+
+            @Override
+            public void onMerge(MergeEvent event, MergeContext cascading) {
+                onMerge(event);
             }
         });
     }
 
     /** @param resources what Spring has bound to the thread. Their sessions are guarded until they close */
     public static void guard(Collection<Object> resources) {
-        sessions(resources).forEach(SESSIONS::add);
+        sessions(resources).forEach(session -> GUARDS.computeIfAbsent(session, Guard::new));
+    }
+
+    /** A Try writes with SQL, which can reach any table through a trigger or a view. */
+    public static void beforeSqlWrite() {
+        OpenSessions.ofThread().stream()
+                .filter(session -> !session.getPersistenceContextInternal().isFlushing()
+                        && session.getPersistenceContextInternal().getNumberOfManagedEntities() > 0)
+                .forEach(session -> GUARDS.computeIfAbsent(session, Guard::new));
     }
 
     public static boolean guardsAny(Collection<Object> resources) {
-        return sessions(resources).anyMatch(SESSIONS::contains);
+        return sessions(resources).anyMatch(GUARDS::containsKey);
     }
 
-    private static Stream<Object> sessions(Collection<Object> resources) {
-        return StaleEntities.sessions(resources).stream().map(EntityManager::getDelegate);
+    private static Stream<SharedSessionContractImplementor> sessions(Collection<Object> resources) {
+        return StaleEntities.sessions(resources).stream().map(EntityManager::getDelegate)
+                .filter(SharedSessionContractImplementor.class::isInstance)
+                .map(SharedSessionContractImplementor.class::cast);
     }
 
     /** Hibernate itself refuses the update of a row that is deleted or has a newer version. */
@@ -54,10 +127,25 @@ public final class RacingEntities {
             Object copy = copies.latestOf(entry);
             if (copy != null && !EntityState.hasOtherVersion(entry, copy)
                     && !EntityState.merge(entity, entry, copy, session)) {
-                throw new OptimisticLockException(entry.getEntityName() + " " + entry.getId()
-                        + " has changed in the database since it was loaded, and saving it could erase the write of a"
-                        + " branch. Load it again, and repeat the change");
+                throw conflict(entry);
             }
         }
+    }
+
+    /** The loaded state of a detached entity can include changes that were rolled back, so it cannot tell which ones to keep. */
+    private static void requireCurrent(EntityEntry entry, SharedSessionContractImplementor session) {
+        try (StoredCopies copies = new StoredCopies(session)) {
+            Object copy = copies.latestOf(entry);
+            if (copy != null && !EntityState.hasOtherVersion(entry, copy)
+                    && EntityState.wouldRestoreValue(entry, copy, session)) {
+                throw conflict(entry);
+            }
+        }
+    }
+
+    private static OptimisticLockException conflict(EntityEntry entry) {
+        return new OptimisticLockException(entry.getEntityName() + " " + entry.getId()
+                + " has changed in the database since it was loaded, and saving it could erase the write of a"
+                + " branch. Load it again, and repeat the change");
     }
 }

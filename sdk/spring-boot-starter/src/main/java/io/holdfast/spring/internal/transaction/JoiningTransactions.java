@@ -15,6 +15,7 @@ import io.holdfast.fence.internal.routing.RoutingDataSource;
 import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
+import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -130,6 +131,9 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
             Set<String> words = SqlText.words(sql);
             BypassedEntities.beforeUpdate(table -> words.contains("call") || words.contains(SqlText.tableName(table)),
                     caller);
+        }
+        if (Library.HIBERNATE.isPresent() && !sql.contains(fenceTable) && SqlText.mayChangeData(sql)) {
+            RacingEntities.beforeSqlWrite();
         }
         if (snapshot != null && !sql.contains(fenceTable) && !sql.contains("information_schema.")) {
             snapshot.beforeStatement(sql);
