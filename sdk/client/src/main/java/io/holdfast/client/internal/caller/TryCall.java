@@ -111,7 +111,13 @@ public final class TryCall {
             advice = "the deadline of the transaction. To allow more time, raise holdfast.deadline, or the deadline"
                     + " that the transaction declares";
         }
-        return new CancelledException(gid, failure.getMessage() + ". The Try exceeded " + advice, failure.getCause());
+        // The coordinator only relays the call, so it is rarely the cause.
+        String problem = failure.getCause() instanceof NoAnswerException ? noResponseTo(request) : failure.getMessage();
+        return new CancelledException(gid, problem + ". The Try exceeded " + advice, failure.getCause());
+    }
+
+    private static String noResponseTo(BranchRequest request) {
+        return "no response to the Try of branch " + request.branchId();
     }
 
     private static Duration shorter(Duration one, Duration other) {
@@ -165,8 +171,7 @@ public final class TryCall {
                     ? HttpCalls.call(request)
                     : client.link().callTry(request);
         } catch (NoAnswerException | RefusedException e) {
-            throw new CancelledException(gid, "no response to the Try of branch " + request.branchId() + ": "
-                    + e.getMessage(), e);
+            throw new CancelledException(gid, noResponseTo(request) + ": " + e.getMessage(), e);
         }
         if (answer instanceof Answer.Done done) {
             return held(request, done.result());
