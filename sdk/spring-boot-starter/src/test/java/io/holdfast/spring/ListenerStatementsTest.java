@@ -165,7 +165,9 @@ class ListenerStatementsTest {
             # before the Saga                                          | after it                       | refused
             select * from audit for update; insert into audit values 1 | select * from audit for update | true
             update audit set what = 1                                  |                                | true
-            insert into audit values 1                                 |                                | true
+            insert into audit values 1                                 |                                | false
+            insert into audit values 1; select * from audit            |                                | true
+            insert into audit select * from audit                      |                                | true
             select * from audit                                        | select * from audit            | false
             """)
     void aWriteIsRefusedIfItCanRelyOnALockThatThisCommitHasReleased(String before, String after, boolean isRefused) {

@@ -124,7 +124,7 @@ class OpenInViewTest {
     }
 
     /** Lets the Confirm run only after the caller has returned and reloaded its entities. */
-    private void orderWithLateConfirm(ApplicationContext context) throws SQLException, InterruptedException {
+    private void orderWithLateConfirm(ApplicationContext context) throws SQLException {
         Holdfast holdfast = context.getBean(Holdfast.class);
         JdbcTemplate db = new JdbcTemplate(pool);
         try (Connection rival = pool.getConnection()) {
@@ -136,9 +136,7 @@ class OpenInViewTest {
             }).get();
             rival.rollback();
         }
-        while (db.queryForList("select 1 from stock where held = 0").isEmpty()) {
-            Thread.sleep(10);
-        }
+        Eventually.holds("the Confirm", () -> !db.queryForList("select 1 from stock where held = 0").isEmpty());
     }
 
     @Test

@@ -29,6 +29,9 @@ class StoredRoutinesIT {
             List.of("create table orders as select 1 as id",
                     "create function bump() returns int language sql as $$update orders -- the buyer's row\n set id = 2 returning id$$",
                     "create view claimed as select id from orders for update",
+                    "create table audit (id int)", "create table claims (id int)",
+                    "create function on_claim() returns trigger language plpgsql as $$begin perform 1 from orders for update; return new; end$$",
+                    "create trigger claiming before insert on claims for each row execute function on_claim()",
                     "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
                     .forEach(new JdbcTemplate(database)::execute);
             Banks.on(database, Shop.class).withPropertyValues("holdfast.fence.create=always")
@@ -42,6 +45,9 @@ class StoredRoutinesIT {
                         shop.global(() -> assertThat(jdbc.queryForObject("select peek()", Integer.class)).isEqualTo(1));
                         assertListenerCannotWriteAfterItsTcc(context, "select bump()");
                         assertListenerCannotWriteAfterItsTcc(context, "select * from claimed");
+                        assertListenerCannotWriteAfterItsTcc(context, "insert into claims values (1)");
+                        writeAroundTcc(context, "insert into audit values (1)");
+                        assertThat(jdbc.queryForList("select id from orders", Integer.class)).containsExactly(9);
                     });
         }
     }
@@ -55,6 +61,10 @@ class StoredRoutinesIT {
             List.of("create table orders (id int, note text)",
                     "create function save() returns int begin insert into orders values (1, ''); return 1; end",
                     "create function claim() returns int return (select max(id) from orders for update)",
+                    "create view claimed as select id from orders for update",
+                    "create view nested as select id from claimed", "create view calling as select claim() as id",
+                    "create view listed as select id from orders", "create table claims (id int)",
+                    "create trigger claiming before insert on claims for each row set new.id = claim()",
                     "create function indirectly() returns int return save()",
                     "create function twice(n int) returns int begin # never insert into orders\n return 2 * n; end",
                     "create procedure committing() begin if true then # it's time\n commit; end if; end",
@@ -97,23 +107,33 @@ class StoredRoutinesIT {
                         shop.order(() -> jdbc.execute("call plain()"));
 
                         assertThat(jdbc.queryForList("select id from orders", Integer.class)).containsExactly(3);
-                        assertListenerCannotWriteAfterItsTcc(context, "select claim()");
+                        for (String lock : List.of("select claim()", "select * from claimed", "select * from nested",
+                                "select * from calling", "insert into claims values (1)")) {
+                            assertListenerCannotWriteAfterItsTcc(context, lock);
+                        }
+                        writeAroundTcc(context, "select * from listed");
+                        writeAroundTcc(context, "insert into orders values (5, '')");
+                        assertThat(jdbc.queryForList("select id from orders", Integer.class)).containsExactly(9, 9);
                     });
         }
     }
 
-    private static void assertListenerCannotWriteAfterItsTcc(ApplicationContext context, String lockingQuery) {
+    private static void assertListenerCannotWriteAfterItsTcc(ApplicationContext context, String lock) {
+        assertThatThrownBy(() -> writeAroundTcc(context, lock), lock).hasMessageContaining("released its locks");
+    }
+
+    private static void writeAroundTcc(ApplicationContext context, String before) throws Exception {
         Shop shop = context.getBean(Shop.class);
         JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
-        assertThatThrownBy(() -> shop.local(
+        shop.local(
                 () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
                     public void afterCommit() {
-                        jdbc.execute(lockingQuery);
+                        jdbc.execute(before);
                         context.getBean(Holdfast.class).tcc().run(() -> {
                         });
                         jdbc.update("update orders set id = 9");
                     }
-                }))).hasMessageContaining("released its locks");
+                }));
     }
 }

@@ -5,18 +5,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import io.holdfast.spring.internal.jpa.LateBranches;
+import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.h2.api.Trigger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration;
@@ -24,6 +31,7 @@ import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfigu
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -33,6 +41,8 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 /** A transactional caller, its listeners and its branches write one row, whose entity has no version. */
 class UnversionedEntitiesTest extends JpaApplication {
@@ -48,7 +58,28 @@ class UnversionedEntitiesTest extends JpaApplication {
         public String note = "";
     }
 
+    @Entity(name = "Tally")
+    static class Tally {
+        @Id
+        public long id = 1;
+        public int changes;
+        @Column(columnDefinition = "char(10)")
+        public String label = "new";
+        public String note = "";
+    }
+
+    public static class CountChanges implements Trigger {
+        @Override
+        public void fire(Connection connection, Object[] before, Object[] after) throws SQLException {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("update Tally set changes = changes + 1");
+            }
+        }
+    }
+
     static class Crates implements Banks.Money {
+        private static volatile CompletableFuture<Boolean> mayConfirm = CompletableFuture.completedFuture(true);
+
         private final EntityManager entities;
 
         Crates(EntityManagerFactory factory) {
@@ -71,6 +102,7 @@ class UnversionedEntitiesTest extends JpaApplication {
 
         @Override
         public void take(int amount) {
+            assertThat(mayConfirm).succeedsWithin(Duration.ofSeconds(60));
             locked().sold += amount;
         }
 
@@ -111,10 +143,14 @@ class UnversionedEntitiesTest extends JpaApplication {
     }
 
     private void run(ContextConsumer<ApplicationContext> test) {
-        application(Crate.class)
+        run("30s", test);
+    }
+
+    private void run(String wait, ContextConsumer<ApplicationContext> test) {
+        application(Crate.class, Tally.class)
                 .withConfiguration(AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class,
                         TaskExecutionAutoConfiguration.class, JoiningAutoConfiguration.class))
-                .withPropertyValues("holdfast.wait=30s").withBean(Crates.class).withBean(Shop.class)
+                .withPropertyValues("holdfast.wait=" + wait).withBean(Crates.class).withBean(Shop.class)
                 .withBean(Background.class)
                 .run(context -> {
                     context.getBean(Shop.class).local(() -> entities(context).persist(new Crate()));
@@ -128,6 +164,10 @@ class UnversionedEntitiesTest extends JpaApplication {
 
     private Collection<Object> row() {
         return other().queryForMap("select free, sold, note from Crate").values();
+    }
+
+    private void awaitConfirm() {
+        Eventually.holds("the Confirm", () -> row().contains(30));
     }
 
     private static void orderAndListen(ApplicationContext context, Runnable listener) throws Exception {
@@ -168,15 +208,60 @@ class UnversionedEntitiesTest extends JpaApplication {
     }
 
     @Test
+    void theCallerKeepsWhatTheFlushOfATryHasTriggered() {
+        run(context -> {
+            other().execute("create trigger counting after update on Crate for each row call '"
+                    + CountChanges.class.getName() + "'");
+            context.getBean(Shop.class).order(() -> {
+                Tally tally = new Tally();
+                entities(context).persist(tally);
+                context.getBean(Banks.Money.class).hold(30);
+                tally.note = "ordered";
+                entities(context).flush();
+                assertThat(tally.label).isEqualTo("new");
+                tally.label = "paid";
+            });
+            assertThat(other().queryForMap("select changes, trim(label), note from Tally").values())
+                    .containsExactly(2, "paid", "ordered");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLaterSessionOfTheRequestKeepsAConfirmThatRanAfterTheWait(boolean isAsync) {
+        RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest()));
+        Crates.mayConfirm = new CompletableFuture<>();
+        try {
+            run("50ms", context -> {
+                context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(30));
+                Supplier<Object> followUp = () -> transaction(context).execute(status -> {
+                    Crate crate = entities(context).find(Crate.class, 1L);
+                    Crates.mayConfirm.complete(true);
+                    awaitConfirm();
+                    crate.note = "mailed";
+                    return crate;
+                });
+                assertThat(isAsync ? context.getBean(Background.class).get(followUp).join() : followUp.get())
+                        .isNotNull();
+                assertThat(row()).containsExactly(70, 30, "mailed");
+
+                RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest()));
+                assertThat(LateBranches.arePossible()).as("in the next request of this thread").isFalse();
+            });
+        } finally {
+            Crates.mayConfirm.complete(true);
+            RequestContextHolder.resetRequestAttributes();
+        }
+    }
+
+    @Test
     void aSlowListenerKeepsTheConfirm() {
         run(context -> {
             TransactionTemplate own = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
             own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
             orderAndListen(context, () -> own.executeWithoutResult(status -> {
                 Crate crate = entities(context).find(Crate.class, 1L);
-                while (!row().contains(30)) {
-                    LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-                }
+                awaitConfirm();
                 crate.note = "mailed";
             }));
             assertThat(row()).containsExactly(70, 30, "mailed");
@@ -204,7 +289,8 @@ class UnversionedEntitiesTest extends JpaApplication {
             CompletableFuture<Object> seen = new CompletableFuture<>();
             orderAndListen(context, () -> {
                 var unused = context.getBean(Background.class).get(this::row).thenAccept(seen::complete);
-                LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+                awaitConfirm();
+                assertThat(seen).isNotDone();
             });
             assertThat(seen).succeedsWithin(Duration.ofSeconds(30)).asString().isEqualTo("[70, 30, ]");
         });

@@ -13,6 +13,7 @@ import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.spring.internal.jpa.EntitiesInBody;
+import io.holdfast.spring.internal.jpa.LateBranches;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.StaleEntities;
@@ -186,16 +187,21 @@ public final class SpringSurroundings extends TenantSurroundings {
         if (mayHaveIdleSession()) {
             StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values());
             StaleEntities.reload(SuspendedSessions.holders());
-        } else if (!CurrentScope.isActive()) {
-            besideBranches();
+        } else if (Library.HIBERNATE.isPresent() && !CurrentScope.isActive()) {
+            guardOpenSessions();
         }
+    }
+
+    private static void guardOpenSessions() {
+        RacingEntities.guard(TransactionSynchronizationManager.getResourceMap().values());
+        RacingEntities.guard(SuspendedSessions.holders());
     }
 
     @Override
     public void besideBranches() {
         if (Library.HIBERNATE.isPresent()) {
-            RacingEntities.guard(TransactionSynchronizationManager.getResourceMap().values());
-            RacingEntities.guard(SuspendedSessions.holders());
+            guardOpenSessions();
+            LateBranches.markThread();
         }
     }
 

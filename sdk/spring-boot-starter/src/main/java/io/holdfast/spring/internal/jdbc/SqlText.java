@@ -25,6 +25,8 @@ public final class SqlText {
     private static final Pattern LOCKS = Pattern.compile("(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?(?:update|share)\\b"
             + "|lock\\s++in\\s++share\\s++mode|pg_(?:try_)?advisory_|get_lock\\b)");
     private static final Pattern CHANGES_ROWS = Pattern.compile("(?i)\\b(?:update|delete|merge|replace|call)\\b");
+    private static final Pattern PLAIN_INSERT = Pattern
+            .compile(START + "insert\\s++into\\b(?!.*\\b(?:select|update|conflict)\\b)[^;]*+;?\\s*+");
     private static final Pattern TARGET = Pattern.compile(
             "(?i)\\b(?:into|update(?:\\s++(?:only|ignore|low_priority))*|delete\\s++from(?:\\s++only)?)\\s++([`\"]?(?:\\w++[`\"]?\\.[`\"]?)?\\w++)");
     private static final Pattern QUALIFIERS = Pattern.compile(".*\\.|\\W");
@@ -100,6 +102,11 @@ public final class SqlText {
     /** As {@link #mayChangeData}, and false for a plain insert. */
     public static boolean mayChangeExistingRows(String sql) {
         return CHANGES_ROWS.matcher(sql).find() && mayChangeData(sql);
+    }
+
+    /** Whether it only adds the rows that it lists, and fails if one exists. */
+    public static boolean isPlainInsert(String sql) {
+        return PLAIN_INSERT.matcher(sql).matches();
     }
 
     /** The table that a statement writes, with its schema if it names one, and without quotes. */

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -130,17 +131,33 @@ public final class EntityState {
         Type[] types = persister.getPropertyTypes();
         boolean isComplete = true;
         for (int i = 0; i < types.length; i++) {
-            if (!isStale(entry, i, stored, session) || persister.isVersioned() && i == versionIndex(persister)) {
+            if (!isStale(entry, i, stored, session) || persister.isVersioned() && i == versionIndex(persister)
+                    || isPadded(loaded[i], stored[i])) {
                 continue;
             }
             if (isPlain(types[i]) && hasSameContent(types[i], loaded[i], values[i], session)) {
                 persister.setValue(entity, i, stored[i]);
                 loaded[i] = types[i].deepCopy(stored[i], session.getFactory());
             } else {
-                isComplete &= !wouldOverwrite(entry, i, stored);
+                isComplete &= !wouldOverwrite(entry, i, stored) || isOwnValue(entry, loaded[i]);
             }
         }
         return isComplete;
+    }
+
+    /**
+     * No other transaction can have changed a row that this one has written. The database may have normalized the value, for example by
+     * formatting JSON. An exact number is still compared, because a trigger may have added to it.
+     */
+    private static boolean isOwnValue(EntityEntry entry, @Nullable Object written) {
+        return entry.getLockMode() == LockMode.WRITE
+                && (written == null || written instanceof String || written instanceof Double
+                        || written instanceof Float);
+    }
+
+    private static boolean isPadded(@Nullable Object written, @Nullable Object stored) {
+        return written instanceof String text && stored instanceof String padded
+                && padded.stripTrailing().equals(text.stripTrailing());
     }
 
     private static int versionIndex(EntityPersister persister) {

@@ -103,11 +103,10 @@ public final class RacingEntities {
         sessions(resources).forEach(session -> GUARDS.computeIfAbsent(session, Guard::new));
     }
 
-    /** A Try writes with SQL, which can reach any table through a trigger or a view. */
-    public static void beforeSqlWrite() {
+    /** A Try writes in the transaction of its caller, and can reach any table through a trigger or a view. */
+    public static void beforeWriteOfTry() {
         OpenSessions.ofThread().stream()
-                .filter(session -> !session.getPersistenceContextInternal().isFlushing()
-                        && session.getPersistenceContextInternal().getNumberOfManagedEntities() > 0)
+                .filter(session -> session.getPersistenceContextInternal().getNumberOfManagedEntities() > 0)
                 .forEach(session -> GUARDS.computeIfAbsent(session, Guard::new));
     }
 

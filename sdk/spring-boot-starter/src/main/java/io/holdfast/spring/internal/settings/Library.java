@@ -11,7 +11,8 @@ public enum Library {
             "jakarta.persistence.EntityManager"),
     HIBERNATE("org.springframework.orm.jpa.EntityManagerHolder", "org.hibernate.Session"),
     MYBATIS("org.apache.ibatis.session.SqlSessionFactory"),
-    MYBATIS_SPRING("org.mybatis.spring.SqlSessionHolder");
+    MYBATIS_SPRING("org.mybatis.spring.SqlSessionHolder"),
+    WEB("org.springframework.web.context.request.RequestContextHolder");
 
     private final boolean isPresent;
 

@@ -133,7 +133,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
                     caller);
         }
         if (Library.HIBERNATE.isPresent() && !sql.contains(fenceTable) && SqlText.mayChangeData(sql)) {
-            RacingEntities.beforeSqlWrite();
+            RacingEntities.beforeWriteOfTry();
         }
         if (snapshot != null && !sql.contains(fenceTable) && !sql.contains("information_schema.")) {
             snapshot.beforeStatement(sql);

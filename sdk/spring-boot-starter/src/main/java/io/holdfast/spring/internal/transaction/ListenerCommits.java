@@ -227,17 +227,12 @@ final class ListenerCommits {
 
         private void beforeGlobalTransaction(ListenerStatements statements) {
             try {
-                if (!PendingWork.isPossibleOn(connection)) {
+                if (!statements.settleBeforeGlobalTransaction()) {
                     return;
                 }
-                if (!statements.mayHaveWritten()) {
-                    statements.keepsLocks(connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED);
-                    return;
-                }
-            } catch (SQLException lost) {
-                // The commit reports it.
+            } catch (SQLException reportedByCommit) {
+                statements.lost();
             }
-            statements.beforeEarlyCommit();
             commit();
         }
 

@@ -1,32 +1,41 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.fence.internal.AbortedTransactions;
+import io.holdfast.fence.internal.PendingWork;
+import io.holdfast.spring.internal.jdbc.ImplicitLocks;
 import io.holdfast.spring.internal.jdbc.SqlListener;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.WritingFunctions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.springframework.jdbc.UncategorizedSQLException;
 
 /**
  * Follows what listeners write and lock on the connection of an ended transaction. Their writes commit before they begin a global transaction,
- * whose branches could not see them otherwise. Other requests can then change the same rows, so the listener must not write again. For one
- * thread.
+ * whose branches could not see them otherwise. Other requests can then change the same rows, so a listener that may rely on a lock
+ * must not write again. For one thread.
  */
 final class ListenerStatements {
 
     private final Connection connection;
-    /** The names that queries of the running listener have called. */
-    private final Set<String> called = new HashSet<>();
+    private OfListener running = new OfListener();
     private boolean hasWritten;
-    /** By the running listener, with a query or a write. */
-    private boolean hasLocked;
-    private boolean hasLostLocks;
     private boolean hasPlainQuery;
-    private boolean hasOldSnapshot;
     private boolean isSending;
+
+    /** What one listener has done. It does not rely on the locks of another. */
+    private static final class OfListener {
+        final Set<String> called = new HashSet<>();
+        final Set<String> wordsOfQueries = new HashSet<>();
+        final Set<String> insertedTables = new HashSet<>();
+        /** With a query, or with a write other than a plain insert. */
+        boolean hasLocked;
+        boolean hasLostLocks;
+        boolean hasOldSnapshot;
+    }
 
     ListenerStatements(Connection connection) {
         this.connection = connection;
@@ -39,35 +48,50 @@ final class ListenerStatements {
     private void ended() {
         hasWritten = false;
         hasPlainQuery = false;
-        hasOldSnapshot = false;
+        running.hasOldSnapshot = false;
     }
 
-    /** The transaction stays open while branches write. */
-    void keepsLocks(boolean usesSnapshot) {
-        hasOldSnapshot = usesSnapshot && hasPlainQuery;
-    }
-
-    /** For a transaction with pending work. Hibernate bypasses this connection, so only a lock alone proves the opposite. */
-    boolean mayHaveWritten() throws SQLException {
-        // PostgreSQL has pending work only if it holds more than the locks of a read, as a view can.
-        if (WritingFunctions.isAnyRoutine(called, connection) || hasPlainQuery && !hasWritten && !hasLocked
-                && "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())) {
-            hasWritten = true;
-            hasLocked = true;
+    /**
+     * The listener begins a global transaction. Hibernate bypasses this connection, so pending work counts as a write unless a lock explains it.
+     *
+     * @return whether the work must commit now. Locks alone are kept while the branches write
+     */
+    boolean settleBeforeGlobalTransaction() throws SQLException {
+        if (!PendingWork.isPossibleOn(connection)) {
+            return false;
         }
-        return hasWritten || !hasLocked;
+        int isolation = connection.getTransactionIsolation();
+        boolean hasHiddenWork = WritingFunctions.isAnyRoutine(running.called, connection) || queriesMayHaveLocked();
+        if (running.hasLocked && !hasWritten && !hasHiddenWork) {
+            running.hasOldSnapshot = hasPlainQuery && isolation > Connection.TRANSACTION_READ_COMMITTED;
+            return false;
+        }
+        running.hasLocked |= hasHiddenWork || insertsMayProtectLaterWrites()
+                || isolation == Connection.TRANSACTION_SERIALIZABLE && !running.wordsOfQueries.isEmpty();
+        running.hasLostLocks = running.hasLocked;
+        return true;
     }
 
-    void beforeEarlyCommit() {
-        hasLostLocks = hasLocked;
+    /** The connection has failed, so its locks are unknown. */
+    void lost() {
+        running.hasLostLocks = true;
     }
 
-    /** One listener does not rely on the locks of another. */
+    private boolean queriesMayHaveLocked() throws SQLException {
+        // PostgreSQL has pending work only if it holds more than the locks of a read.
+        return "PostgreSQL".equals(connection.getMetaData().getDatabaseProductName())
+                ? !hasWritten && !running.hasLocked
+                : ImplicitLocks.arePossibleInQuery(running.wordsOfQueries, connection);
+    }
+
+    /** A listener that has only added rows knows nothing that could become outdated. */
+    private boolean insertsMayProtectLaterWrites() throws SQLException {
+        return !running.insertedTables.isEmpty() && (!running.wordsOfQueries.isEmpty()
+                || ImplicitLocks.arePossibleInInsert(running.insertedTables, connection));
+    }
+
     void betweenListeners() {
-        called.clear();
-        hasLocked = false;
-        hasLostLocks = false;
-        hasOldSnapshot = false;
+        running = new OfListener();
     }
 
     /** The statements for the marker of a message are not those of the listener. */
@@ -80,22 +104,31 @@ final class ListenerStatements {
             return;
         }
         boolean writes = SqlText.mayChangeData(sql);
-        if (hasLostLocks && (writes || callsWritingFunction(sql))) {
+        if (running.hasLostLocks && (writes || callsWritingFunction(sql))) {
             throw new IllegalStateException("this listener has begun a global transaction, which has committed its"
                     + " writes and released its locks, so another write could overwrite a newer change. Write before"
                     + " that call, send a message instead, or write with @Transactional(propagation = REQUIRES_NEW)");
         }
-        boolean locks = writes || SqlText.locks(sql);
-        if (!locks && hasOldSnapshot) {
+        boolean isPlainQuery = !writes && !SqlText.locks(sql);
+        if (isPlainQuery && running.hasOldSnapshot) {
             throw new IllegalStateException(
                     "this listener holds locks, and its query would read a snapshot that is older"
                             + " than its global transaction. Use a locking query, or READ COMMITTED");
         }
-        hasPlainQuery |= !locks;
+        hasPlainQuery |= isPlainQuery;
         hasWritten |= writes;
-        hasLocked |= locks;
-        if (!writes && WritingFunctions.mayBeCalledBy(sql)) {
-            called.addAll(WritingFunctions.callsIn(sql));
+        Optional<String> inserted = writes && SqlText.isPlainInsert(sql)
+                ? SqlText.writtenTables(sql).findFirst()
+                : Optional.empty();
+        if (isPlainQuery) {
+            running.wordsOfQueries.addAll(SqlText.words(sql));
+        } else if (inserted.isPresent()) {
+            running.insertedTables.add(inserted.get());
+        } else {
+            running.hasLocked = true;
+        }
+        if (WritingFunctions.mayBeCalledBy(sql)) {
+            running.called.addAll(WritingFunctions.callsIn(sql));
         }
     }
 

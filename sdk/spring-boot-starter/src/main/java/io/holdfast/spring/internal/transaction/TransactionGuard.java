@@ -7,6 +7,7 @@ import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.check.SilentRollbacks;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jpa.HiddenEntities;
+import io.holdfast.spring.internal.jpa.LateBranches;
 import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
 import io.holdfast.spring.internal.listener.PendingConfirms;
@@ -113,7 +114,8 @@ public final class TransactionGuard implements BeanPostProcessor {
             if (Library.JPA.isPresent() && failure == null && transaction.isNewTransaction()) {
                 SuspendedSessions.begun(transaction);
                 if (Library.HIBERNATE.isPresent()
-                        && (PendingConfirms.arePossible() || RacingEntities.guardsAny(SuspendedSessions.holders()))) {
+                        && (PendingConfirms.arePossible() || LateBranches.arePossible()
+                                || RacingEntities.guardsAny(SuspendedSessions.holders()))) {
                     RacingEntities.guard(TransactionSynchronizationManager.getResourceMap().values());
                 }
             }
