@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.api.Operation;
 import io.holdfast.spring.internal.instrumentation.ObservedTemplates;
+import io.holdfast.spring.internal.jpa.RacingEntities;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embedded;
@@ -258,6 +259,16 @@ class EntitiesBetweenCallsTest extends JpaApplication {
     @Test
     void aLockingQueryReturnsTheCurrentRow() {
         check("Done", 35, calls -> {
+            calls.service.read(calls::wallet);
+            concurrently("update Wallet set cents = 5");
+            calls.service.write(() -> calls.wallets.lock().balance.cents += 30);
+        });
+    }
+
+    @Test
+    void theLockOfAGuardedSessionIsNoConflict() {
+        check("Done", 35, calls -> {
+            RacingEntities.guard(TransactionSynchronizationManager.getResourceMap().values());
             calls.service.read(calls::wallet);
             concurrently("update Wallet set cents = 5");
             calls.service.write(() -> calls.wallets.lock().balance.cents += 30);

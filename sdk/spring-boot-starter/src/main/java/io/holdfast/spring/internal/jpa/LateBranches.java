@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.jpa;
 
+import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.spring.internal.settings.Library;
 import java.lang.ref.WeakReference;
 import java.util.concurrent.TimeUnit;
@@ -30,9 +31,10 @@ public final class LateBranches {
                 : () -> request.get() != null && request.refersTo(currentRequest()));
     }
 
+    /** An operation is not such code, even if it borrows the thread. */
     public static boolean arePossible() {
         BooleanSupplier applies = APPLIES.get();
-        if (applies == null) {
+        if (applies == null || ClientRuntime.operation() != null) {
             return false;
         }
         if (applies.getAsBoolean()) {

@@ -186,10 +186,13 @@ public final class EntitiesBetweenCalls {
 
     /** For a statement of Hibernate, which bypasses the entities if it is an update query. */
     void beforeOwnStatement(String sql) {
-        if (SqlText.mayChangeExistingRows(sql)
-                && sessions().stream().noneMatch(session -> session.getPersistenceContextInternal().isFlushing())) {
+        if (SqlText.mayChangeExistingRows(sql) && !isFlushing()) {
             overwritten.beforeWrite(sql);
         }
+    }
+
+    private static boolean isFlushing() {
+        return sessions().stream().anyMatch(session -> session.getPersistenceContextInternal().isFlushing());
     }
 
     /** The number of statements that have written behind the entities. */
@@ -205,7 +208,8 @@ public final class EntitiesBetweenCalls {
 
     /** For a locking statement of Hibernate, whose rows may change while it waits. */
     void reloadAfter(String sql) {
-        if (!hasEarlierCalls()) {
+        // The lock of a flush is that of a safeguard, which compares the row itself.
+        if (!hasEarlierCalls() || isFlushing()) {
             return;
         }
         Set<String> words = SqlText.words(sql);
