@@ -28,7 +28,10 @@ public abstract sealed class FenceTable implements BranchRows
         permits PostgresFenceTable, MariaDbFenceTable, H2FenceTable {
     static final String COLUMNS = "(gid, branch_id, state, met, changed_at_millis)";
     private static final String KEY = " where gid = ? and branch_id = ?";
-    /** An expression, so that the planner cannot prefer the index by age to the key when few rows have that state. */
+    /**
+     * An expression, so that the planner cannot prefer the index by age to the key when few rows have that state. InnoDB would lock a gap in it,
+     * which blocks other branches.
+     */
     private static final String HAS_STATE = " and concat(state, '') = ";
     /** The row of the table's own id. Ids of transactions are never empty. */
     private static final String ID_GID = "''";
@@ -65,7 +68,7 @@ public abstract sealed class FenceTable implements BranchRows
         leftSql = "select changed_at_millis - " + nowSql + " from " + table + KEY + " for update";
         stateSql = "select state from " + table + KEY;
         updateSql = "update " + table + " set state = ?, changed_at_millis = ?" + KEY;
-        completeSql = updateSql + " and state = '" + BranchState.RUNNING.column() + "'";
+        completeSql = updateSql + HAS_STATE + "'" + BranchState.RUNNING.column() + "'";
         lockSql = "select state, met from " + table + KEY + " for update";
         expiredSql = "select gid, branch_id from " + table
                 + " where state = ? and changed_at_millis < ? order by changed_at_millis limit ?";
