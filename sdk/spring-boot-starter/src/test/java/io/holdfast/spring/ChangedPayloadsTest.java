@@ -19,6 +19,7 @@ import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.spring.internal.instrumentation.MyBatisPlugins;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,8 @@ import org.apache.ibatis.session.SqlSessionFactory;
 import org.apache.ibatis.session.SqlSessionFactoryBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.context.ApplicationContext;
@@ -119,6 +122,40 @@ class ChangedPayloadsTest {
             context.getBean(AddsASample.class).sizes().add(0);
             create(context, 7L).get();
         });
+    }
+
+    record Basket(List<String> items) {}
+
+    @Branch("baskets")
+    interface Baskets {
+        @Action
+        void reserve(Basket basket);
+
+        @Compensate
+        void release(Basket basket);
+    }
+
+    static class Sorting implements Baskets {
+        @Override
+        public void reserve(Basket basket) {
+            basket.items().remove("sold out");
+            Collections.sort(basket.items());
+        }
+
+        @Override
+        public void release(Basket basket) {
+            throw new AssertionError("the action was rolled back");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"milk, Done", "sold out, [holdfast P14] reserve modified basket.items"})
+    void aCollectionMayOnlyBeSorted(String second, String response) {
+        Banks.with(Sorting.class).run(context -> assertThat(
+                Objects.requireNonNull(context.getBean(ClientRuntime.class).participant("baskets"))
+                        .call(new BranchRequest("order", "baskets.1", Operation.ACTION, "branch:baskets",
+                                Payloads.write(new Basket(List.of("tea", second))), Duration.ofSeconds(20))))
+                .asString().contains(response));
     }
 
     interface Numbers {

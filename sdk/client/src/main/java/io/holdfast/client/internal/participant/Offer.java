@@ -17,7 +17,6 @@ import io.holdfast.client.internal.link.ConfirmBatches;
 import io.holdfast.client.internal.link.Deliveries;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.Participant;
-import io.holdfast.client.internal.payload.ArgumentChanges;
 import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.client.internal.propagation.Scope;
@@ -401,8 +400,8 @@ public final class Offer implements Participant {
                         + " payload and then failed, so advice cannot retry it with the same object. Modify a"
                         + " copy instead");
             }
-            return gate.pass(isReadAgain && advice.refusesArgumentChanges(method)
-                    ? () -> ArgumentChanges.refuse(method, request.payload(), arguments, remainder)
+            return gate.pass(isReadAgain
+                    ? () -> advice.argumentChanges(method).verify(method, request.payload(), arguments, remainder)
                     : remainder);
         });
     }

@@ -1,6 +1,7 @@
 package io.holdfast.client.internal.participant;
 
 import io.holdfast.client.internal.Contract;
+import io.holdfast.client.internal.payload.ArgumentChanges;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -65,9 +66,9 @@ public interface ParticipantAdvice {
         return false;
     }
 
-    /** Whether this Try or action must leave its arguments unchanged. Existing programs may modify a single argument. */
-    default boolean refusesArgumentChanges(Method operation) {
-        return operation.getParameterCount() > 1;
+    /** How this Try or action may modify its arguments. Existing programs may modify a single argument. */
+    default ArgumentChanges argumentChanges(Method operation) {
+        return operation.getParameterCount() > 1 ? ArgumentChanges.REFUSED : ArgumentChanges.ALLOWED;
     }
 
     /** Announces that this Confirm runs in batches. The framework refuses advice outside the fence, which would return before the commit. */

@@ -5,10 +5,11 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** Fails a Try or action that modifies its arguments. They are copies, so code that relies on the change would use the old value. */
-public final class ArgumentChanges {
-
-    private ArgumentChanges() {
-    }
+public enum ArgumentChanges {
+    ALLOWED,
+    /** A method may sort a collection, for example to lock rows in a consistent order. */
+    ONLY_ORDER,
+    REFUSED;
 
     /**
      * Runs an operation and returns its result.
@@ -16,15 +17,19 @@ public final class ArgumentChanges {
      * @param arguments read from {@code payload}
      * @throws IllegalStateException if the operation has modified them; the message names the field
      */
-    public static @Nullable Object refuse(Method method, byte[] payload, @Nullable Object[] arguments,
+    public @Nullable Object verify(Method method, byte[] payload, @Nullable Object[] arguments,
             Callable<@Nullable Object> operation) throws Exception {
-
         Object result = operation.call();
+        if (this == ALLOWED) {
+            return result;
+        }
 
         @Nullable
         Object[] originals = Arguments.read(method, payload);
         for (int i = 0; i < arguments.length; i++) {
-            PayloadComparison.Difference change = PayloadComparison.between(arguments[i], originals[i]);
+            PayloadComparison.Difference change = this == ONLY_ORDER
+                    ? PayloadComparison.apartFromOrder(arguments[i], originals[i])
+                    : PayloadComparison.between(arguments[i], originals[i]);
             if (change != null) {
                 throw new IllegalStateException("[holdfast P14] " + method.getName() + " modified "
                         + method.getParameters()[i].getName() + change.path() + ". Its arguments are copies, so"

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
@@ -51,13 +52,19 @@ public final class Arguments {
         StringJoiner json = new StringJoiner(",", "{", "}");
         for (Parameter parameter : method.getParameters()) {
             Object argument = arguments.get(copies.size());
-            Payloads.Snapshot part = naming(parameter,
-                    () -> Payloads.snapshot(argument, parameter.getParameterizedType()));
+            Payloads.Snapshot part = naming(parameter, () -> snapshotOfPart(argument, parameter));
             json.add(new String(Payloads.write(parameter.getName()), UTF_8) + ":"
                     + (argument == null ? "null" : new String(part.json(), UTF_8)));
             copies.add(part.value());
         }
         return new Payloads.Snapshot(json.toString().getBytes(UTF_8), copies);
+    }
+
+    private static Payloads.Snapshot snapshotOfPart(@Nullable Object argument, Parameter parameter) {
+        if (argument == null && parameter.getType().getName().startsWith(Optional.class.getName())) {
+            throw new IllegalArgumentException("the argument " + PayloadComparison.NULL_OPTIONAL.problem());
+        }
+        return Payloads.snapshot(argument, parameter.getParameterizedType());
     }
 
     /** @throws IllegalArgumentException if the payload does not fit the parameters */

@@ -208,9 +208,14 @@ final class FieldConstructors extends NopAnnotationIntrospector {
             return created;
         }
 
+        private static @Nullable Object unwrapped(@Nullable Object value) {
+            return value instanceof Optional<?> optional ? optional.orElse(null) : value;
+        }
+
         private static boolean holds(Object owner, Field field, @Nullable Object value) {
             try {
-                return field.trySetAccessible() && PayloadComparison.between(value, field.get(owner)) == null;
+                return field.trySetAccessible()
+                        && PayloadComparison.between(unwrapped(value), unwrapped(field.get(owner))) == null;
             } catch (IllegalAccessException e) {
                 return false;
             }

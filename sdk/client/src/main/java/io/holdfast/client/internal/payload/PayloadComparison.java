@@ -6,10 +6,12 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -17,11 +19,16 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +55,9 @@ public final class PayloadComparison {
             .compile(
                     "(kotlinx?|io\\.vavr|com\\.(google|alibaba)|cn\\.hutool|org\\.(apache|eclipse|hibernate|springframework))\\..*");
     private static final Difference CHANGED = new Difference("", "is lost or changed");
+    static final Difference NULL_OPTIONAL = new Difference("", "is null, but would arrive as an Optional");
+    private static final Difference UNSORTED = new Difference("",
+            "has a comparator or priority order, but its deserialized copy would not");
     private static final Difference CASE_SENSITIVE = new Difference("",
             "has case-insensitive keys, but its deserialized copy would not");
     private static final ClassValue<List<Field>> FIELDS = new ClassValue<>() {
@@ -70,20 +80,29 @@ public final class PayloadComparison {
     /** The objects whose fields are being compared; back references lead to them again. */
     private final IdentityHashMap<Object, Object> enclosing = new IdentityHashMap<>(4);
 
-    private final boolean isEmptyLikeNull;
+    private final Set<Tolerance> tolerated;
 
-    private PayloadComparison(boolean isEmptyLikeNull) {
-        this.isEmptyLikeNull = isEmptyLikeNull;
+    private enum Tolerance {
+        EMPTY_FOR_NULL, ORDER_OF_ELEMENTS
+    }
+
+    private PayloadComparison(Tolerance... tolerated) {
+        this.tolerated = Set.of(tolerated);
     }
 
     /** As {@link #between}, but an empty collection differs from null. */
     public static boolean isExact(@Nullable Object original, @Nullable Object copy) {
-        return new PayloadComparison(false).compare(original, copy) == null;
+        return new PayloadComparison().compare(original, copy) == null;
     }
 
     /** Returns null if the copy has the same content. */
     static @Nullable Difference between(@Nullable Object original, @Nullable Object copy) {
-        return new PayloadComparison(true).compare(original, copy);
+        return new PayloadComparison(Tolerance.EMPTY_FOR_NULL).compare(original, copy);
+    }
+
+    /** As {@link #between}, but a collection or array may have been sorted. */
+    static @Nullable Difference apartFromOrder(@Nullable Object original, @Nullable Object copy) {
+        return new PayloadComparison(Tolerance.EMPTY_FOR_NULL, Tolerance.ORDER_OF_ELEMENTS).compare(original, copy);
     }
 
     /** The fields that hold the content of a class, in the order of their declaration, with inherited ones last. */
@@ -100,15 +119,23 @@ public final class PayloadComparison {
     }
 
     @SuppressWarnings("ReferenceEquality") // a shortcut, and the comparison of null and of enum constants
-    private @Nullable Difference compare(@Nullable Object original, @Nullable Object copy) {
-        Object left = original instanceof Optional<?> optional ? optional.orElse(null) : original;
-        Object right = copy instanceof Optional<?> optional ? optional.orElse(null) : copy;
+    private @Nullable Difference compare(@Nullable Object left, @Nullable Object right) {
+        if (left instanceof Optional<?> optional && right instanceof Optional<?> other) {
+            return compare(optional.orElse(null), other.orElse(null));
+        }
+        if (left == null && right instanceof Optional) {
+            return NULL_OPTIONAL;
+        }
         // A getter may create an empty collection on demand.
-        if (left == right || isEmptyLikeNull && (left == null && isEmpty(right) || right == null && isEmpty(left))) {
+        if (left == right || tolerated.contains(Tolerance.EMPTY_FOR_NULL)
+                && (left == null && isEmpty(right) || right == null && isEmpty(left))) {
             return null;
         }
         if (left == null || right == null || left instanceof Enum && right instanceof Enum) {
             return CHANGED;
+        }
+        if (losesComparator(left, right)) {
+            return UNSORTED;
         }
         if (left instanceof Map<?, ?> map && right instanceof Map<?, ?> other) {
             Difference found = compareMaps(map, other);
@@ -135,6 +162,33 @@ public final class PayloadComparison {
             return isSamePlatformValue(left, right) ? null : CHANGED;
         }
         return compareFields(left, right);
+    }
+
+    /** A copy that is neither sorted nor a queue only has to keep the order of iteration. */
+    private static boolean losesComparator(Object original, Object copy) {
+        Comparator<?> order = orderOf(original);
+        if (order == null || !(copy instanceof Queue) && orderOf(copy) == null) {
+            return false;
+        }
+        Comparator<?> copied = orderOf(copy);
+        return copied == null || copied.equals(Comparator.naturalOrder()) != order.equals(Comparator.naturalOrder());
+    }
+
+    /** Null unless it sorts its elements. */
+    private static @Nullable Comparator<?> orderOf(Object container) {
+        Comparator<?> order;
+        if (container instanceof SortedMap<?, ?> map) {
+            order = map.comparator();
+        } else if (container instanceof SortedSet<?> set) {
+            order = set.comparator();
+        } else if (container instanceof PriorityQueue<?> queue) {
+            order = queue.comparator();
+        } else if (container instanceof PriorityBlockingQueue<?> queue) {
+            order = queue.comparator();
+        } else {
+            return null;
+        }
+        return order == null ? Comparator.<String>naturalOrder() : order;
     }
 
     /** JSON holds only the elements of a subclass of a list or map. If the copy has another class, the declared type has asked for no more. */
@@ -221,6 +275,22 @@ public final class PayloadComparison {
         if (copy instanceof Set<?> set && !(items instanceof SortedSet)) {
             return compareUnordered(items, set);
         }
+        Difference found = compareInOrder(items, copy);
+        return found != null && tolerated.contains(Tolerance.ORDER_OF_ELEMENTS) && isPermutation(items, copy)
+                ? null
+                : found;
+    }
+
+    /** Elements are grouped by their JSON, because they may lack {@code equals}. */
+    private static boolean isPermutation(Collection<?> items, Collection<?> copy) {
+        return sortedJson(items).equals(sortedJson(copy));
+    }
+
+    private static List<String> sortedJson(Collection<?> items) {
+        return items.stream().map(item -> new String(Payloads.write(item), StandardCharsets.UTF_8)).sorted().toList();
+    }
+
+    private @Nullable Difference compareInOrder(Collection<?> items, Collection<?> copy) {
         Iterator<?> copied = copy.iterator();
         int index = 0;
         for (Object item : items) {
@@ -257,17 +327,13 @@ public final class PayloadComparison {
     }
 
     private @Nullable Difference compareArrays(Object array, Object copy) {
-        int length = Array.getLength(array);
-        if (length != Array.getLength(copy)) {
-            return CHANGED;
-        }
-        for (int index = 0; index < length; index++) {
-            Difference found = compare(Array.get(array, index), Array.get(copy, index));
-            if (found != null) {
-                return found.under("[" + index + "]");
-            }
-        }
-        return null;
+        return array.getClass().getComponentType().isPrimitive() && Objects.deepEquals(array, copy)
+                ? null
+                : compareCollections(elementsOf(array), elementsOf(copy));
+    }
+
+    private static List<?> elementsOf(Object array) {
+        return IntStream.range(0, Array.getLength(array)).mapToObj(index -> Array.get(array, index)).toList();
     }
 
     private @Nullable Difference compareFields(Object value, Object copy) {

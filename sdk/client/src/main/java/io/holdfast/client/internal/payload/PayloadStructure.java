@@ -18,6 +18,7 @@ public final class PayloadStructure {
     private static final int MAX_TYPES = 200;
 
     private final List<JavaType> visited = new ArrayList<>();
+    private boolean hasContainer;
 
     private PayloadStructure() {
     }
@@ -35,12 +36,20 @@ public final class PayloadStructure {
                         || Modifier.isAbstract(part.getModifiers()) && !part.isSealed()));
     }
 
+    /** Whether the type, or a type within it, is a collection, map or array. */
+    public static boolean containsCollection(Type type) {
+        PayloadStructure structure = new PayloadStructure();
+        var unused = structure.describe(Payloads.type(type));
+        return structure.hasContainer;
+    }
+
     private String describe(JavaType type) {
         Class<?> raw = MethodType.methodType(type.getRawClass()).wrap().returnType();
         if (type.isReferenceType()) {
             return describe(type.getContentType());
         }
         if (type.isContainerType()) {
+            hasContainer = true;
             return (type.isMapLikeType() ? "map of " : "list of ") + describe(type.getContentType());
         }
         if (raw.getName().startsWith("java.")) {

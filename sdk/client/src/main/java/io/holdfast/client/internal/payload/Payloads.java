@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
@@ -73,6 +74,18 @@ public final class Payloads {
     /** Ignores {@code @JsonInclude}, which can turn an empty value into null or a default. */
     private static final JsonMapper COMPLETE_JSON = JSON.rebuild()
             .annotationIntrospector(new IncludingAll()).build();
+
+    /** As {@link #COMPLETE_JSON}, but omits a null {@code Optional}, because Jackson reads a JSON null as an empty one. */
+    private static final JsonMapper LOSSLESS_JSON = JSON.rebuild().annotationIntrospector(new IncludingAll() {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated member) {
+            return member.getRawType() == Optional.class
+                    ? JsonInclude.Value.empty().withValueInclusion(JsonInclude.Include.NON_NULL)
+                    : super.findPropertyInclusion(config, member);
+        }
+    }).build();
 
     /** Also writes the simple values of ignored getters. */
     private static final JsonMapper ALL_GETTERS_JSON = JSON.rebuild().annotationIntrospector(new IncludingAll() {
@@ -167,7 +180,7 @@ public final class Payloads {
         if (PayloadComparison.isExact(value, snapshot.value())) {
             return snapshot;
         }
-        snapshot = roundTrip(COMPLETE_JSON, value, type);
+        snapshot = roundTrip(LOSSLESS_JSON, value, type);
         PayloadComparison.Difference difference = PayloadComparison.between(value, snapshot.value());
         if (difference != null) {
             throw new IllegalArgumentException("a payload does not survive serialization to JSON: "

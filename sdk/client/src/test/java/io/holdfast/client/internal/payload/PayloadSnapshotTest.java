@@ -21,16 +21,23 @@ import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.LinkedHashSet;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A payload arrives as it was at the call, or is refused by the name of a field. */
@@ -85,6 +92,39 @@ class PayloadSnapshotTest {
     private static void assertRefused(Object value, Class<?> declared, String message) {
         assertThatIllegalArgumentException().isThrownBy(() -> Payloads.snapshot(value, declared))
                 .withMessageContaining(message);
+    }
+
+    static final class Patch {
+        public @Nullable Optional<String> note;
+    }
+
+    record Noted(@Nullable Optional<String> note) {}
+
+    record Auction(@Nullable SortedMap<String, Integer> scores, @Nullable Queue<Integer> bids,
+            @Nullable Map<String, Integer> listed) {}
+
+    @Test
+    void aNullOptionalArrivesAsNullOrIsRefused() {
+        for (Optional<String> note : Arrays.<Optional<String>>asList(null, Optional.empty(), Optional.of("gift"))) {
+            Patch patch = new Patch();
+            patch.note = note;
+            Patch copy = (Patch) Payloads.read(Payloads.snapshot(patch, Patch.class).json(),
+                    Payloads.type(Patch.class));
+            assertThat((Object) Objects.requireNonNull(copy).note).isEqualTo(note);
+        }
+        assertRefused(new Noted(null), Noted.class, "Noted.note is null");
+    }
+
+    @Test
+    void aComparatorIsRefusedIfTheCopyWouldOrderWithoutIt() {
+        SortedMap<String, Integer> reversed = new TreeMap<>(Comparator.reverseOrder());
+        reversed.put("a", 1);
+        assertRefused(new Auction(reversed, null, null), Auction.class, "Auction.scores has a comparator");
+        assertRefused(new Auction(null, new PriorityQueue<>(List.of(1, 3, 2)), null), Auction.class,
+                "Auction.bids has a comparator");
+
+        Auction plain = new Auction(new TreeMap<>(Map.of("a", 1)), new LinkedList<>(List.of(3, 1)), reversed);
+        assertThat(Payloads.snapshot(plain, Auction.class).value()).isEqualTo(plain);
     }
 
     /** As Kotlin compiles {@code private var total by Delegates.observable(0)}. */
@@ -160,7 +200,7 @@ class PayloadSnapshotTest {
         assertThat(Payloads.snapshot(wallets, Wallets.class).value()).hasToString(wallets.toString());
         SortedSet<String> reversed = new TreeSet<>(Comparator.<String>reverseOrder());
         reversed.addAll(wallets.names());
-        assertRefused(new Ranked(reversed), Ranked.class, "Ranked.names[0]");
+        assertRefused(new Ranked(reversed), Ranked.class, "Ranked.names has a comparator");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.check;
 
 import io.holdfast.client.internal.caller.Fingerprint;
 import io.holdfast.client.internal.participant.ParticipantAdvice.Gate;
+import io.holdfast.client.internal.payload.ArgumentChanges;
 import io.holdfast.client.internal.payload.PayloadStructure;
 import io.holdfast.spring.internal.analysis.HeldObjects;
 import io.holdfast.spring.internal.analysis.ReachableCode;
@@ -50,12 +51,23 @@ public final class GeneratedIdCheck {
     }
 
     /**
-     * Whether every change of an argument is refused, not only a generated id. Existing programs may modify a single argument that is a
-     * collection or record, or a bean if they have disabled D01.
+     * What is refused besides a generated id. Existing programs may sort a single argument, or modify a bean if they have disabled D01. Under
+     * XA, no later operation gets the payload.
      */
-    public static boolean coversAllFields(ParticipantDefinition definition, Method operation) {
-        return CheckSwitches.isOn(definition.beans(), CODE) && (operation.getParameterCount() > 1
-                || CheckSwitches.isOn(definition.beans(), "D01") && takesBean(operation));
+    public static ArgumentChanges argumentChanges(ParticipantDefinition definition, Method operation) {
+        if (!CheckSwitches.isOn(definition.beans(), CODE)) {
+            return ArgumentChanges.ALLOWED;
+        }
+        if (operation.getParameterCount() > 1) {
+            return ArgumentChanges.REFUSED;
+        }
+        if (takesBean(operation)) {
+            return CheckSwitches.isOn(definition.beans(), "D01") ? ArgumentChanges.REFUSED : ArgumentChanges.ALLOWED;
+        }
+        return !definition.fenceKind().equals("xa")
+                && Stream.of(operation.getGenericParameterTypes()).anyMatch(PayloadStructure::containsCollection)
+                        ? ArgumentChanges.ONLY_ORDER
+                        : ArgumentChanges.ALLOWED;
     }
 
     private static boolean takesBean(Method operation) {

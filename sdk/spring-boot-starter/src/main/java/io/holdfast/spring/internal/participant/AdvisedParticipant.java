@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.participant;
 
 import io.holdfast.client.internal.participant.ParticipantAdvice;
+import io.holdfast.client.internal.payload.ArgumentChanges;
 import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.check.BatchedConfirmCheck;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
 import org.springframework.util.ReflectionUtils;
@@ -48,7 +50,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final Object proxy;
     private final List<OperationWatch<?>> watches;
     private final List<Method> withEntityPayload;
-    private final List<Method> withReadOnlyArguments;
+    private final Map<Method, ArgumentChanges> argumentChanges;
     private volatile @Nullable Instance instance;
     private volatile @Nullable Method batched;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -67,8 +69,8 @@ final class AdvisedParticipant implements ParticipantAdvice {
         watches = watchesOf(definition);
         withEntityPayload = definition.operations().stream()
                 .filter(operation -> GeneratedIdCheck.appliesTo(definition, operation)).toList();
-        withReadOnlyArguments = definition.operations().stream()
-                .filter(operation -> GeneratedIdCheck.coversAllFields(definition, operation)).toList();
+        argumentChanges = definition.operations().stream().distinct().collect(Collectors.toMap(operation -> operation,
+                operation -> GeneratedIdCheck.argumentChanges(definition, operation)));
     }
 
     private static List<OperationWatch<?>> watchesOf(ParticipantDefinition definition) {
@@ -177,8 +179,8 @@ final class AdvisedParticipant implements ParticipantAdvice {
     }
 
     @Override
-    public boolean refusesArgumentChanges(Method operation) {
-        return withReadOnlyArguments.contains(operation);
+    public ArgumentChanges argumentChanges(Method operation) {
+        return argumentChanges.getOrDefault(operation, ArgumentChanges.ALLOWED);
     }
 
     @Override
