@@ -64,6 +64,7 @@ class ChecksPageTest {
             | P18 | The fence's database does not flush its log on every commit. |
             | P19 | An XA branch uses a MariaDB database with partitioned tables. |
             | T16 | A global transaction changes a JPA entity outside a branch, so the change is not saved. |
+            | T17 | A [transactional listener](../guides/spring.md#after-commit-listeners) begins a Saga inside a `@Transactional` method. Publishing its event fails. |
             """;
 
     private enum Group {

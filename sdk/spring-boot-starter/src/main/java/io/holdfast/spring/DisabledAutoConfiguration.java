@@ -14,7 +14,6 @@ import io.holdfast.spring.internal.participant.ParticipantFences;
 import io.holdfast.spring.internal.settings.ConditionalOnFeature;
 import io.holdfast.spring.internal.settings.Feature;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
-import io.holdfast.spring.internal.web.AsyncHandlers;
 import io.holdfast.spring.internal.web.GrpcHandlers;
 import io.holdfast.spring.internal.web.JoinedCalls;
 import io.holdfast.spring.internal.web.JoinedExchanges;
@@ -94,7 +93,7 @@ public class DisabledAutoConfiguration {
         @Bean
         FilterRegistrationBean<Filter> holdfastJoinedRequests(ConfigurableListableBeanFactory beans) {
             return new FilterRegistrationBean<>(
-                    new JoinedRequests(DisabledAutoConfiguration::refuseRequest, new AsyncHandlers(beans)));
+                    new JoinedRequests(DisabledAutoConfiguration::refuseRequest, beans));
         }
 
         /** The coordinator would take the 200 of a catch-all handler for a completed Confirm. */

@@ -15,7 +15,6 @@ import io.holdfast.spring.internal.propagation.JoinedRetryTemplates;
 import io.holdfast.spring.internal.propagation.JoinedTasks;
 import io.holdfast.spring.internal.settings.ConditionalOnFeature;
 import io.holdfast.spring.internal.settings.Feature;
-import io.holdfast.spring.internal.web.AsyncHandlers;
 import io.holdfast.spring.internal.web.GrpcHandlers;
 import io.holdfast.spring.internal.web.HandledExceptions;
 import io.holdfast.spring.internal.web.HttpClientCustomizers;
@@ -162,7 +161,7 @@ public class JoiningAutoConfiguration {
         FilterRegistrationBean<Filter> holdfastJoinedRequests(ObjectProvider<Holdfast> client,
                 ConfigurableListableBeanFactory beans) {
             FilterRegistrationBean<Filter> filter = new FilterRegistrationBean<>(
-                    new JoinedRequests(() -> ClientBean.resolve(client), new AsyncHandlers(beans)));
+                    new JoinedRequests(() -> ClientBean.resolve(client), beans));
             filter.setOrder(ORDER);
             filter.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
             return filter;

@@ -8,6 +8,12 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.internal.propagation.JoinedExecutorService;
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -27,6 +33,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.web.embedded.tomcat.TomcatServletWebServerFactory;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.context.ServletWebServerApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -97,6 +104,11 @@ class JoinedHandlersTest {
             }
         }
 
+        @GetMapping({"/counted", "/audited"})
+        void filtered() {
+            // Only the filters of these paths have an effect.
+        }
+
         @GetMapping("/template")
         void template() {
             db.update("update visits set n = n + 1");
@@ -127,6 +139,24 @@ class JoinedHandlersTest {
         @GetMapping("/shards")
         void shards() {
             shards.values().forEach(shard -> shard.update("update visits set n = n + 1"));
+        }
+    }
+
+    record Counting(JdbcTemplate db) implements Filter {
+        @Override
+        public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+                throws IOException, ServletException {
+            chain.doFilter(request, response);
+            db.update("update visits set n = n + 1");
+        }
+    }
+
+    record Auditing(JdbcTemplate db) implements Filter {
+        @Override
+        public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+                throws IOException, ServletException {
+            TransactionContext.independently(() -> db.update("update visits set n = n + 1"));
+            chain.doFilter(request, response);
         }
     }
 
@@ -172,6 +202,23 @@ class JoinedHandlersTest {
             JdbcTemplate jdbc = new JdbcTemplate(db);
             jdbc.execute("create table visits as select 0 as n");
             return jdbc;
+        }
+
+        @Bean
+        FilterRegistrationBean<Filter> counting(JdbcTemplate jdbc) {
+            return early(new Counting(jdbc), "/counted/*");
+        }
+
+        @Bean
+        FilterRegistrationBean<Filter> auditing(JdbcTemplate jdbc) {
+            return early(new Auditing(jdbc), "/audited");
+        }
+
+        private static FilterRegistrationBean<Filter> early(Filter filter, String pattern) {
+            FilterRegistrationBean<Filter> registration = new FilterRegistrationBean<>(filter);
+            registration.setOrder(-100);
+            registration.addUrlPatterns(pattern);
+            return registration;
         }
 
         @Bean
@@ -234,6 +281,18 @@ class JoinedHandlersTest {
         assertThat(visits()).isEqualTo(before);
 
         request(path);
+        assertThat(visits()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void aFilterBeforeTheJoiningOneWritesOnlyIndependently() {
+        Holdfast holdfast = open.getBean(Holdfast.class);
+        int before = visits();
+        assertThatThrownBy(holdfast.tcc().run(() -> request("counted"))::get)
+                .isInstanceOf(HttpServerErrorException.class);
+        assertThat(visits()).isEqualTo(before);
+
+        holdfast.tcc().run(() -> request("audited")).get();
         assertThat(visits()).isEqualTo(before + 1);
     }
 

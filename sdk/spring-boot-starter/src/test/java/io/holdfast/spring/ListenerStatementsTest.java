@@ -162,21 +162,25 @@ class ListenerStatementsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            # before the Saga                                          | after it                       | refused
-            select * from audit for update; insert into audit values 1 | select * from audit for update | true
-            update audit set what = 1                                  |                                | true
-            insert into audit values 1                                 |                                | false
-            insert into audit values 1; select * from audit            |                                | true
-            insert into audit select * from audit                      |                                | true
-            select * from audit                                        | select * from audit            | false
+            # before the Saga                                          | after it                       | last write | refused
+            select * from audit for update; insert into audit values 1 | select * from audit for update | insert     | true
+            update audit set what = 1                                  |                                | update     | true
+            update audit set what = 1                                  |                                | insert     | false
+            update audit set what = 1                                  | select * from audit            | insert     | true
+            insert into audit values 1                                 |                                | update     | false
+            insert into audit values 1; select * from audit            |                                | insert     | true
+            insert into audit select * from audit                      |                                | insert     | true
+            select * from audit                                        | select * from audit            | insert     | false
             """)
-    void aWriteIsRefusedIfItCanRelyOnALockThatThisCommitHasReleased(String before, String after, boolean isRefused) {
+    void aWriteIsRefusedIfItCanRelyOnALockThatThisCommitHasReleased(String before, String after, String last,
+            boolean isRefused) {
         run(context -> transaction.executeWithoutResult(status -> afterCompletion(() -> {
             new JdbcTemplate(database).update("insert into audit values 'first'");
             Stream.of(before.split(";")).forEach(db::execute);
             startSaga(context);
             Stream.ofNullable(after).forEach(db::execute);
-            refusals.add(catchThrowable(() -> write("last")));
+            refusals.add(catchThrowable(() -> db.update(
+                    last.equals("insert") ? "insert into audit values 'last'" : "update audit set what = 'last'")));
         })));
         assertThat(refusals).singleElement()
                 .matches(failure -> String.valueOf(failure).contains("released its locks") == isRefused);

@@ -25,6 +25,12 @@ public final class TransactionalMethods {
                 && WITH_TRANSACTION.contains(declared.getPropagationBehavior());
     }
 
+    /** Whether it runs without the transaction of its caller, and begins none. */
+    public static boolean suspends(Method method, Class<?> type) {
+        TransactionAttribute declared = of(method, type);
+        return declared != null && declared.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
+    }
+
     /** Whether it names an exception after which its writes should commit. */
     public static boolean commitsAfterException(Method method, Class<?> type) {
         return isReadWrite(method, type) && of(method, type) instanceof RuleBasedTransactionAttribute rules

@@ -58,8 +58,10 @@ final class UnobservedWriteCheck {
             Function<CodeRegion, Optional<Call>> firstWrite) {
         Call write = firstWrite.apply(body).orElse(null);
         if (write != null && !new IndependentCode(code, method).has(region -> firstWrite.apply(region).isPresent())) {
-            throw new WrongSetupException("[holdfast " + BodyWrites.CODE + "] " + write.path() + " writes with JDBC "
-                    + StrayWrite.IN_BODY.explanation() + ".",
+            throw new WrongSetupException(
+                    "[holdfast " + BodyWrites.CODE + "] " + write.path() + " writes with " + WritingCalls.name(write)
+                            + " "
+                            + StrayWrite.IN_BODY.explanation() + ".",
                     "To allow writes in all transaction bodies:\n\n" + CheckSwitches.SETTING + "=" + BodyWrites.CODE);
         }
     }

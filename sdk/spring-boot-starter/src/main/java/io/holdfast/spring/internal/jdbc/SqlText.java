@@ -27,6 +27,7 @@ public final class SqlText {
     private static final Pattern CHANGES_ROWS = Pattern.compile("(?i)\\b(?:update|delete|merge|replace|call)\\b");
     private static final Pattern PLAIN_INSERT = Pattern
             .compile(START + "insert\\s++into\\b(?!.*\\b(?:select|update|conflict)\\b)[^;]*+;?\\s*+");
+    private static final Pattern RETURNS_ROWS = Pattern.compile("(?i)\\b(?:returning|call|select)\\b");
     private static final Pattern TARGET = Pattern.compile(
             "(?i)\\b(?:into|update(?:\\s++(?:only|ignore|low_priority))*|delete\\s++from(?:\\s++only)?)\\s++([`\"]?(?:\\w++[`\"]?\\.[`\"]?)?\\w++)");
     private static final Pattern QUALIFIERS = Pattern.compile(".*\\.|\\W");
@@ -37,6 +38,9 @@ public final class SqlText {
 
     private static final Pattern QUOTED_IN_MYSQL = Pattern.compile(
             "(?s)('(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|`[^`]*+`)|(?:--(?=\\s)|#)[^\\n]*+|/\\*M?!\\d*+|/\\*.*?\\*/");
+
+    /** A comment that is an operator elsewhere, and the reverse. */
+    private static final Pattern DIFFERS_IN_MYSQL = Pattern.compile("#|--[\\d(?]");
 
     private static final Pattern ROLLBACK_TO = Pattern
             .compile(START + "rollback\\s++(?:work\\s++|transaction\\s++)?to\\b");
@@ -62,7 +66,8 @@ public final class SqlText {
 
     /** A driver may accept several in one text. */
     public static Stream<String> statements(String sql) {
-        if (sql.indexOf(';') < 0) {
+        int end = sql.indexOf(';');
+        if (end < 0 || sql.substring(end + 1).isBlank()) {
             return Stream.of(sql);
         }
         return readings(sql).flatMap(rest -> Stream.of(rest.split(";"))).filter(part -> !part.isBlank());
@@ -70,7 +75,10 @@ public final class SqlText {
 
     /** Without literals, quoted names and comments. The dialect is unknown, so each reading counts that closes every literal. */
     private static Stream<String> readings(String sql) {
-        List<String> readings = QUOTED.stream().map(quoted -> quoted.matcher(sql).replaceAll(" "))
+        List<String> readings = Stream
+                .concat(QUOTED.stream(),
+                        DIFFERS_IN_MYSQL.matcher(sql).find() ? Stream.of(QUOTED_IN_MYSQL) : Stream.empty())
+                .map(quoted -> quoted.matcher(sql).replaceAll(" "))
                 .filter(rest -> rest.indexOf('\'') < 0).toList();
         return readings.isEmpty() ? Stream.of(sql) : readings.stream();
     }
@@ -107,6 +115,11 @@ public final class SqlText {
     /** Whether it only adds the rows that it lists, and fails if one exists. */
     public static boolean isPlainInsert(String sql) {
         return PLAIN_INSERT.matcher(sql).matches();
+    }
+
+    /** Whether a write can also give data to its caller. */
+    public static boolean mayReturnRows(String sql) {
+        return RETURNS_ROWS.matcher(sql).find();
     }
 
     /** The table that a statement writes, with its schema if it names one, and without quotes. */

@@ -99,7 +99,8 @@ public final class BypassedEntities {
             Optional.ofNullable(copies.latestOf(entry))
                     .flatMap(copy -> EntityState.staleAttribute(entry, copy, session)).ifPresent(attribute -> {
                         throw new OptimisticLockingFailureException(entry.getEntityName() + " " + entry.getId()
-                                + " was loaded before a branch updated or locked rows of its table, and " + attribute
+                                + " was loaded before rows of its table were updated or locked without it, and "
+                                + attribute
                                 + " has changed since."
                                 + " Refresh the entity first. A Try in the transaction of its caller can also change the entity instead of using an update query");
                     });

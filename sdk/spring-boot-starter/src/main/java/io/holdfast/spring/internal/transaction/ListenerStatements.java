@@ -33,6 +33,7 @@ final class ListenerStatements {
         final Set<String> insertedTables = new HashSet<>();
         /** With a query, or with a write other than a plain insert. */
         boolean hasLocked;
+        boolean hasQueried;
         boolean hasLostLocks;
         boolean hasOldSnapshot;
     }
@@ -104,7 +105,12 @@ final class ListenerStatements {
             return;
         }
         boolean writes = SqlText.mayChangeData(sql);
-        if (running.hasLostLocks && (writes || callsWritingFunction(sql))) {
+        Optional<String> inserted = writes && SqlText.isPlainInsert(sql)
+                ? SqlText.writtenTables(sql).findFirst()
+                : Optional.empty();
+        // Such an insert neither overwrites a row nor depends on an outdated one.
+        boolean isHarmless = inserted.isPresent() && !running.hasQueried;
+        if (running.hasLostLocks && (writes && !isHarmless || callsWritingFunction(sql))) {
             throw new IllegalStateException("this listener has begun a global transaction, which has committed its"
                     + " writes and released its locks, so another write could overwrite a newer change. Write before"
                     + " that call, send a message instead, or write with @Transactional(propagation = REQUIRES_NEW)");
@@ -117,9 +123,7 @@ final class ListenerStatements {
         }
         hasPlainQuery |= isPlainQuery;
         hasWritten |= writes;
-        Optional<String> inserted = writes && SqlText.isPlainInsert(sql)
-                ? SqlText.writtenTables(sql).findFirst()
-                : Optional.empty();
+        running.hasQueried |= !writes || SqlText.mayReturnRows(sql);
         if (isPlainQuery) {
             running.wordsOfQueries.addAll(SqlText.words(sql));
         } else if (inserted.isPresent()) {

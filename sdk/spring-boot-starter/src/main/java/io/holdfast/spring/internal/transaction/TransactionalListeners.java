@@ -78,9 +78,7 @@ public final class TransactionalListeners implements BeanDefinitionRegistryPostP
         public ApplicationListener<?> createApplicationListener(String beanName, Class<?> type, Method method) {
             // For its checks.
             super.createApplicationListener(beanName, type, method);
-            Adapter adapter = new Adapter(beanName, type, method, beans instanceof ConfigurableListableBeanFactory all
-                    ? new DeferredListenerCheck(all, beanName, method)
-                    : null);
+            Adapter adapter = new Adapter(beanName, type, method, beans);
             if (adapter.getTransactionPhase() == TransactionPhase.BEFORE_COMMIT && ReturnedValues.isSuspending(method)
                     && beans != null && CheckSwitches.isOn(beans, CODE)) {
                 throw new WrongSetupException("[holdfast " + CODE + "] the listener " + type.getSimpleName() + "."
@@ -98,10 +96,15 @@ public final class TransactionalListeners implements BeanDefinitionRegistryPostP
 
         private final boolean hasFallback;
         private final @Nullable DeferredListenerCheck deferral;
+        private final @Nullable ListenerSagaCheck sagas;
 
-        Adapter(String beanName, Class<?> type, Method method, @Nullable DeferredListenerCheck deferral) {
+        Adapter(String beanName, Class<?> type, Method method, @Nullable BeanFactory beans) {
             super(beanName, type, method);
-            this.deferral = deferral;
+            ConfigurableListableBeanFactory all = beans instanceof ConfigurableListableBeanFactory listable
+                    ? listable
+                    : null;
+            deferral = all == null ? null : new DeferredListenerCheck(all, beanName, method);
+            sagas = all == null ? null : new ListenerSagaCheck(all, beanName, method);
             TransactionalEventListener declared = AnnotatedElementUtils.findMergedAnnotation(method,
                     TransactionalEventListener.class);
             hasFallback = declared != null && declared.fallbackExecution();
@@ -120,6 +123,9 @@ public final class TransactionalListeners implements BeanDefinitionRegistryPostP
 
         @Override
         public void onApplicationEvent(ApplicationEvent event) {
+            if (sagas != null && resolveArguments(event) != null) {
+                sagas.onEvent();
+            }
             if (!TransactionalEvents.defer(this, event)) {
                 if (resolveArguments(event) != null) {
                     TransactionalEvents.refuseSkipped(event, hasFallback);

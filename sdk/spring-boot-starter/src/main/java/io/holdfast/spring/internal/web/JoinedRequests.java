@@ -5,6 +5,7 @@ import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
+import io.holdfast.spring.internal.check.EarlyFilterCheck;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -14,8 +15,10 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /** Lets the requests of other services take part in the transaction that they name, in async dispatches too. */
 public final class JoinedRequests implements Filter {
@@ -25,9 +28,11 @@ public final class JoinedRequests implements Filter {
 
     private final Supplier<ClientRuntime> client;
     private final AsyncHandlers handlers;
+    private final EarlyFilterCheck earlyFilters;
 
-    public JoinedRequests(Supplier<ClientRuntime> client, AsyncHandlers handlers) {
-        this.handlers = handlers;
+    public JoinedRequests(Supplier<ClientRuntime> client, ConfigurableListableBeanFactory beans) {
+        this.handlers = new AsyncHandlers(beans);
+        this.earlyFilters = new EarlyFilterCheck(beans, this);
         this.client = client;
     }
 
@@ -61,7 +66,10 @@ public final class JoinedRequests implements Filter {
         JoinedRequest joined = new JoinedRequest(http, new JoinedResponse((HttpServletResponse) response, incoming),
                 incoming, handlers);
         request.setAttribute(ATTRIBUTE, joined);
-        dispatch(joined, () -> chain.doFilter(joined, joined.response()));
+        dispatch(joined, () -> {
+            earlyFilters.verify(http.getServletPath() + Objects.requireNonNullElse(http.getPathInfo(), ""));
+            chain.doFilter(joined, joined.response());
+        });
     }
 
     private static void dispatch(JoinedRequest request, IncomingRequest.Handler<Exception> chain)

@@ -15,7 +15,9 @@ class SqlTextTest {
             "explain analyze update t set a = 1", "explain (analyze, buffers) delete from t",
             "select * into copy from t",
             "/*!insert into t*/ select 1", "with x as (delete from t returning *) select * from x",
-            "with x as (select 1 for update) insert into t select * from x", "# note\nupdate t set a = 1"})
+            "with x as (select 1 for update) insert into t select * from x", "# note\nupdate t set a = 1",
+            "# the buyer's order\ninsert into t # it's new\nvalues (1);", "select 5--1; insert into t values (1)",
+            "select 1 # it's first\n; delete from t # it's last"})
     void aWriteInsideOrAfterAnotherStatementCounts(String sql) {
         assertThat(SqlText.mayChangeData(sql)).isTrue();
         assertThat(SqlText.onlyReads(sql)).isFalse();
@@ -30,7 +32,8 @@ class SqlTextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"# note\nselect 1", "select 1; # done", "desc t", "explain update t set a = 1",
+    @ValueSource(strings = {"# note\nselect 1", "select 1; # done", "# it's\nselect a # it's\nfrom t;",
+            "select a #> '{b}' from t; select 2", "desc t", "explain update t set a = 1",
             "with x as (select * from t) select count(*) from x where op <> 'DELETE'",
             "with x as (select * from t for update) select * from x",
             "with x as (select insert('ab', 1, 1, 'c')) select * from x",
