@@ -14,8 +14,10 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ final class Faults implements Deliveries {
     private final Map<String, List<Callable<?>>> late = new HashMap<>();
     /** By identity: {@code fails(n)} queues one fault n times, and counts as used after the first call. */
     private final IdentityHashMap<Fault, Method> unused = new IdentityHashMap<>();
+    private final Set<String> uncancellable = ConcurrentHashMap.newKeySet();
     private final List<String> story = new ArrayList<>();
 
     synchronized void order(String branch, Operation operation, Fault fault) {
@@ -99,6 +102,16 @@ final class Faults implements Deliveries {
         return faults.poll();
     }
 
+    /** The Cancel of a local Try would wait for the database transaction of its caller, whose thread runs this code. */
+    void withoutCancels(String gid, Runnable code) {
+        uncancellable.add(gid);
+        try {
+            code.run();
+        } finally {
+            uncancellable.remove(gid);
+        }
+    }
+
     /** Delivers a call of a check. */
     static <T> T probing(Probe probe, Supplier<T> call) {
         PROBE.set(probe);
@@ -119,6 +132,9 @@ final class Faults implements Deliveries {
         Probe probe = probeOf(request);
         if (probe != null) {
             return probe.deliver(delivery);
+        }
+        if (request.operation() == Operation.CANCEL && uncancellable.contains(request.gid())) {
+            throw new LostException("the database transaction of the caller is still open");
         }
         String what = request.operation().wireName() + " of " + request.branchId() + " in " + request.gid();
         Fault fault = take(request, false);

@@ -3,12 +3,14 @@ package io.holdfast.test;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.State;
+import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.OperationReference;
 import io.holdfast.client.internal.link.Deliveries;
 import io.holdfast.client.internal.link.Participant;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.payload.Payloads;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.embedded.EngineLink;
 import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.Page;
@@ -114,7 +116,11 @@ final class TestLink extends EngineLink implements TestCoordinator {
         if (by.isNegative()) {
             throw new IllegalArgumentException("time=" + by + "; allowed: zero and above");
         }
-        time.advance(by);
+        if (CurrentScope.isDecidedHere()) {
+            faults.withoutCancels(TransactionContext.current().gid(), () -> time.advance(by));
+        } else {
+            time.advance(by);
+        }
     }
 
     @Override

@@ -18,7 +18,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,13 +73,28 @@ final class VirtualTime implements Runner, Executor {
         }
     }
 
+    /** Retries are due at the same times in every run. The salt of gids differs, because a database may keep the fence rows of earlier runs. */
+    private record RepeatableJitter(RandomGenerator seeded) implements RandomGenerator {
+
+        @Override
+        public long nextLong() {
+            return seeded.nextLong() ^ ThreadLocalRandom.current().nextLong();
+        }
+
+        @Override
+        public double nextDouble() {
+            return seeded.nextDouble();
+        }
+    }
+
     long wallMillis() {
         return clock.wallMillis();
     }
 
     private Engine boot() {
         try {
-            Engine booted = new Engine(log, store, participants, clock, new SplittableRandom(++boots),
+            Engine booted = new Engine(log, store, participants, clock,
+                    new RepeatableJitter(new SplittableRandom(++boots)),
                     EngineOptions.DEFAULT, failure -> {
                         throw new IllegalStateException("unexpected failure of the in-memory storage", failure);
                     });
