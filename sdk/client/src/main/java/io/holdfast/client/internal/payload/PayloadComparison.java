@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Properties;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
@@ -224,7 +225,8 @@ public final class PayloadComparison {
             return time.isEqual(other) && time.getZone().normalized().equals(other.getZone().normalized());
         }
         if (left instanceof Calendar time && right instanceof Calendar other) {
-            return time.compareTo(other) == 0;
+            return time.compareTo(other) == 0 && time.getTimeZone().getOffset(time.getTimeInMillis()) == other
+                    .getTimeZone().getOffset(other.getTimeInMillis());
         }
         // StringBuilder and the atomic numbers have no equals.
         return left.equals(right) || left.toString().equals(right.toString());
@@ -242,6 +244,9 @@ public final class PayloadComparison {
         }
         if (losesCaseInsensitivity(map.keySet(), copy.keySet())) {
             return CASE_SENSITIVE;
+        }
+        if (map instanceof Properties defaulted && !copy.keySet().containsAll(defaulted.stringPropertyNames())) {
+            return new Difference("", "has defaults, which would be lost");
         }
         if (map instanceof SortedMap) {
             // The copy has no comparator.

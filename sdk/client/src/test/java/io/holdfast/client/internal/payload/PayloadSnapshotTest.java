@@ -22,8 +22,12 @@ import java.time.ZonedDateTime;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
 import java.util.Comparator;
 import java.util.Date;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
@@ -31,10 +35,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Properties;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -193,6 +199,24 @@ class PayloadSnapshotTest {
 
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     record Refund(List<Long> lines) {}
+
+    @SuppressWarnings("NonApiType") // as existing classes declare them
+    record Sites(HashMap<String, Integer> stock, HashSet<String> names) {}
+
+    @Test
+    void aDeclaredHashMapOrHashSetKeepsItsOrder() {
+        Sites sites = new Sites(new LinkedHashMap<>(), new LinkedHashSet<>(List.of("z", "a", "m")));
+        sites.names().forEach(name -> sites.stock().put(name, 1));
+        assertThat(Payloads.snapshot(sites, Sites.class).value()).hasToString(sites.toString());
+    }
+
+    @Test
+    void theZoneOfACalendarAndTheDefaultsOfPropertiesAreNotDropped() {
+        assertRefused(Calendar.getInstance(TimeZone.getTimeZone("Asia/Tokyo")), Calendar.class, "is lost or changed");
+        Properties defaults = new Properties();
+        defaults.setProperty("currency", "EUR");
+        assertRefused(new Properties(defaults), Properties.class, "has defaults");
+    }
 
     @Test
     void aSetKeepsItsOrder() {
