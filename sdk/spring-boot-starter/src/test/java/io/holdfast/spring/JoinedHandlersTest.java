@@ -8,11 +8,14 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.internal.propagation.JoinedExecutorService;
+import jakarta.servlet.AsyncContext;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.sql.Connection;
@@ -40,6 +43,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
@@ -47,6 +51,7 @@ import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.config.annotation.EnableWebMvc;
+import org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter;
 
 /** Handlers of Spring MVC whose work runs on threads that do not carry the transaction of their request. */
 class JoinedHandlersTest {
@@ -112,6 +117,36 @@ class JoinedHandlersTest {
         @GetMapping("/template")
         void template() {
             db.update("update visits set n = n + 1");
+        }
+
+        @GetMapping("/emitter")
+        ResponseEntity<ResponseBodyEmitter> emitter() {
+            ResponseBodyEmitter emitter = new ResponseBodyEmitter();
+            var unused = CompletableFuture.runAsync(() -> db.update("update visits set n = n + 1"))
+                    .whenComplete((none, failure) -> {
+                        if (failure == null) {
+                            emitter.complete();
+                        } else {
+                            emitter.completeWithError(failure);
+                        }
+                    });
+            return ResponseEntity.ok(emitter);
+        }
+
+        @GetMapping("/servlet")
+        void servlet(HttpServletRequest request, HttpServletResponse response) {
+            AsyncContext async = request.startAsync();
+            var unused = CompletableFuture.runAsync(() -> db.update("update visits set n = n + 1"))
+                    .whenComplete((none, failure) -> {
+                        response.setStatus(failure == null ? 200 : 500);
+                        async.complete();
+                    });
+        }
+
+        @GetMapping("/completed")
+        CompletableFuture<String> completed() throws SQLException {
+            connection();
+            return CompletableFuture.completedFuture("");
         }
 
         @GetMapping("/connection")
@@ -273,7 +308,7 @@ class JoinedHandlersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"connection", "shards"})
+    @ValueSource(strings = {"connection", "shards", "emitter", "servlet", "completed"})
     void aJoinedRequestCannotWriteBesideTheTemplateBeans(String path) {
         int before = visits();
         assertThatThrownBy(open.getBean(Holdfast.class).tcc().run(() -> request(path))::get)

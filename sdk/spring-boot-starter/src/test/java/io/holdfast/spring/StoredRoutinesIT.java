@@ -32,17 +32,31 @@ class StoredRoutinesIT {
                     "create table audit (id int)", "create table claims (id int)",
                     "create function on_claim() returns trigger language plpgsql as $$begin perform 1 from orders for update; return new; end$$",
                     "create trigger claiming before insert on claims for each row execute function on_claim()",
+                    "create function built() returns int language plpgsql as $$begin execute 'upd' || 'ate orders set id = 3'; return 1; end$$",
+                    "create function counted() returns int language plpgsql as $$declare n int; begin execute 'select count(*) from orders' into n; return n; end$$",
+                    "create function warns() returns int language plpgsql as $$begin raise notice 'cannot update order: id is not set'; return 1; end$$",
+                    "create view bumping as select bump()", "create view nested as select * from bumping",
+                    "create schema other",
                     "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
                     .forEach(new JdbcTemplate(database)::execute);
-            Banks.on(database, Shop.class).withPropertyValues("holdfast.fence.create=always")
+            Banks.on(database, Shop.class, Banks.Bank.class).withPropertyValues("holdfast.fence.create=always")
                     .withBean(JdbcTemplate.class, () -> new JdbcTemplate(database))
                     .run(context -> {
                         Shop shop = context.getBean(Shop.class);
                         JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
 
-                        assertThatThrownBy(() -> shop.global(() -> jdbc.execute("select bump()")))
-                                .hasMessageContaining("T13");
-                        shop.global(() -> assertThat(jdbc.queryForObject("select peek()", Integer.class)).isEqualTo(1));
+                        for (String write : List.of("select bump()", "select built()", "select * from nested")) {
+                            assertThatThrownBy(() -> shop.global(() -> jdbc.execute(write)), write)
+                                    .hasMessageContaining("T13");
+                        }
+                        for (String read : List.of("select peek()", "select counted()", "select warns()")) {
+                            shop.global(() -> assertThat(jdbc.queryForObject(read, Integer.class)).isEqualTo(1));
+                        }
+                        assertThatThrownBy(() -> shop.local(() -> {
+                            jdbc.execute("set local search_path = other, public");
+                            context.getBean(Holdfast.class).tcc().and(context.getBean(Banks.Money.class)::hold, 1).run()
+                                    .get();
+                        })).hasStackTraceContaining("has switched to search path other, public");
                         assertListenerCannotWriteAfterItsTcc(context, "select bump()");
                         assertListenerCannotWriteAfterItsTcc(context, "select * from claimed");
                         assertListenerCannotWriteAfterItsTcc(context, "insert into claims values (1)");
@@ -66,6 +80,7 @@ class StoredRoutinesIT {
                     "create view listed as select id from orders", "create table claims (id int)",
                     "create trigger claiming before insert on claims for each row set new.id = claim()",
                     "create function indirectly() returns int return save()",
+                    "create view saving as select save() as id",
                     "create function twice(n int) returns int begin # never insert into orders\n return 2 * n; end",
                     "create procedure committing() begin if true then # it's time\n commit; end if; end",
                     "create procedure indirect() begin insert into orders values (2, ''); call `committing`(); end",
@@ -92,7 +107,7 @@ class StoredRoutinesIT {
                                 .hasMessageContaining("T13");
                         assertThatThrownBy(() -> shop.order(() -> jdbc.execute("{call bank.indirect()}")))
                                 .hasMessageContaining("in procedure committing");
-                        for (String write : List.of("select save()", "select `Indirectly` ()",
+                        for (String write : List.of("select save()", "select `Indirectly` ()", "select * from saving",
                                 "set statement max_statement_time=5 for insert into orders values (4, '')")) {
                             assertThatThrownBy(() -> shop.global(() -> observed.execute(write)))
                                     .hasMessageContaining("T13");

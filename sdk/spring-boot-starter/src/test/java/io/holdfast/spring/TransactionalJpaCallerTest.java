@@ -149,13 +149,13 @@ class TransactionalJpaCallerTest extends JpaApplication {
                         Article article = entities.find(Article.class, 1L);
                         articles.hold(BY_QUERY);
                         article.note = "stale";
-                    })).hasMessageContaining("before a branch updated");
+                    })).hasMessageContaining("were updated or locked without it");
                     assertThatThrownBy(() -> shop.order(() -> {
                         Article article = entities.find(Article.class, 1L);
                         articles.hold(BY_QUERY);
                         entities.clear();
                         entities.merge(article);
-                    })).hasMessageContaining("before a branch updated");
+                    })).hasMessageContaining("were updated or locked without it");
                     shop.order(() -> {
                         Article article = entities.find(Article.class, 1L);
                         articles.hold(30);

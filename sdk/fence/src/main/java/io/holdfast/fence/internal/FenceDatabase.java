@@ -173,7 +173,7 @@ public final class FenceDatabase<R extends OwnTable> {
         return known;
     }
 
-    /** Known once {@link #id} has been read. Null if no transaction can mean another table, or a router checks that. */
+    /** Known once {@link #id} has been read. Null if the database is sharded, or a router checks the location. */
     @Nullable
     TableLocation location() {
         return location;

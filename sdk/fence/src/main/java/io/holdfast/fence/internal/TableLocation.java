@@ -6,12 +6,13 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The schema in which the connections of a pool find a fence table. A transaction that has switched to another schema with such a table would
- * write its marker where no commit check looks. No query reads the table, which would fix the snapshot of the transaction. Thread-safe.
+ * write its marker where no commit check looks, and its Trys would use other tables than their Confirms. No query reads the table, which would fix the snapshot of the transaction. Thread-safe.
  */
 final class TableLocation {
 
@@ -20,24 +21,26 @@ final class TableLocation {
     private final String table;
     private final Dialect dialect;
     private final @Nullable String schema;
+    private final @Nullable String session;
     private volatile boolean hasNamesake;
     private volatile long countedNanos = System.nanoTime() - NAMESAKES_VALID_NANOS;
 
     private TableLocation(String table, Connection pooled) throws SQLException {
         this.table = table;
         this.dialect = DialectDetection.of(pooled);
-        this.schema = schemaOn(pooled);
+        this.schema = table.contains(".") ? null : schemaOn(pooled);
+        this.session = sessionOf(pooled);
     }
 
-    /** Null if the name means the same table in every transaction. */
+    /** Null for a sharded database. */
     static @Nullable TableLocation of(String table, Connection pooled) throws SQLException {
-        return table.contains(".") || ShardedConnections.isSharded(pooled) ? null : new TableLocation(table, pooled);
+        return ShardedConnections.isSharded(pooled) ? null : new TableLocation(table, pooled);
     }
 
     /** @throws IllegalStateException if the transaction would use another table */
     void require(Connection transaction) throws SQLException {
-        String used = schemaOn(transaction);
-        if (schema != null && used != null && !used.equals(schema)) {
+        String used = schema == null ? null : schemaOn(transaction);
+        if (used != null && !used.equals(schema)) {
             throw new IllegalStateException("this transaction has switched to schema " + used + ", but its commit"
                     + " check reads " + schema + "." + table + ". Qualify the table name (holdfast.fence.table), or"
                     + " use a routing data source");
@@ -46,7 +49,7 @@ final class TableLocation {
 
     /** Saves the query while no other schema has such a table. */
     void requireIfAmbiguous(Connection transaction) throws SQLException {
-        if (System.nanoTime() - countedNanos >= NAMESAKES_VALID_NANOS) {
+        if (schema != null && System.nanoTime() - countedNanos >= NAMESAKES_VALID_NANOS) {
             String count = query(transaction,
                     "select count(*) from information_schema.tables where table_name in (?, ?, ?)", table,
                     table.toLowerCase(Locale.ROOT), table.toUpperCase(Locale.ROOT));
@@ -56,6 +59,25 @@ final class TableLocation {
         if (hasNamesake) {
             require(transaction);
         }
+    }
+
+    /** @throws IllegalStateException if the unqualified names of a Try in this transaction could mean other rows than those of its Confirm */
+    void requireSessionOfPool(Connection transaction) throws SQLException {
+        String used = sessionOf(transaction);
+        if (!Objects.equals(used, session)) {
+            throw new IllegalStateException("the transaction of the caller has switched to " + used
+                    + ", but Confirm and"
+                    + " Cancel get connections with " + session + ", so they would write different rows. Use a routing"
+                    + " data source or TenantSource.callAs. If every operation makes that switch itself, set"
+                    + " holdfast.branches.NAME.thread-locals=ignore");
+        }
+    }
+
+    private @Nullable String sessionOf(Connection connection) throws SQLException {
+        return dialect == Dialect.POSTGRESQL
+                ? query(connection,
+                        "select 'search path ' || current_setting('search_path') || ' and role ' || current_user")
+                : "schema " + schemaOn(connection);
     }
 
     private @Nullable String schemaOn(Connection connection) throws SQLException {

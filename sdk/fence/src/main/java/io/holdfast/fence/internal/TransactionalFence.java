@@ -129,6 +129,14 @@ public final class TransactionalFence extends InDatabase<BranchRows> implements 
         return transactions instanceof ForwardingTransactions;
     }
 
+    /** @throws IllegalStateException if the transaction of a caller has another schema or role than the connections of its pool */
+    public void requireSessionOfPool(Connection caller) throws SQLException {
+        TableLocation location = database.location();
+        if (location != null) {
+            location.requireSessionOfPool(caller);
+        }
+    }
+
     public boolean hasRow(BranchCall call, Connection transaction) throws SQLException {
         return database.rows().hasRow(transaction, call);
     }

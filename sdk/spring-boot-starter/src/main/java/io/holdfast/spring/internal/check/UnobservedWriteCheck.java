@@ -14,6 +14,7 @@ import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.WrongSetupException;
 import java.lang.reflect.Method;
 import java.sql.Statement;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -80,7 +81,8 @@ final class UnobservedWriteCheck {
         boolean createsTemplate = region.created().anyMatch(TEMPLATE.asMatchPredicate())
                 || region.calls().stream().anyMatch(
                         call -> call.type().getName().equals(JDBC_CLIENT) && call.methodName().equals("create"));
-        return region.calls().stream()
+        // A write without a known receiver explains the refusal better than one through a bean.
+        return region.calls().stream().sorted(Comparator.comparing(call -> call.receiver() != null))
                 .filter(call -> WritingCalls.isOfJdbcHelper(call) || isDriverWrite(call) || takesConnection
                         && (WritingCalls.isPlainJdbc(call)
                                 || isOfStatement(call, "execute") && !readsResults)

@@ -27,7 +27,7 @@ public final class BodyWrites {
     /** @throws IllegalStateException before a statement that is refused */
     public static void check(String sql) {
         if (StrayWrite.isPossible() && SqlText.mayChangeData(sql)) {
-            checkWrite();
+            checkWrite("a statement writes" + SqlText.target(sql).map(table -> " to " + table).orElse(""));
         }
     }
 
@@ -40,7 +40,7 @@ public final class BodyWrites {
     public static void checkFunctions(String sql, Connection connection) {
         try {
             if (mayCallFunction(sql) && WritingFunctions.areCalledBy(sql, connection)) {
-                checkWrite();
+                checkWrite("a query calls a stored function that writes");
             }
         } catch (SQLException e) {
             throw new IllegalStateException("cannot determine whether a statement writes: " + e.getMessage(), e);
@@ -54,13 +54,17 @@ public final class BodyWrites {
 
     /** As {@link #check}, for a write that is certain. */
     public static void checkWrite() {
+        checkWrite("a statement writes");
+    }
+
+    private static void checkWrite(String subject) {
         if (isIntended()) {
             INTENDED.set(INTENDED.get() + 1);
             return;
         }
         StrayWrite stray = StrayWrite.ofCurrentThread();
         if (stray != null) {
-            stray.refuse("[holdfast " + CODE + "] a statement writes " + stray.explanation());
+            stray.refuse("[holdfast " + CODE + "] " + subject + " " + stray.explanation());
         }
     }
 

@@ -4,17 +4,13 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 
 /** Finds the views and triggers through which a statement can lock rows although its text shows no lock. It reads the catalog each time. */
 public final class ImplicitLocks {
 
-    private static final String VIEWS = "select table_name, view_definition from information_schema.views"
-            + " where table_schema not in ('sys', 'mysql')";
     private static final String TRIGGERS = "select event_object_table from information_schema.triggers"
             + " where event_manipulation = 'INSERT' and trigger_schema <> 'sys'";
     private static final Set<String> MYSQL_FAMILY = Set.of("MariaDB", "MySQL");
@@ -28,31 +24,9 @@ public final class ImplicitLocks {
         if (words.isEmpty() || !MYSQL_FAMILY.contains(connection.getMetaData().getDatabaseProductName())) {
             return false;
         }
-        Map<String, String> views = new HashMap<>();
-        try (Statement statement = connection.createStatement(); ResultSet rows = statement.executeQuery(VIEWS)) {
-            while (rows.next()) {
-                views.merge(rows.getString(1).toLowerCase(Locale.ROOT), String.valueOf(rows.getString(2)),
-                        (one, other) -> one.isBlank() || other.isBlank() ? "" : one + " " + other);
-            }
-        }
-        Set<String> names = words;
-        while (!names.isEmpty()) {
-            Set<String> nested = new HashSet<>();
-            for (String name : names) {
-                String definition = views.remove(name);
-                if (definition == null) {
-                    continue;
-                }
-                // The definition is empty without the SHOW VIEW privilege.
-                if (definition.isBlank() || SqlText.locks(definition)
-                        || WritingFunctions.isAnyRoutine(WritingFunctions.callsIn(definition), connection)) {
-                    return true;
-                }
-                nested.addAll(SqlText.words(definition));
-            }
-            names = nested;
-        }
-        return false;
+        Set<String> routines = WritingFunctions.routinesOf(connection);
+        return Views.read(Views.MARIADB, connection).reach(words, definition -> definition.isBlank()
+                || SqlText.locks(definition) || !Collections.disjoint(routines, WritingFunctions.callsIn(definition)));
     }
 
     /** Whether an insert into one of these tables may fire a trigger. */

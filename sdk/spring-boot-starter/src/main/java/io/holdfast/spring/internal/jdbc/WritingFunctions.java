@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -26,45 +27,59 @@ public final class WritingFunctions {
     private static final Pattern CALL = Pattern.compile("(?<![\\p{L}\\w$])([\\p{L}\\w$]++)[`\"]?+\\s*+\\(");
     private static final Pattern WRITE = Pattern.compile("(?i)\\b(?:(?:insert|replace|merge)(?:\\s++ignore)?\\s++into"
             + "|delete(?:\\s++[\\w.`]++)?\\s++from|truncate\\s++\\w++|update\\s[^;]*?\\sset)\\b");
-    /** Literals stay, because a function may execute them. */
+    /** A function can execute its literals. */
+    private static final Pattern DYNAMIC = Pattern.compile("(?i)\\b(?:execute|dblink\\w*+|plpy|spi_\\w++)\\b");
+    /** The keyword of a write, or computed SQL whose result is not used. */
+    private static final Pattern DYNAMIC_WRITE = Pattern
+            .compile("(?i)\\b(?:insert|(?<!for\\s)update|delete|merge|truncate)\\b"
+                    + "|(?:;|\\b(?:begin|then|else|loop))\\s++execute\\b(?![^;]*\\binto\\b)");
     private static final Pattern LITERAL_OR_COMMENT = Pattern.compile("(?s)'[^']*+'|--[^\\n]*+|/\\*.*?\\*/");
     /** Objects of users have OIDs from 16384 on. */
-    private static final String POSTGRESQL = "select proname, case when prosrc = '' then pg_get_functiondef(oid) else prosrc end"
+    private static final String POSTGRESQL = "select proname, case when prosrc = '' then pg_get_functiondef(oid) else prosrc end,"
+            + " provolatile = 'v'"
             + " from pg_proc where oid >= 16384";
-    private static final String MARIADB = "select routine_name, routine_definition from information_schema.routines"
+    private static final String MARIADB = "select routine_name, routine_definition, true from information_schema.routines"
             + " where routine_schema <> 'sys' and routine_schema <> 'mysql'";
     private static final Map<String, String> CATALOGS = Map.of("PostgreSQL", POSTGRESQL, "MariaDB", MARIADB, "MySQL",
             MARIADB);
+    private static final Set<String> OWN_QUERIES = Set.of(POSTGRESQL, MARIADB, Views.POSTGRESQL, Views.MARIADB);
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** By JDBC URL, because a router has several databases. */
     private static final Map<String, Names> KNOWN = new ConcurrentHashMap<>();
 
-    private record Names(Set<String> writing, Set<String> all, long readNanos) {}
+    private record Names(Set<String> writing, Set<String> all, Views views, long readNanos) {}
 
     private WritingFunctions() {
     }
 
-    /** Cheap. The query of the catalog is exempt, because it may pass the same checks as a statement of the application. */
+    /** Cheap. The queries of the catalog are exempt, because they may pass the same checks as a statement of the application. */
     public static boolean mayBeCalledBy(String sql) {
-        return sql.indexOf('(') >= 0 && !sql.equals(POSTGRESQL);
+        return !OWN_QUERIES.contains(sql);
     }
 
+    /** Directly, or through a view. */
     public static boolean areCalledBy(String sql, Connection connection) throws SQLException {
-        Set<String> writing = namesOf(connection).writing();
-        return !writing.isEmpty() && !Collections.disjoint(writing, callsIn(sql));
+        Names names = namesOf(connection);
+        Predicate<String> callsOne = text -> !Collections.disjoint(names.writing(), callsIn(text));
+        return !names.writing().isEmpty() && (callsOne.test(sql)
+                || !names.views().definitions().isEmpty() && names.views().reach(SqlText.words(sql), callsOne));
     }
 
     /** Whether any stored routine has one of these names. Even one that does not write may take locks. */
     public static boolean isAnyRoutine(Set<String> names, Connection connection) throws SQLException {
-        return !names.isEmpty() && !Collections.disjoint(namesOf(connection).all(), names);
+        return !names.isEmpty() && !Collections.disjoint(routinesOf(connection), names);
+    }
+
+    static Set<String> routinesOf(Connection connection) throws SQLException {
+        return namesOf(connection).all();
     }
 
     private static Names namesOf(Connection connection) throws SQLException {
         DatabaseMetaData database = connection.getMetaData();
         String catalog = CATALOGS.get(String.valueOf(database.getDatabaseProductName()));
         if (catalog == null) {
-            return new Names(Set.of(), Set.of(), 0);
+            return new Names(Set.of(), Set.of(), Views.NONE, 0);
         }
         long now = System.nanoTime();
         KNOWN.values().removeIf(known -> now - known.readNanos() > REFRESH_NANOS);
@@ -80,18 +95,24 @@ public final class WritingFunctions {
     private static Names read(String catalog, Connection connection, long nowNanos) {
         Map<String, Set<String>> calls = new HashMap<>();
         Set<String> writing = new HashSet<>();
+        Views views = Views.NONE;
         try (Statement statement = connection.createStatement(); ResultSet routines = statement.executeQuery(catalog)) {
             while (routines.next()) {
                 String name = routines.getString(1).toLowerCase(Locale.ROOT);
                 String text = String.valueOf(routines.getString(2));
-                String definition = catalog.equals(MARIADB)
-                        ? SqlText.withoutComments(text)
-                        : LITERAL_OR_COMMENT.matcher(text)
-                                .replaceAll(part -> part.group().startsWith("'") ? "$0" : " ");
-                calls.computeIfAbsent(name, overloaded -> new HashSet<>()).addAll(callsIn(definition));
-                if (WRITE.matcher(definition).find()) {
+                String code = catalog.equals(MARIADB)
+                        ? SqlText.withoutLiterals(text)
+                        : LITERAL_OR_COMMENT.matcher(text).replaceAll(" ");
+                boolean isDynamic = catalog.equals(POSTGRESQL) && DYNAMIC.matcher(code).find();
+                calls.computeIfAbsent(name, overloaded -> new HashSet<>()).addAll(callsIn(isDynamic ? text : code));
+                // PostgreSQL itself refuses the writes of a function that is not volatile.
+                if (routines.getBoolean(3)
+                        && (WRITE.matcher(code).find() || isDynamic && DYNAMIC_WRITE.matcher(text).find())) {
                     writing.add(name);
                 }
+            }
+            if (!writing.isEmpty()) {
+                views = Views.read(catalog.equals(MARIADB) ? Views.MARIADB : Views.POSTGRESQL, connection);
             }
         } catch (SQLException | RuntimeException e) {
             LOG.debug("Stored functions cannot be checked, because the catalog is not readable through this connection",
@@ -105,7 +126,7 @@ public final class WritingFunctions {
                 }
             });
         }
-        return new Names(writing, calls.keySet(), nowNanos);
+        return new Names(writing, calls.keySet(), views, nowNanos);
     }
 
     /** The names that are followed by a parenthesis, in lower case. */

@@ -43,13 +43,15 @@ import org.springframework.util.StringUtils;
  * @param calledIsolation   that of the methods that it calls
  * @param hasExternalCancel whether its Cancel reverts more than a rollback would
  * @param hasAspects whether it has advice that may select a database
+ * @param selectsSchema whether the application ensures that later operations use the schema of the caller
  */
 public record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
         @Nullable PlatformTransactionManager manager, Map<String, PlatformTransactionManager> namedManagers,
-        boolean requiresAtomicity, CalledIsolation calledIsolation, boolean hasExternalCancel, boolean hasAspects) {
+        boolean requiresAtomicity, CalledIsolation calledIsolation, boolean hasExternalCancel, boolean hasAspects,
+        boolean selectsSchema) {
 
     private static final DeclaredTransaction NONE = new DeclaredTransaction(TransactionDefinition.withDefaults(),
-            false, null, Map.of(), false, CalledIsolation.NONE, false, false);
+            false, null, Map.of(), false, CalledIsolation.NONE, false, false, false);
     private static final ThreadLocal<DeclaredTransaction> OPENING = new ThreadLocal<>();
 
     /** @throws WrongSetupException if the attributes would separate the operation's writes from the fence row */
@@ -67,23 +69,25 @@ public record DeclaredTransaction(TransactionDefinition attributes, boolean isRe
                 .anyMatch(link -> link.kind() == AdviceKind.OTHER || link.kind() == AdviceKind.DATA_SOURCE);
         boolean hasExternalCancel = !definition.requiresAtomicity() && !ParticipantDefinition.isPhaseTwo(operation)
                 && NonTransactionalClientCheck.isUsedByCancel(definition, chain.target());
+        boolean selectsSchema = !definition.beans().getBean(HoldfastSettings.class)
+                .verifiesThreadLocals(definition.branch());
         TransactionAttribute attribute = attribute(chain, operation);
         if (attribute == null) {
             return new DeclaredTransaction(NONE.attributes, false, null, managers, definition.requiresAtomicity(),
-                    called, hasExternalCancel, hasAspects);
+                    called, hasExternalCancel, hasAspects, selectsSchema);
         }
         verify(definition, chain, operation, attribute);
         boolean isOneCall = attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_SUPPORTS;
         return new DeclaredTransaction(attribute,
                 attribute.isReadOnly() && !ParticipantDefinition.isPhaseTwo(operation),
                 managers.get(attribute.getQualifier()), managers, definition.requiresAtomicity(),
-                isOneCall ? called.withinTransaction() : called, hasExternalCancel, hasAspects);
+                isOneCall ? called.withinTransaction() : called, hasExternalCancel, hasAspects, selectsSchema);
     }
 
     /** For each transaction of a workflow. Its Compensate also runs steps and undos, so all operations count. */
     public static DeclaredTransaction ofSteps(ParticipantDefinition definition, AdviceChain chain) {
         return new DeclaredTransaction(NONE.attributes, false, null, Map.of(), false,
-                CalledIsolation.of(definition, chain.target(), definition.operations()), false, false);
+                CalledIsolation.of(definition, chain.target(), definition.operations()), false, false, false);
     }
 
     private static @Nullable TransactionAttribute attribute(AdviceChain chain, Method operation) {

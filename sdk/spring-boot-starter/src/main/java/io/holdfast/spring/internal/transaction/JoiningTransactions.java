@@ -4,6 +4,7 @@ import io.holdfast.api.Operation;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.caller.LocalTransaction.Ending;
+import io.holdfast.client.internal.propagation.BranchTenant;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.OutsideScope;
 import io.holdfast.client.internal.propagation.Scope;
@@ -45,7 +46,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     private @Nullable EarlySnapshot snapshot;
     private @Nullable Throwable failure;
     private List<TransactionSynchronization> ofCaller = List.of();
-    private boolean hasStatements;
+    private int statements;
 
     /** The messages of a Try query it. */
     private final String fenceTable;
@@ -74,6 +75,10 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
                     + " than that of the caller's transaction. Exclude the participant from the aspect, use a pool or a bean of"
                     + " AbstractRoutingDataSource, or remove @Transactional from the caller");
         }
+        // With a tenant, the application selects the schema for each call.
+        if (!operation.selectsSchema() && BranchTenant.ofGid(TransactionContext.current().gid()) == null) {
+            fence.requireSessionOfPool(caller.holder().getConnection());
+        }
         int level = isolation.ofOpenTransaction(caller.holder().getConnection());
         int declared = operation.attributes().getIsolationLevel();
         int needed = declared == TransactionDefinition.ISOLATION_DEFAULT
@@ -101,7 +106,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     void failed(Throwable cause) {
         // The fence repeats its own insert after it has met the row of a duplicate.
-        if (hasStatements || !(cause instanceof SQLException error && SqlErrors.isDuplicate(error))) {
+        if (statements > 1 || !(cause instanceof SQLException error && SqlErrors.isDuplicate(error))) {
             failure = cause;
             caller.enlist(new LocalTransaction.Member() {
                 @Override
@@ -125,7 +130,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     @Override
     public void beforeStatement(String sql) {
-        hasStatements = true;
+        statements++;
         // Hibernate does not know a lock in native SQL, and returns the entity that the caller has loaded.
         if (Library.HIBERNATE.isPresent() && (SqlText.mayChangeExistingRows(sql) || SqlText.locks(sql))) {
             Set<String> words = SqlText.words(sql);

@@ -3,6 +3,10 @@ package io.holdfast.spring.internal.web;
 import io.holdfast.client.internal.caller.ReturnedValues;
 import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.client.internal.propagation.MethodName;
+import io.holdfast.spring.internal.analysis.AdviceChain;
+import io.holdfast.spring.internal.analysis.CodeRegion;
+import io.holdfast.spring.internal.analysis.ReachableCode;
+import io.holdfast.spring.internal.analysis.Supertypes;
 import io.holdfast.spring.internal.analysis.TaskSources;
 import io.holdfast.spring.internal.check.JoinedHandlerCheck;
 import java.util.List;
@@ -12,7 +16,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.ResolvableType;
+import org.springframework.http.HttpEntity;
 import org.springframework.web.context.request.async.DeferredResult;
 import org.springframework.web.context.request.async.WebAsyncTask;
 import org.springframework.web.method.HandlerMethod;
@@ -24,11 +31,15 @@ import org.springframework.web.method.HandlerMethod;
 public final class AsyncHandlers {
 
     private static final List<Class<?>> FUTURES = List.of(Future.class, CompletionStage.class, DeferredResult.class);
+    private static final String EMITTER = "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter";
+    private static final Pattern ASYNC_RESULT = Pattern
+            .compile("org\\.springframework\\.web\\..*(Emitter|DeferredResult)");
     private static final List<Class<?>> TASKS = List.of(Callable.class, WebAsyncTask.class);
 
     private final ConfigurableListableBeanFactory beans;
     private final JoinedHandlerCheck check;
     private final Map<HandlerMethod, Set<MethodName>> known = new ConcurrentHashMap<>();
+    private final Map<HandlerMethod, Boolean> startsAsync = new ConcurrentHashMap<>();
 
     public AsyncHandlers(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
@@ -36,15 +47,45 @@ public final class AsyncHandlers {
     }
 
     public void beforeHandler(HandlerMethod handler, IncomingRequest incoming) {
-        Class<?> result = handler.getMethod().getReturnType();
+        Class<?> result = resultOf(handler);
         if (TASKS.stream().anyMatch(type -> type.isAssignableFrom(result))) {
             incoming.requireNoTenant(handler + " returns a " + result.getSimpleName());
         }
-        if (FUTURES.stream().anyMatch(type -> type.isAssignableFrom(result)) || ReturnedValues.isLazy(result)
-                || ReturnedValues.isSuspending(handler.getMethod())) {
+        boolean isLazy = ReturnedValues.isLazy(result) || ReturnedValues.isSuspending(handler.getMethod());
+        if (isLazy || FUTURES.stream().anyMatch(type -> type.isAssignableFrom(result)) || isEmitter(result)
+                || startsAsync.computeIfAbsent(handler, this::startsAsync)) {
             incoming.continuesAfter(known.computeIfAbsent(handler, this::reachable));
-        } else if (!result.getName().equals("kotlinx.coroutines.flow.Flow")) {
+        }
+        if (!isLazy && !result.getName().equals("kotlinx.coroutines.flow.Flow")) {
             check.verify(() -> handler.createWithResolvedBean().getBean(), handler.getBeanType(), handler.getMethod());
+        }
+    }
+
+    /** The body of a {@code ResponseEntity} can be an emitter. */
+    private static Class<?> resultOf(HandlerMethod handler) {
+        Class<?> declared = handler.getMethod().getReturnType();
+        return HttpEntity.class.isAssignableFrom(declared)
+                ? ResolvableType.forMethodReturnType(handler.getMethod()).as(HttpEntity.class).getGeneric().toClass()
+                : declared;
+    }
+
+    private static boolean isEmitter(Class<?> result) {
+        return Supertypes.of(result).map(Class::getName).anyMatch(EMITTER::equals);
+    }
+
+    /** Through the servlet API, or with a result that its signature does not show. */
+    private boolean startsAsync(HandlerMethod handler) {
+        if (ReachableCode.isLibrary(handler.getBeanType())) {
+            return false;
+        }
+        try {
+            CodeRegion code = new ReachableCode(beans,
+                    AdviceChain.singletonTarget(handler.createWithResolvedBean().getBean()))
+                    .regionOf(handler.getMethod());
+            return code.calls().stream().anyMatch(call -> call.methodName().equals("startAsync"))
+                    || resultOf(handler) == Object.class && code.created().anyMatch(ASYNC_RESULT.asMatchPredicate());
+        } catch (LinkageError | TypeNotPresentException | IllegalStateException missingClass) {
+            return false;
         }
     }
 
