@@ -25,7 +25,8 @@ public enum Message {
     D02(Kind.ERROR, "%s contains a byte array, which would be stored in the coordinator's log. Pass a reference to"
             + " the data instead"),
     D03(Kind.ERROR, "%s uses the raw type %s. Add type arguments, for example %s"),
-    D04(Kind.ERROR, "%s contains a Map with %s keys, but JSON keys are strings. Use Map<String, ...>"),
+    D04(Kind.ERROR,
+            "%s contains a Map with %s keys, which are not supported. Use String, Long, Integer, Short, UUID, LocalDate or enum keys"),
     D05(Kind.ERROR, "%s is an @Entity, so serializing it can trigger lazy loading. Copy the required fields into a"
             + " record"),
 

@@ -28,6 +28,9 @@ public final class Payloads {
             "java.lang.Double", "java.math.BigDecimal", "java.math.BigInteger", "java.util.UUID", "java.util.Currency",
             "java.util.Locale", "java.util.Date", "java.util.OptionalInt", "java.util.OptionalLong",
             "java.util.OptionalDouble", "java.net.URI", "java.sql.Timestamp");
+    /** The types that are restored exactly from the key of a JSON object, besides enums. */
+    private static final Set<String> KEYS = Set.of("java.lang.String", "java.lang.Short", "java.lang.Integer",
+            "java.lang.Long", "java.util.UUID", "java.time.LocalDate");
     private static final String CUSTOM_FORMAT = "tools.jackson.databind.annotation.JsonDeserialize";
 
     private final Types types;
@@ -136,16 +139,16 @@ public final class Payloads {
         if (arguments.isEmpty()) {
             report.at(value.place, Message.D03, value.name, element.getSimpleName(),
                     element.getSimpleName() + (isMap ? "<String, String>" : "<String>"));
-        } else if (isMap && !isText(arguments.get(0))) {
+        } else if (isMap && !isSupportedKey(arguments.get(0))) {
             report.at(value.place, Message.D04, value.name, TypeText.of(arguments.get(0)));
         } else {
             arguments.forEach(argument -> check(value, argument, seen));
         }
     }
 
-    private static boolean isText(TypeMirror key) {
-        return key instanceof DeclaredType declared && (declared.asElement().getKind() == ElementKind.ENUM
-                || Inheritance.isA(key, "java.lang.String"));
+    private static boolean isSupportedKey(TypeMirror key) {
+        return key instanceof DeclaredType declared && declared.asElement() instanceof TypeElement element
+                && (element.getKind() == ElementKind.ENUM || KEYS.contains(element.getQualifiedName().toString()));
     }
 
     private void checkRecord(Value value, DeclaredType type, TypeElement element, Set<String> seen) {

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZonedDateTime;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ import java.util.SortedSet;
 import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -108,6 +110,22 @@ class PayloadSnapshotTest {
 
     record Auction(@Nullable SortedMap<String, Integer> scores, @Nullable Queue<Integer> bids,
             @Nullable Map<String, Integer> listed) {}
+
+    record Keyed(Map<Long, Integer> byId, SortedMap<Integer, Long> byRank, Map<Short, String> byShelf,
+            Map<UUID, String> byToken, Map<LocalDate, Integer> byDay) {}
+
+    @Test
+    void mapKeysKeepTheirTypeAndOrder() {
+        Keyed keyed = new Keyed(Map.of(1L, 2, Long.MAX_VALUE, 3), new TreeMap<>(Map.of(10, 1L, 9, 2L, -1, 3L)),
+                Map.of((short) 7, "top"), Map.of(new UUID(1, 2), "gift"), Map.of(LocalDate.of(2026, 2, 28), 1));
+
+        Keyed copy = (Keyed) Objects
+                .requireNonNull(
+                        Payloads.read(Payloads.snapshot(keyed, Keyed.class).json(), Payloads.type(Keyed.class)));
+
+        assertThat(copy).isEqualTo(keyed);
+        assertThat(copy.byRank().keySet()).containsExactly(-1, 9, 10);
+    }
 
     @Test
     void aNullOptionalArrivesAsNullOrIsRefused() {
