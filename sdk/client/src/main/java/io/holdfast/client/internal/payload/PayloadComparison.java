@@ -57,6 +57,7 @@ public final class PayloadComparison {
                     "(kotlinx?|io\\.vavr|com\\.(google|alibaba)|cn\\.hutool|org\\.(apache|eclipse|hibernate|springframework))\\..*");
     private static final Difference CHANGED = new Difference("", "is lost or changed");
     static final Difference NULL_OPTIONAL = new Difference("", "is null, but would arrive as an Optional");
+    private static final Difference NULL_COLLECTION = new Difference("", "is empty, but would arrive as null");
     private static final Difference UNSORTED = new Difference("",
             "has a comparator or priority order, but its deserialized copy would not");
     private static final Difference CASE_SENSITIVE = new Difference("",
@@ -84,7 +85,8 @@ public final class PayloadComparison {
     private final Set<Tolerance> tolerated;
 
     private enum Tolerance {
-        EMPTY_FOR_NULL, ORDER_OF_ELEMENTS
+        /** The original is null and the copy is an empty collection, as a setter may leave it. */
+        EMPTY_FOR_NULL, NULL_FOR_EMPTY, ORDER_OF_ELEMENTS
     }
 
     private PayloadComparison(Tolerance... tolerated) {
@@ -96,14 +98,19 @@ public final class PayloadComparison {
         return new PayloadComparison().compare(original, copy) == null;
     }
 
-    /** Returns null if the copy has the same content. */
+    /** Returns null if the copy has the same content. An empty collection counts as null. */
     static @Nullable Difference between(@Nullable Object original, @Nullable Object copy) {
+        return new PayloadComparison(Tolerance.EMPTY_FOR_NULL, Tolerance.NULL_FOR_EMPTY).compare(original, copy);
+    }
+
+    /** As {@link #between}, but an empty collection must not become null, which often stands for no restriction. */
+    static @Nullable Difference lostIn(@Nullable Object original, @Nullable Object copy) {
         return new PayloadComparison(Tolerance.EMPTY_FOR_NULL).compare(original, copy);
     }
 
     /** As {@link #between}, but a collection or array may have been sorted. */
     static @Nullable Difference apartFromOrder(@Nullable Object original, @Nullable Object copy) {
-        return new PayloadComparison(Tolerance.EMPTY_FOR_NULL, Tolerance.ORDER_OF_ELEMENTS).compare(original, copy);
+        return new PayloadComparison(Tolerance.values()).compare(original, copy);
     }
 
     /** The fields that hold the content of a class, in the order of their declaration, with inherited ones last. */
@@ -127,10 +134,11 @@ public final class PayloadComparison {
         if (left == null && right instanceof Optional) {
             return NULL_OPTIONAL;
         }
-        // A getter may create an empty collection on demand.
-        if (left == right || tolerated.contains(Tolerance.EMPTY_FOR_NULL)
-                && (left == null && isEmpty(right) || right == null && isEmpty(left))) {
+        if (left == right || left == null && isEmpty(right) && tolerated.contains(Tolerance.EMPTY_FOR_NULL)) {
             return null;
+        }
+        if (right == null && isEmpty(left)) {
+            return tolerated.contains(Tolerance.NULL_FOR_EMPTY) ? null : NULL_COLLECTION;
         }
         if (left == null || right == null || left instanceof Enum && right instanceof Enum) {
             return CHANGED;
@@ -348,6 +356,10 @@ public final class PayloadComparison {
         try {
             for (Field field : FIELDS.get(value.getClass())) {
                 Difference found = compare(read(field, value), read(field, copy));
+                if (NULL_COLLECTION.equals(found) && tolerated.contains(Tolerance.EMPTY_FOR_NULL)) {
+                    // A getter may create an empty collection on demand.
+                    found = compare(read(field, value), throughGetter(field, copy));
+                }
                 if (found != null) {
                     return found.under("." + field.getName().replace(DELEGATE, ""));
                 }
@@ -381,6 +393,10 @@ public final class PayloadComparison {
             field.trySetAccessible();
             return field.get(owner);
         }
+        return throughGetter(field, owner);
+    }
+
+    private static @Nullable Object throughGetter(Field field, Object owner) throws IllegalAccessException {
         Method getter = getterOf(field);
         try {
             return getter != null && getter.trySetAccessible() ? getter.invoke(owner) : null;

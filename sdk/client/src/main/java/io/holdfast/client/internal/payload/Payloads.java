@@ -177,7 +177,7 @@ public final class Payloads {
             return snapshot;
         }
         snapshot = roundTrip(LOSSLESS_JSON, value, type);
-        PayloadComparison.Difference difference = PayloadComparison.between(value, snapshot.value());
+        PayloadComparison.Difference difference = PayloadComparison.lostIn(value, snapshot.value());
         if (difference != null) {
             throw new IllegalArgumentException("a payload does not survive serialization to JSON: "
                     + type.getRawClass().getSimpleName() + difference.path() + " " + difference.problem()

@@ -111,6 +111,33 @@ class PayloadSnapshotTest {
     record Auction(@Nullable SortedMap<String, Integer> scores, @Nullable Queue<Integer> bids,
             @Nullable Map<String, Integer> listed) {}
 
+    static final class Filter {
+        @JsonIgnore
+        public @Nullable List<Integer> ids;
+        private @Nullable List<String> tags;
+
+        public List<String> getTags() {
+            if (tags == null) {
+                tags = new ArrayList<>();
+            }
+            return tags;
+        }
+
+        public void setTags(List<String> tags) {
+            this.tags = tags.isEmpty() ? null : tags;
+        }
+    }
+
+    @Test
+    void anEmptyCollectionIsRefusedIfItWouldArriveAsNull() {
+        Filter filter = new Filter();
+        assertThat(Payloads.snapshot(filter, Filter.class).value()).isInstanceOfSatisfying(Filter.class,
+                copy -> assertThat(copy.getTags()).isEmpty());
+
+        filter.ids = List.of();
+        assertRefused(filter, Filter.class, "Filter.ids is empty, but would arrive as null");
+    }
+
     record Keyed(Map<Long, Integer> byId, SortedMap<Integer, Long> byRank, Map<Short, String> byShelf,
             Map<UUID, String> byToken, Map<LocalDate, Integer> byDay) {}
 
