@@ -82,7 +82,11 @@ abstract class JpaApplication {
     }
 
     ApplicationContextRunner application(Class<?>... types) {
-        pool.setDataSource(Databases.fresh());
+        return applicationOn(Databases.fresh(), types);
+    }
+
+    ApplicationContextRunner applicationOn(DataSource database, Class<?>... types) {
+        pool.setDataSource(database);
         LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
         jpa.setDataSource(pool);
         jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());

@@ -30,6 +30,10 @@ class ListenerSagasTest {
         EVENT
     }
 
+    enum ReadOnly {
+        EVENT
+    }
+
     enum Suspended {
         EVENT
     }
@@ -83,6 +87,12 @@ class ListenerSagasTest {
         }
 
         @TransactionalEventListener
+        @Transactional(propagation = Propagation.REQUIRES_NEW, readOnly = true)
+        public void on(ReadOnly event) {
+            shipping.ship();
+        }
+
+        @TransactionalEventListener
         public void on(ThroughService event) {
             shipping.shipInTransaction();
         }
@@ -126,7 +136,7 @@ class ListenerSagasTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {OwnTransaction.class, ThroughService.class})
+    @ValueSource(classes = {OwnTransaction.class, ThroughService.class, ReadOnly.class})
     void aSagaInATransactionalMethodFailsThePublisher(Class<?> event) {
         run(event, publish -> assertThatThrownBy(publish::run).hasMessageContaining("[holdfast T17]"));
     }

@@ -178,7 +178,7 @@ class SecondDatabaseTest {
                         .executeWithoutResult(
                                 status -> notes(context).update("insert into note values (1)")))
                         .get())
-                        .hasMessageContaining("writes in a global transaction, outside a branch");
+                        .hasMessageContaining("writes to note in a global transaction, outside a branch");
             }
         });
     }

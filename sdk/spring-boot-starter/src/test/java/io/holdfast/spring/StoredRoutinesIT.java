@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import io.holdfast.spring.internal.jdbc.WritingFunctions;
 import io.holdfast.testkit.component.MariaDbServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -16,6 +20,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -86,6 +91,7 @@ class StoredRoutinesIT {
                     "create procedure indirect() begin insert into orders values (2, ''); call `committing`(); end",
                     "create procedure plain() begin insert into orders values (case when true then truncate(3.1, 0) end, '; commit'); end")
                     .forEach(new JdbcTemplate(database)::execute);
+            assertThePreviousResultSurvivesTheCheck(server.url("mysql"));
             AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
                 @Override
                 protected Object determineCurrentLookupKey() {
@@ -130,6 +136,18 @@ class StoredRoutinesIT {
                         writeAroundTcc(context, "insert into orders values (5, '')");
                         assertThat(jdbc.queryForList("select id from orders", Integer.class)).containsExactly(9, 9);
                     });
+        }
+    }
+
+    /** @param url of a database whose catalog has not been read yet */
+    private static void assertThePreviousResultSurvivesTheCheck(String url) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+            jdbc.queryForList("select sql_calc_found_rows seq from seq_1_to_57 limit 10");
+
+            assertThat(WritingFunctions.areCalledBy("select found_rows()", connection)).isFalse();
+
+            assertThat(jdbc.queryForObject("select found_rows()", Integer.class)).isEqualTo(57);
         }
     }
 

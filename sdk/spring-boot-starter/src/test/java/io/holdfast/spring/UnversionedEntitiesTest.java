@@ -195,6 +195,18 @@ class UnversionedEntitiesTest extends JpaApplication {
     }
 
     @Test
+    void aTryThatChangesAReadOnlyEntityOfItsCallerFails() {
+        run(context -> {
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                entities(context).createQuery("from Crate", Crate.class).setHint("org.hibernate.readOnly", true)
+                        .getSingleResult();
+                context.getBean(Banks.Money.class).hold(30);
+            })).hasStackTraceContaining("has loaded that entity as read-only");
+            assertThat(row()).containsExactly(100, 0, "");
+        });
+    }
+
+    @Test
     void theCallerKeepsWhatATryHasWrittenUnderAnotherTableName() {
         run(context -> {
             other().execute("create synonym stock for Crate");

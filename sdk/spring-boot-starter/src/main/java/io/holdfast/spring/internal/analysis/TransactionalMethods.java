@@ -25,6 +25,12 @@ public final class TransactionalMethods {
                 && WITH_TRANSACTION.contains(declared.getPropagationBehavior());
     }
 
+    /** Whether it always runs in a transaction, which may be read-only. */
+    public static boolean hasTransaction(Method method, Class<?> type) {
+        TransactionAttribute declared = of(method, type);
+        return declared != null && WITH_TRANSACTION.contains(declared.getPropagationBehavior());
+    }
+
     /** Whether it runs without the transaction of its caller, and begins none. */
     public static boolean suspends(Method method, Class<?> type) {
         TransactionAttribute declared = of(method, type);

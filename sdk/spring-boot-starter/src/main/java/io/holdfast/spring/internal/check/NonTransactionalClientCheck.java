@@ -35,12 +35,13 @@ public final class NonTransactionalClientCheck {
         }
     }
 
+    /** A connection that the Cancel opens itself counts as a client. */
     public static boolean isUsedByCancel(ParticipantDefinition definition, Object participant) {
         ReachableCode code = new ReachableCode(definition.beans(), participant);
         try {
             return definition.operations().stream().filter(operation -> operation.isAnnotationPresent(Cancel.class))
                     .flatMap(cancel -> code.from(cancel).stream())
-                    .anyMatch(call -> RemoteClients.clientOf(call) != null);
+                    .anyMatch(call -> RemoteClients.clientOf(call) != null || OwnConnectionCheck.opensConnection(call));
         } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
             return false;
         }

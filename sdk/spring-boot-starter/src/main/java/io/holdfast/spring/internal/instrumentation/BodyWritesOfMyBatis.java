@@ -4,6 +4,7 @@ import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.internal.jdbc.StatementChecks;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.spring.internal.transaction.LocalTry;
+import java.sql.Connection;
 import java.sql.Statement;
 import javax.sql.DataSource;
 import org.apache.ibatis.executor.statement.StatementHandler;
@@ -40,14 +41,15 @@ public final class BodyWritesOfMyBatis implements BeanPostProcessor {
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
             String sql = ((StatementHandler) invocation.getTarget()).getBoundSql().getSql();
+            Connection connection = ((Statement) invocation.getArgs()[0]).getConnection();
             if (LocalTry.isRunning()) {
-                LocalTry.beforeMapperStatement(configuration.getEnvironment().getDataSource(), sql);
+                LocalTry.beforeMapperStatement(configuration.getEnvironment().getDataSource(), sql, connection);
             }
             DataSource database = CurrentScope.isDecidedHere() ? configuration.getEnvironment().getDataSource() : null;
             if (database != null) {
                 DatabaseTransaction.beforeStatement(database, sql);
             }
-            StatementChecks.run(sql, ((Statement) invocation.getArgs()[0]).getConnection(),
+            StatementChecks.run(sql, connection,
                     database != null && DatabaseTransaction.decidesWritesTo(database));
             return invocation.proceed();
         }

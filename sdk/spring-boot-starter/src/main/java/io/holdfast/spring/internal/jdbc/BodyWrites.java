@@ -5,7 +5,6 @@ import io.holdfast.processor.internal.IntendedWrites;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import java.lang.reflect.Method;
 import java.sql.Connection;
-import java.sql.SQLException;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
@@ -38,12 +37,8 @@ public final class BodyWrites {
 
     /** As {@link #check}, for a query that calls a stored function which writes. */
     public static void checkFunctions(String sql, Connection connection) {
-        try {
-            if (mayCallFunction(sql) && WritingFunctions.areCalledBy(sql, connection)) {
-                checkWrite("a query calls a stored function that writes");
-            }
-        } catch (SQLException e) {
-            throw new IllegalStateException("cannot determine whether a statement writes: " + e.getMessage(), e);
+        if (StrayWrite.isPossible() && WritingFunctions.areCalledBy(sql, connection)) {
+            checkWrite("a query calls a stored function that writes");
         }
     }
 

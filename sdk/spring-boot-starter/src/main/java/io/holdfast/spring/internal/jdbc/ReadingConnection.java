@@ -93,8 +93,9 @@ public final class ReadingConnection implements InvocationHandler {
         });
     }
 
-    private void requireReading(@Nullable Object @Nullable [] arguments) {
-        if (arguments != null && arguments[0] instanceof String sql && !SqlText.onlyReads(sql)) {
+    private void requireReading(@Nullable Object @Nullable [] arguments) throws SQLException {
+        if (arguments != null && arguments[0] instanceof String sql
+                && (!SqlText.onlyReads(sql) || WritingFunctions.areCalledBy(sql, connection()))) {
             throw refusal.get();
         }
     }

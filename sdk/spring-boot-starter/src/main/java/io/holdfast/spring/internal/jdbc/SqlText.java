@@ -45,7 +45,21 @@ public final class SqlText {
     private static final Pattern ROLLBACK_TO = Pattern
             .compile(START + "rollback\\s++(?:work\\s++|transaction\\s++)?to\\b");
 
+    private static final Pattern EVALUATES = Pattern
+            .compile(START
+                    + "(?:(?:select|values|table|with|insert|replace|update|delete|merge|call|do|explain)\\b|set\\s++@)");
+    private static final Pattern READS_PREVIOUS = Pattern
+            .compile("(?i)\\b(?:found_rows|row_count)\\s*+\\(|@@(?:session\\.)?(?:warning|error)_count");
+
     private SqlText() {
+    }
+
+    /**
+     * Whether it has the same result after a query of Holdfast on its connection. It does not if it reads the outcome of the previous
+     * statement, or must precede the snapshot, as {@code set transaction} and {@code lock table} must.
+     */
+    static boolean mayFollowOwnQuery(String sql) {
+        return EVALUATES.matcher(sql).lookingAt() && !READS_PREVIOUS.matcher(sql).find();
     }
 
     static boolean onlyReads(String sql) {

@@ -48,7 +48,9 @@ public final class WritingFunctions {
     /** By JDBC URL, because a router has several databases. */
     private static final Map<String, Names> KNOWN = new ConcurrentHashMap<>();
 
-    private record Names(Set<String> writing, Set<String> all, Views views, long readNanos) {}
+    private record Names(Set<String> writing, Set<String> all, Views views, long readNanos) {
+        static final Names NONE = new Names(Set.of(), Set.of(), Views.NONE, 0);
+    }
 
     private WritingFunctions() {
     }
@@ -58,9 +60,26 @@ public final class WritingFunctions {
         return !OWN_QUERIES.contains(sql);
     }
 
-    /** Directly, or through a view. */
-    public static boolean areCalledBy(String sql, Connection connection) throws SQLException {
-        Names names = namesOf(connection);
+    /**
+     * Directly, or through a view.
+     *
+     * @throws IllegalStateException if the connection fails
+     */
+    public static boolean areCalledBy(String sql, Connection connection) {
+        try {
+            return mayBeCalledBy(sql)
+                    && callsAny(sql, SqlText.mayFollowOwnQuery(sql) ? namesOf(connection) : lastNamesOf(connection));
+        } catch (SQLException e) {
+            throw new IllegalStateException("cannot determine whether a statement writes: " + e.getMessage(), e);
+        }
+    }
+
+    /** Whether a statement writes, by itself or through a function. */
+    public static boolean mayChangeData(String sql, Connection connection) {
+        return SqlText.mayChangeData(sql) || areCalledBy(sql, connection);
+    }
+
+    private static boolean callsAny(String sql, Names names) {
         Predicate<String> callsOne = text -> !Collections.disjoint(names.writing(), callsIn(text));
         return !names.writing().isEmpty() && (callsOne.test(sql)
                 || !names.views().definitions().isEmpty() && names.views().reach(SqlText.words(sql), callsOne));
@@ -75,11 +94,16 @@ public final class WritingFunctions {
         return namesOf(connection).all();
     }
 
+    /** Runs no query. */
+    private static Names lastNamesOf(Connection connection) throws SQLException {
+        return KNOWN.getOrDefault(DatabaseUrls.of(connection.getMetaData()), Names.NONE);
+    }
+
     private static Names namesOf(Connection connection) throws SQLException {
         DatabaseMetaData database = connection.getMetaData();
         String catalog = CATALOGS.get(String.valueOf(database.getDatabaseProductName()));
         if (catalog == null) {
-            return new Names(Set.of(), Set.of(), Views.NONE, 0);
+            return Names.NONE;
         }
         long now = System.nanoTime();
         KNOWN.values().removeIf(known -> now - known.readNanos() > REFRESH_NANOS);

@@ -9,6 +9,7 @@ import io.holdfast.spring.internal.analysis.AdviceChain.Link;
 import io.holdfast.spring.internal.analysis.AdviceKind;
 import io.holdfast.spring.internal.check.AdviceCheck;
 import io.holdfast.spring.internal.check.ReleasedLockCheck;
+import io.holdfast.spring.internal.check.SecondConnectionCheck;
 import io.holdfast.spring.internal.routing.DataSourceSelectors;
 import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.Library;
@@ -16,11 +17,13 @@ import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
 import io.holdfast.spring.internal.transaction.DeclaredTransaction;
 import io.holdfast.spring.internal.transaction.EarlySnapshot;
+import io.holdfast.spring.internal.transaction.LocalTry;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -28,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.ReflectiveMethodInvocation;
 import org.springframework.core.Ordered;
+import org.springframework.util.function.SingletonSupplier;
 
 /** One operation of a participant, with the fence placed in its chain of advice. Thread-safe. */
 final class AdvisedOperation {
@@ -54,6 +58,7 @@ final class AdvisedOperation {
     private final boolean isTransactional;
     private final @Nullable DeclaredTransaction transaction;
     private final @Nullable String adviceOutsideFence;
+    private final Supplier<List<SecondConnectionCheck.Use>> secondConnections;
     private final Placement usual;
     /** For an aspect that turns out to retry: the fence is then passed once for each attempt. */
     private final Placement innermost;
@@ -77,6 +82,8 @@ final class AdvisedOperation {
             case STEPS -> DeclaredTransaction.ofSteps(definition, chain);
             case SEPARATE, NONE -> null;
         };
+        secondConnections = SingletonSupplier
+                .of(() -> SecondConnectionCheck.find(definition, chain.target(), operation));
         List<Link> outside = outside(links, selectors);
         List<Link> inside = links.stream().filter(link -> !outside.contains(link)).toList();
         if (definition.style() == FenceStyle.TRANSACTION) {
@@ -210,6 +217,9 @@ final class AdvisedOperation {
             hasReachedMethod = false;
             hasReturned = false;
             failure = null;
+            if (Library.JDBC.isPresent() && LocalTry.isRunning()) {
+                LocalTry.requireOtherPools(secondConnections.get());
+            }
             Object result = proceed(((ProxyMethodInvocation) invocation).invocableClone());
             Exception hidden = failure;
             if (hidden != null) {

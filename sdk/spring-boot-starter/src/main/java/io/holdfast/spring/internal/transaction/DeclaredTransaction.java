@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.api.OngoingException;
+import io.holdfast.api.Try;
 import io.holdfast.client.internal.participant.ParticipantAdvice.Gate;
 import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.AdviceKind;
@@ -67,7 +68,7 @@ public record DeclaredTransaction(TransactionDefinition attributes, boolean isRe
         CalledIsolation called = CalledIsolation.of(definition, chain.target(), List.of(operation));
         boolean hasAspects = chain.links(chain.advisedMethod(operation)).stream()
                 .anyMatch(link -> link.kind() == AdviceKind.OTHER || link.kind() == AdviceKind.DATA_SOURCE);
-        boolean hasExternalCancel = !definition.requiresAtomicity() && !ParticipantDefinition.isPhaseTwo(operation)
+        boolean hasExternalCancel = operation.isAnnotationPresent(Try.class)
                 && NonTransactionalClientCheck.isUsedByCancel(definition, chain.target());
         boolean selectsSchema = !definition.beans().getBean(HoldfastSettings.class)
                 .verifiesThreadLocals(definition.branch());

@@ -15,8 +15,11 @@ import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
 import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.SqlText;
+import io.holdfast.spring.internal.jdbc.WritingFunctions;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
+import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
+import io.holdfast.spring.internal.jpa.ReadOnlyEntities;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -47,6 +50,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     private @Nullable Throwable failure;
     private List<TransactionSynchronization> ofCaller = List.of();
     private int statements;
+    private @Nullable ReadOnlyEntities readOnly;
 
     /** The messages of a Try query it. */
     private final String fenceTable;
@@ -65,7 +69,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         }
         if (operation.hasExternalCancel()) {
             throw new IllegalStateException(
-                    "the Cancel of this branch uses an external system, but would be skipped if the"
+                    "the Cancel of this branch uses an external system or its own connection, but would be skipped if the"
                             + " caller's transaction rolled the Try back. Use the intent fence, or remove @Transactional from the caller");
         }
         DataSource database = fence.database.source();
@@ -130,18 +134,31 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     @Override
     public void beforeStatement(String sql) {
+        if (!WritingFunctions.mayBeCalledBy(sql)) {
+            return;
+        }
         statements++;
-        // Hibernate does not know a lock in native SQL, and returns the entity that the caller has loaded.
-        if (Library.HIBERNATE.isPresent() && (SqlText.mayChangeExistingRows(sql) || SqlText.locks(sql))) {
-            Set<String> words = SqlText.words(sql);
-            BypassedEntities.beforeUpdate(table -> words.contains("call") || words.contains(SqlText.tableName(table)),
-                    caller);
+        if (sql.contains(fenceTable)) {
+            return;
         }
-        if (Library.HIBERNATE.isPresent() && !sql.contains(fenceTable) && SqlText.mayChangeData(sql)) {
-            RacingEntities.beforeWriteOfTry();
+        if (Library.HIBERNATE.isPresent() && OpenSessions.haveEntities()) {
+            protectEntities(sql);
         }
-        if (snapshot != null && !sql.contains(fenceTable) && !sql.contains("information_schema.")) {
+        if (snapshot != null && !sql.contains("information_schema.")) {
             snapshot.beforeStatement(sql);
+        }
+    }
+
+    private void protectEntities(String sql) {
+        boolean callsWriter = WritingFunctions.areCalledBy(sql, caller.holder().getConnection());
+        // Hibernate does not know a lock in native SQL, and returns the entity that the caller has loaded.
+        if (callsWriter || SqlText.mayChangeExistingRows(sql) || SqlText.locks(sql)) {
+            Set<String> words = SqlText.words(sql);
+            BypassedEntities.beforeUpdate(
+                    table -> callsWriter || words.contains("call") || words.contains(SqlText.tableName(table)), caller);
+        }
+        if (callsWriter || SqlText.mayChangeData(sql)) {
+            RacingEntities.beforeWriteOfTry();
         }
     }
 
@@ -154,6 +171,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     @Override
     public TransactionStatus getTransaction(@Nullable TransactionDefinition definition) {
+        readOnly = Library.HIBERNATE.isPresent() ? ReadOnlyEntities.ofThread() : null;
         ofCaller = TransactionSynchronizationManager.getSynchronizations();
         activate(ofCaller.stream().filter(callback -> !isCheck(callback)).toList());
         return new SimpleTransactionStatus(false) {
@@ -184,6 +202,9 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     @Override
     public void commit(TransactionStatus status) {
         caller.runQueued();
+        if (readOnly != null) {
+            readOnly.requireNoLostChange();
+        }
         checks().forEach(check -> check.beforeCommit(false));
         TransactionContext branch = TransactionContext.current();
         caller.enlist(new FenceRow(new BranchCall(branch.gid(), branch.branch(), Operation.TRY)));

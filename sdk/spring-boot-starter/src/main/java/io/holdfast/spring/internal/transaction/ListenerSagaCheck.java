@@ -43,7 +43,7 @@ final class ListenerSagaCheck {
         transactionalStarter.get().ifPresent(method -> {
             throw new IllegalStateException("[holdfast " + CODE + "] a listener of this event begins a Saga in the"
                     + " @Transactional method " + method.getDeclaringClass().getSimpleName() + "." + method.getName()
-                    + ", which could still roll back afterwards. Begin the Saga outside that method, or send a message");
+                    + ", but a Saga cannot begin in a database transaction. Begin it outside that method, or send a message");
         });
     }
 
@@ -51,13 +51,13 @@ final class ListenerSagaCheck {
         // A lambda may run on another thread, or after the commit.
         ReachableCode code = new ReachableCode(beans, bean, callee -> true);
         try {
-            if (TransactionalMethods.isReadWrite(listener, ClassUtils.getUserClass(bean))
+            if (TransactionalMethods.hasTransaction(listener, ClassUtils.getUserClass(bean))
                     && beginsSaga(code.regionOf(listener))) {
                 return Optional.of(listener);
             }
             return code.from(listener).stream().filter(call -> ReachableCode.isApplication(call.type()))
                     .flatMap(call -> call.method().stream().filter(
-                            method -> TransactionalMethods.isReadWrite(method, call.type())
+                            method -> TransactionalMethods.hasTransaction(method, call.type())
                                     && beginsSaga(code.regionOf(call))))
                     .findFirst();
         } catch (LinkageError | TypeNotPresentException refusedWhenItRuns) {

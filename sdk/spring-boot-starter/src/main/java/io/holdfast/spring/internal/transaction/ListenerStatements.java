@@ -11,7 +11,6 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import org.springframework.jdbc.UncategorizedSQLException;
 
 /**
  * Follows what listeners write and lock on the connection of an ended transaction. Their writes commit before they begin a global transaction,
@@ -110,7 +109,7 @@ final class ListenerStatements {
                 : Optional.empty();
         // Such an insert neither overwrites a row nor depends on an outdated one.
         boolean isHarmless = inserted.isPresent() && !running.hasQueried;
-        if (running.hasLostLocks && (writes && !isHarmless || callsWritingFunction(sql))) {
+        if (running.hasLostLocks && (writes && !isHarmless || WritingFunctions.areCalledBy(sql, connection))) {
             throw new IllegalStateException("this listener has begun a global transaction, which has committed its"
                     + " writes and released its locks, so another write could overwrite a newer change. Write before"
                     + " that call, send a message instead, or write with @Transactional(propagation = REQUIRES_NEW)");
@@ -133,14 +132,6 @@ final class ListenerStatements {
         }
         if (WritingFunctions.mayBeCalledBy(sql)) {
             running.called.addAll(WritingFunctions.callsIn(sql));
-        }
-    }
-
-    private boolean callsWritingFunction(String sql) {
-        try {
-            return WritingFunctions.mayBeCalledBy(sql) && WritingFunctions.areCalledBy(sql, connection);
-        } catch (SQLException e) {
-            throw new UncategorizedSQLException("Cannot determine whether the query writes", sql, e);
         }
     }
 }

@@ -6,14 +6,16 @@ import io.holdfast.fence.internal.IntentFence;
 import io.holdfast.fence.internal.TransactionalFence;
 import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
+import io.holdfast.spring.internal.check.SecondConnectionCheck;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.ReadingConnection;
-import io.holdfast.spring.internal.jdbc.SqlText;
+import io.holdfast.spring.internal.jdbc.WritingFunctions;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -158,10 +160,10 @@ public final class LocalTry {
     }
 
     /** The MyBatis session of the caller keeps a connection that nothing else observes. */
-    public static void beforeMapperStatement(DataSource database, String sql) {
+    public static void beforeMapperStatement(DataSource database, String sql, Connection connection) {
         if (isJoining()) {
             CalledTransactions.beforeStatement(sql);
-        } else if (SqlText.mayChangeData(sql)) {
+        } else if (WritingFunctions.mayChangeData(sql, connection)) {
             requireOtherPool(database);
         } else {
             LocalTry call = CURRENT.get();
@@ -179,11 +181,23 @@ public final class LocalTry {
 
     /** Called before a manager takes a connection. */
     static void requireOtherPool(@Nullable DataSource database) {
-        LocalTry call = CURRENT.get();
-
-        if (call != null && !call.isOnOtherTarget && database != null && call.isHeld(database)) {
+        if (isPoolOfCaller(database)) {
             throw separateAccess();
         }
+    }
+
+    /** Called before the method of a Try runs. */
+    public static void requireOtherPools(List<SecondConnectionCheck.Use> uses) {
+        uses.stream().filter(use -> isPoolOfCaller(use.database())).findFirst().ifPresent(use -> {
+            throw secondConnection(use.reason(),
+                    "Run those statements on the thread and in the transaction of the Try, for example through"
+                            + " JdbcTemplate. If that code never runs here, set holdfast.checks=P10");
+        });
+    }
+
+    private static boolean isPoolOfCaller(@Nullable DataSource database) {
+        LocalTry call = CURRENT.get();
+        return call != null && !call.isOnOtherTarget && database != null && call.isHeld(database);
     }
 
     private static IllegalStateException separateAccess() {

@@ -2,8 +2,8 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.SqlListener;
-import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.StatementChecks;
+import io.holdfast.spring.internal.jdbc.WritingFunctions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -57,7 +57,7 @@ final class OtherConnections implements TransactionSynchronization {
     }
 
     private static void beforeStatement(String sql, Connection connection) {
-        if (LocalTry.isJoining() && SqlText.mayChangeData(sql)) {
+        if (LocalTry.isJoining() && WritingFunctions.mayChangeData(sql, connection)) {
             throw OtherDatabases.refusal();
         }
         StatementChecks.run(sql, connection);

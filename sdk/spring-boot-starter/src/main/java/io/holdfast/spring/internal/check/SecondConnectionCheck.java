@@ -1,0 +1,76 @@
+package io.holdfast.spring.internal.check;
+
+import io.holdfast.spring.internal.analysis.ReachableCode;
+import io.holdfast.spring.internal.analysis.ReachableCode.Call;
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
+import io.holdfast.spring.internal.analysis.WritingCalls;
+import io.holdfast.spring.internal.settings.CheckSwitches;
+import io.holdfast.spring.internal.settings.FenceStyle;
+import io.holdfast.spring.internal.settings.ParticipantDefinition;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
+
+/** Check P10 for a Try whose caller holds a connection: finds where it takes another one, which nothing observes at run time. */
+public final class SecondConnectionCheck {
+
+    /** @param reason completes "needs a second connection, because" */
+    public record Use(DataSource database, String reason) {}
+
+    private final ParticipantDefinition definition;
+    private final ReachableCode code;
+
+    private SecondConnectionCheck(ParticipantDefinition definition, Object participant) {
+        this.definition = definition;
+        code = new ReachableCode(definition.beans(), participant);
+    }
+
+    public static List<Use> find(ParticipantDefinition definition, Object participant, Method operation) {
+        if (!CheckSwitches.isOn(definition.beans(), OwnConnectionCheck.CODE)) {
+            return List.of();
+        }
+        SecondConnectionCheck check = new SecondConnectionCheck(definition, participant);
+        try {
+            return Stream.concat(check.code.from(operation).stream().flatMap(check::usesOf),
+                    AwaitedTask.of(check.code, operation).stream().flatMap(task -> check.queries(task.calls(),
+                            task.path() + " waits for " + task.handoff().description() + " that uses the database")))
+                    .toList();
+        } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
+            return List.of();
+        }
+    }
+
+    private Stream<Use> usesOf(Call call) {
+        if (OwnConnectionCheck.opensConnection(call) && call.receiver() instanceof DataSource database) {
+            return Stream.of(new Use(database, call.path() + " calls DataSource.getConnection"));
+        }
+        if (call.receiver() instanceof MySQLMaxValueIncrementer ids && call.methodName().startsWith("next")
+                && Boolean.TRUE.equals(new DirectFieldAccessor(ids).getPropertyValue("useNewConnection"))) {
+            return Stream.of(new Use(ids.getDataSource(), call.path() + " uses an incrementer with useNewConnection"));
+        }
+        // The other fences lend the connection of the caller to such a method.
+        return definition.style() == FenceStyle.TRANSACTION && ReachableCode.isApplication(call.type())
+                && call.method().filter(method -> TransactionalMethods.suspends(method, call.type())).isPresent()
+                        ? queries(code.regionOf(call).calls(), WritingCalls.name(call) + " is NOT_SUPPORTED")
+                        : Stream.empty();
+    }
+
+    private Stream<Use> queries(List<Call> calls, String reason) {
+        return calls.stream().filter(call -> WritingCalls.isAnyQuery(call) || WritingCalls.includes(call))
+                .flatMap(call -> databaseOf(call).stream()).map(database -> new Use(database, reason));
+    }
+
+    /** Only a template tells which of several data sources it uses. */
+    private Optional<DataSource> databaseOf(Call call) {
+        if (call.receiver() instanceof JdbcTemplate template) {
+            return Optional.ofNullable(template.getDataSource());
+        }
+        List<DataSource> all = definition.beans().getBeanProvider(DataSource.class).stream().toList();
+        return all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty();
+    }
+}

@@ -1,0 +1,155 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.spring.TransactionalCallerTest.Gateway;
+import io.holdfast.spring.TransactionalCallerTest.Shop;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+
+/** A local Try that would wait for a second connection of its caller's pool fails before it runs. */
+class SecondConnectionsTest {
+
+    abstract static class Holds implements Gateway {
+        final DataSource database;
+        final JdbcTemplate jdbc;
+
+        Holds(DataSource database) {
+            this.database = database;
+            jdbc = new JdbcTemplate(database);
+        }
+
+        void onOwnConnection(String sql) {
+            try (Connection own = database.getConnection(); PreparedStatement statement = own.prepareStatement(sql)) {
+                statement.execute();
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
+        @Override
+        public void capture(int amount) {
+            jdbc.update("delete from holds");
+        }
+
+        @Override
+        public void release(int amount) {
+            jdbc.update("delete from holds");
+        }
+    }
+
+    static class OwnConnection extends Holds {
+        OwnConnection(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public void authorize(int amount) {
+            onOwnConnection("select 1");
+            jdbc.update("insert into holds values (1)");
+        }
+    }
+
+    static class OwnConnectionInCancel extends OwnConnection {
+        OwnConnectionInCancel(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public void release(int amount) {
+            onOwnConnection("delete from holds");
+            jdbc.update("delete from holds");
+        }
+    }
+
+    static class AwaitedQuery extends Holds {
+        private final Executor threads = task -> new Thread(task).start();
+
+        AwaitedQuery(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public void authorize(int amount) {
+            Integer id = CompletableFuture.supplyAsync(() -> jdbc.queryForObject("select 1", Integer.class), threads)
+                    .join();
+            jdbc.update("insert into holds values (?)", id);
+        }
+    }
+
+    static class Prices {
+        private final JdbcTemplate jdbc;
+
+        Prices(DataSource database) {
+            jdbc = new JdbcTemplate(database);
+        }
+
+        @Transactional(propagation = Propagation.NOT_SUPPORTED, readOnly = true)
+        public int count() {
+            return jdbc.queryForList("select 1").size();
+        }
+    }
+
+    static class Suspending extends Holds {
+        private final Prices prices;
+
+        Suspending(DataSource database, Prices prices) {
+            super(database);
+            this.prices = prices;
+        }
+
+        @Override
+        public void authorize(int amount) {
+            jdbc.update("insert into holds values (?)", prices.count());
+        }
+    }
+
+    static class Incrementing extends Holds {
+        private final MySQLMaxValueIncrementer ids;
+
+        Incrementing(DataSource database) {
+            super(database);
+            ids = new MySQLMaxValueIncrementer(database, "ids", "id");
+        }
+
+        @Override
+        public void authorize(int amount) {
+            jdbc.update("insert into holds values (?)", ids.nextIntValue());
+        }
+    }
+
+    static Stream<Arguments> participants() {
+        return Stream.of(Arguments.of(OwnConnection.class, "calls DataSource.getConnection"),
+                Arguments.of(OwnConnectionInCancel.class, "its own connection, but would be skipped"),
+                Arguments.of(AwaitedQuery.class, "that uses the database"),
+                Arguments.of(Suspending.class, "Prices.count is NOT_SUPPORTED"),
+                Arguments.of(Incrementing.class, "useNewConnection"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("participants")
+    void aTransactionalCallerIsRefused(Class<?> participant, String reason) {
+        DataSource database = Banks.database();
+        JdbcTemplate jdbc = new JdbcTemplate(database);
+        jdbc.execute("create table holds (id int)");
+        Banks.on(database, participant, Prices.class, Shop.class).run(context -> {
+            assertThatThrownBy(
+                    () -> context.getBean(Shop.class).order(() -> context.getBean(Gateway.class).authorize(1)))
+                    .hasStackTraceContaining(reason);
+            assertThat(jdbc.queryForList("select id from holds")).isEmpty();
+        });
+    }
+}
