@@ -40,10 +40,23 @@ public final class FixedDataSources {
     /** Whether a data source may choose a database or schema by the calling thread, other than by a hint of ShardingSphere. */
     static boolean mayRoute(DataSource db) {
         try {
+            if (observedBy(db) instanceof DataSource target) {
+                return mayRoute(target);
+            }
             return pool(db) == null && TRANSPARENT.stream().noneMatch(db.getClass().getName()::startsWith);
         } catch (ReflectiveOperationException e) {
             return true;
         }
+    }
+
+    /** The target of an interface proxy of datasource-proxy, whose class has no package; null for any other data source. */
+    private static @Nullable Object observedBy(DataSource db) throws ReflectiveOperationException {
+        for (Class<?> role : db.getClass().getInterfaces()) {
+            if (role.getName().equals("net.ttddyy.dsproxy.proxy.ProxyJdbcObject")) {
+                return role.getMethod("getTarget").invoke(db);
+            }
+        }
+        return null;
     }
 
     /** The one pool or driver behind a data source; null if there may be several. */
