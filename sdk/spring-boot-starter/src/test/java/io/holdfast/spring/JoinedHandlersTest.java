@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -141,6 +142,12 @@ class JoinedHandlersTest {
                         response.setStatus(failure == null ? 200 : 500);
                         async.complete();
                     });
+        }
+
+        @GetMapping("/untyped")
+        Object untyped() {
+            return CompletableFuture.supplyAsync(() -> db.update("update visits set n = n + 1"),
+                    CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS));
         }
 
         @GetMapping("/completed")
@@ -308,7 +315,7 @@ class JoinedHandlersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"connection", "shards", "emitter", "servlet", "completed"})
+    @ValueSource(strings = {"connection", "shards", "emitter", "servlet", "completed", "untyped"})
     void aJoinedRequestCannotWriteBesideTheTemplateBeans(String path) {
         int before = visits();
         assertThatThrownBy(open.getBean(Holdfast.class).tcc().run(() -> request(path))::get)

@@ -3,7 +3,9 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
+import io.holdfast.client.Outcome;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.propagation.IncomingRequest;
@@ -48,6 +50,23 @@ class ListenerConnectionsTest extends JpaApplication {
                 assertThat(failureOf(shop, listener)).hasStackTraceContaining("hold all 1 connections");
             }
             assertThat(new JdbcTemplate(pool).queryForObject("select free from account", Integer.class)).isEqualTo(100);
+        });
+    }
+
+    @Test
+    void aSagaIsNotAwaitedWithTheConnectionThatItsActionNeeds() {
+        pool.setMaximumPoolSize(1);
+        pool.setDataSource(Banks.database());
+        Banks.on(pool, Shop.class, Banks.Till.class).run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            List<Outcome<Void>> outcomes = new ArrayList<>();
+
+            assertThat(failureOf(context.getBean(Shop.class),
+                    () -> outcomes.add(holdfast.saga().then(context.getBean(Banks.Payment.class)::pay, 10).run())))
+                    .isNull();
+
+            assertThat(outcomes).singleElement().isInstanceOf(Outcome.Pending.class);
+            Eventually.holds("the action", () -> holdfast.ask(outcomes.get(0).gid()) instanceof Outcome.Confirmed);
         });
     }
 

@@ -41,6 +41,12 @@ class StoredRoutinesIT {
                     "create function counted() returns int language plpgsql as $$declare n int; begin execute 'select count(*) from orders' into n; return n; end$$",
                     "create function warns() returns int language plpgsql as $$begin raise notice 'cannot update order: id is not set'; return 1; end$$",
                     "create view bumping as select bump()", "create view nested as select * from bumping",
+                    "create function escaped() returns int language plpgsql as $$begin raise notice E'can\\'t'; insert into audit values (1); raise notice 'done'; return 1; end$$",
+                    "create function quoted() returns int language plpgsql as $$begin raise notice $m$can't$m$; insert into audit values (1); raise notice 'done'; return 1; end$$",
+                    "create function setting() returns text language sql as $$select current_setting('app.tenant', true)$$",
+                    "create function tenant() returns text language sql as $$select setting()$$",
+                    "create policy by_tenant on audit using (id::text = tenant())",
+                    "create policy by_shop on claims using (id::text = current_setting('app.shop', true))",
                     "create schema other",
                     "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
                     .forEach(new JdbcTemplate(database)::execute);
@@ -50,18 +56,21 @@ class StoredRoutinesIT {
                         Shop shop = context.getBean(Shop.class);
                         JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
 
-                        for (String write : List.of("select bump()", "select built()", "select * from nested")) {
+                        for (String write : List.of("select bump()", "select built()", "select * from nested",
+                                "select escaped()", "select quoted()")) {
                             assertThatThrownBy(() -> shop.global(() -> jdbc.execute(write)), write)
                                     .hasMessageContaining("T13");
                         }
                         for (String read : List.of("select peek()", "select counted()", "select warns()")) {
                             shop.global(() -> assertThat(jdbc.queryForObject(read, Integer.class)).isEqualTo(1));
                         }
-                        assertThatThrownBy(() -> shop.local(() -> {
-                            jdbc.execute("set local search_path = other, public");
-                            context.getBean(Holdfast.class).tcc().and(context.getBean(Banks.Money.class)::hold, 1).run()
-                                    .get();
-                        })).hasStackTraceContaining("has switched to search path other, public");
+                        Map.of("search_path = other, public", "search path other, public", "app.tenant = 'a'",
+                                "a value of app.tenant", "app.shop = 'a'", "a value of app.shop")
+                                .forEach((setting, named) -> assertThatThrownBy(() -> shop.local(() -> {
+                                    jdbc.execute("set local " + setting);
+                                    context.getBean(Holdfast.class).tcc()
+                                            .and(context.getBean(Banks.Money.class)::hold, 1).run().get();
+                                })).hasStackTraceContaining("has switched to " + named));
                         assertListenerCannotWriteAfterItsTcc(context, "select bump()");
                         assertListenerCannotWriteAfterItsTcc(context, "select * from claimed");
                         assertListenerCannotWriteAfterItsTcc(context, "insert into claims values (1)");

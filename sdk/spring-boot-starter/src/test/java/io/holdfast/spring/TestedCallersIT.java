@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.Operation;
-import io.holdfast.api.State;
+import io.holdfast.client.Messages;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import io.holdfast.test.HoldfastTest;
 import io.holdfast.test.TestCoordinator;
@@ -36,11 +36,36 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 @SpringJUnitConfig(classes = TestedCallersIT.Application.class, initializers = ParticipantRulesTest.WithoutBuild.class)
 class TestedCallersIT {
 
+    private static final MessagesTest.Post POST = new MessagesTest.Post();
+
+    /** The marker of its message follows a write, which must not count as a query of the Try at REPEATABLE READ. */
+    static class NotifyingBank extends Banks.Bank {
+        private final Messages messages;
+        private final MessagesTest.Mail mail;
+
+        NotifyingBank(DataSource db, Messages messages, MessagesTest.Mail mail) {
+            super(db);
+            this.messages = messages;
+            this.mail = mail;
+        }
+
+        @Override
+        public void hold(int amount) {
+            super.hold(amount);
+            messages.then(mail::send, "held").send();
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration({HoldfastAutoConfiguration.class, AopAutoConfiguration.class,
             TransactionAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class})
-    @Import({Shop.class, Banks.Bank.class})
+    @Import({Shop.class, NotifyingBank.class})
     static class Application {
+        @Bean
+        MessagesTest.Mail mail() {
+            return POST;
+        }
+
         @Bean
         MariaDbServer server() throws Exception {
             return MariaDbServer.start();
@@ -74,8 +99,10 @@ class TestedCallersIT {
 
         shop.order(() -> money.hold(30));
 
-        assertThat(coordinator.last()).isEqualTo(State.CONFIRMED);
+        coordinator.settle();
         assertThat(free(db)).isEqualTo(70);
+        assertThat(new JdbcTemplate(db).queryForObject("select spent from account", Integer.class)).isEqualTo(30);
+        assertThat(POST.sent).containsExactly("held");
     }
 
     @Test
@@ -87,7 +114,7 @@ class TestedCallersIT {
         })).isInstanceOf(CancelledException.class);
 
         coordinator.settle();
-        assertThat(coordinator.last()).isEqualTo(State.CANCELLED);
+        assertThat(new JdbcTemplate(db).queryForObject("select held from account", Integer.class)).isZero();
         assertThat(free(db)).isEqualTo(100);
     }
 }

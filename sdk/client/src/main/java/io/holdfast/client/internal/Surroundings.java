@@ -87,6 +87,15 @@ public interface Surroundings {
     }
 
     /**
+     * Waits for branches that run in this process.
+     *
+     * @param withoutWaiting supplies the result if waiting would keep the last connection from them
+     */
+    default <T> T awaitLocalBranches(Supplier<T> waiting, Supplier<T> withoutWaiting) {
+        return waiting.get();
+    }
+
+    /**
      * Checks that no database transaction is open on this thread: it would be committed after the decision, and each caller would need two
      * connections.
      *

@@ -22,6 +22,7 @@ final class TableLocation {
     private final Dialect dialect;
     private final @Nullable String schema;
     private final @Nullable String session;
+    private final @Nullable PolicySettings policies;
     private volatile boolean hasNamesake;
     private volatile long countedNanos = System.nanoTime() - NAMESAKES_VALID_NANOS;
 
@@ -30,6 +31,7 @@ final class TableLocation {
         this.dialect = DialectDetection.of(pooled);
         this.schema = table.contains(".") ? null : schemaOn(pooled);
         this.session = sessionOf(pooled);
+        this.policies = dialect == Dialect.POSTGRESQL ? new PolicySettings(pooled) : null;
     }
 
     /** Null for a sharded database. */
@@ -65,12 +67,20 @@ final class TableLocation {
     void requireSessionOfPool(Connection transaction) throws SQLException {
         String used = sessionOf(transaction);
         if (!Objects.equals(used, session)) {
-            throw new IllegalStateException("the transaction of the caller has switched to " + used
-                    + ", but Confirm and"
-                    + " Cancel get connections with " + session + ", so they would write different rows. Use a routing"
-                    + " data source or TenantSource.callAs. If every operation makes that switch itself, set"
-                    + " holdfast.branches.NAME.thread-locals=ignore");
+            throw otherRows(used, session);
         }
+        String setting = policies == null ? null : policies.changedIn(transaction).orElse(null);
+        if (setting != null) {
+            throw otherRows("a value of " + setting + ", which a row-level security policy or view reads",
+                    "another value");
+        }
+    }
+
+    private static IllegalStateException otherRows(@Nullable String ofCaller, @Nullable String ofPool) {
+        return new IllegalStateException("the transaction of the caller has switched to " + ofCaller
+                + ", but Confirm and Cancel get connections with " + ofPool + ", so they would write different rows."
+                + " Use a routing data source or TenantSource.callAs. If every operation makes that switch itself, set"
+                + " holdfast.branches.NAME.thread-locals=ignore");
     }
 
     private @Nullable String sessionOf(Connection connection) throws SQLException {

@@ -19,6 +19,7 @@ import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.client.internal.workflow.RecordedReads;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Runs a Saga. */
 public final class SagaPlan extends CallPlan<Saga> implements Saga {
@@ -52,7 +53,11 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         } catch (UnknownOutcomeException e) {
             return new Outcomes.Pending<>(e.gid(), Reasons.of(e));
         }
-        return client.outcome(id, wait == null ? bound : wait);
+        Supplier<Outcome<Void>> waiting = () -> client.outcome(id, wait == null ? bound : wait);
+        return stages.stream().flatMap(List::stream).anyMatch(call -> client.offer(call.contract()) != null)
+                ? client.surroundings().awaitLocalBranches(waiting, () -> new Outcomes.Pending<>(id,
+                        "the Saga has started, but its actions need a connection that this listener holds. Use start()"))
+                : waiting.get();
     }
 
     @Override

@@ -48,12 +48,13 @@ public final class ClassCode {
      * @param tasks    the lambdas that it passes to other methods
      * @param guarded  the calls whose exceptions it may catch
      * @param locked   the calls that it makes while it holds a monitor or lock
+     * @param texts    its string constants
      */
     public record Body(String name, Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained,
-            List<Task> tasks, Set<Member> guarded, Set<Member> locked) {
+            List<Task> tasks, Set<Member> guarded, Set<Member> locked, Set<String> texts) {
 
         Body with(Set<String> references) {
-            return new Body(name, calls, fields, created, references, tasks, guarded, locked);
+            return new Body(name, calls, fields, created, references, tasks, guarded, locked, texts);
         }
 
         /** A static method may get whatever its caller has. */
@@ -66,7 +67,7 @@ public final class ClassCode {
         static Body empty(String name) {
             return new Body(name, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
                     new LinkedHashSet<>(),
-                    new ArrayList<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
+                    new ArrayList<>(), new LinkedHashSet<>(), new LinkedHashSet<>(), new HashSet<>());
         }
 
         /** The calls that it makes itself, not in the lambdas that it passes. */
@@ -352,6 +353,7 @@ public final class ClassCode {
         public void visitLdcInsn(Object constant) {
             if (constant instanceof String text) {
                 label = text;
+                body.texts().add(text);
             }
         }
 
@@ -425,7 +427,9 @@ public final class ClassCode {
         public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
             label = name.startsWith("makeConcat") ? null : label;
             for (Object argument : arguments) {
-                if (argument instanceof Handle target && target.getTag() >= Opcodes.H_INVOKEVIRTUAL) {
+                if (argument instanceof String concatenation) {
+                    body.texts().add(concatenation);
+                } else if (argument instanceof Handle target && target.getTag() >= Opcodes.H_INVOKEVIRTUAL) {
                     Member lambda = new Member(className(target.getOwner()), target.getName() + target.getDesc(),
                             target.getTag() == Opcodes.H_INVOKESTATIC);
                     body.calls().add(lambda);

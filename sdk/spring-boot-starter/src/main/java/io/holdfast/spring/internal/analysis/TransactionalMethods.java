@@ -31,9 +31,11 @@ public final class TransactionalMethods {
         return declared != null && WITH_TRANSACTION.contains(declared.getPropagationBehavior());
     }
 
-    /** Whether it runs without the transaction of its caller, and begins none. */
-    public static boolean suspends(Method method, Class<?> type) {
-        TransactionAttribute declared = of(method, type);
+    /** Whether it enters a method of the application that runs without the transaction of its caller, and begins none. */
+    public static boolean suspends(ReachableCode.Call call) {
+        TransactionAttribute declared = ReachableCode.isApplication(call.type())
+                ? call.method().map(method -> of(method, call.type())).orElse(null)
+                : null;
         return declared != null && declared.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
     }
 

@@ -224,6 +224,11 @@ public final class SpringSurroundings extends TenantSurroundings {
     }
 
     @Override
+    public <T> T awaitLocalBranches(Supplier<T> waiting, Supplier<T> withoutWaiting) {
+        return Library.JDBC.isPresent() ? ListenerConnections.whileWaiting(waiting, withoutWaiting) : waiting.get();
+    }
+
+    @Override
     public void requireNoDatabaseTransaction(String what) {
         if (DynamicTransactions.isOpen()) {
             throw new IllegalStateException(what + " while a @DSTransactional transaction is open: it would commit"

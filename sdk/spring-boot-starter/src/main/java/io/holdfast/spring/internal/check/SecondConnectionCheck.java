@@ -54,10 +54,9 @@ public final class SecondConnectionCheck {
             return Stream.of(new Use(ids.getDataSource(), call.path() + " uses an incrementer with useNewConnection"));
         }
         // The other fences lend the connection of the caller to such a method.
-        return definition.style() == FenceStyle.TRANSACTION && ReachableCode.isApplication(call.type())
-                && call.method().filter(method -> TransactionalMethods.suspends(method, call.type())).isPresent()
-                        ? queries(code.regionOf(call).calls(), WritingCalls.name(call) + " is NOT_SUPPORTED")
-                        : Stream.empty();
+        return definition.style() == FenceStyle.TRANSACTION && TransactionalMethods.suspends(call)
+                ? queries(code.regionOf(call).calls(), WritingCalls.name(call) + " is NOT_SUPPORTED")
+                : Stream.empty();
     }
 
     private Stream<Use> queries(List<Call> calls, String reason) {

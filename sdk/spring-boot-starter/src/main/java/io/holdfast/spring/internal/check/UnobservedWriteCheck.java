@@ -15,6 +15,7 @@ import io.holdfast.spring.internal.settings.WrongSetupException;
 import java.lang.reflect.Method;
 import java.sql.Statement;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -28,6 +29,9 @@ final class UnobservedWriteCheck {
             .compile(
                     "org\\.springframework\\.jdbc\\..*(Jdbc(Template|Operations|Insert|Call)(Operations)?|SqlUpdate|StoredProcedure)");
     private static final Pattern TEMPLATE_WRITE = Pattern.compile("update.*|batchUpdate|execute.*");
+    private static final Pattern TEMPLATE_QUERY = Pattern.compile("query.*");
+    private static final Pattern WRITING_QUERY = Pattern.compile(
+            "(?is)\\b(?:(?:insert|replace|merge)\\s++(?:ignore\\s++)?into|delete\\s++from|update\\s.*\\sset)\\s.*\\breturning\\b");
     private static final Pattern DRIVER_WRITE = Pattern.compile("java\\.sql\\.ResultSet\\.(insert|update|delete)Row"
             + "|org\\.postgresql\\..*\\.(copyIn|writeToCopy|createLO|unlink|delete|truncate(64)?)|org\\.postgresql\\..*(CopyOutputStream|LargeObject)\\.write");
     private static final String JDBC_CLIENT = "org.springframework.jdbc.core.simple.JdbcClient";
@@ -42,10 +46,12 @@ final class UnobservedWriteCheck {
         guardTemplates(body);
         boolean hasOwnTransaction = Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type)
                 && body.calls().stream().noneMatch(OwnConnectionCheck::opensConnection);
-        if (!hasOwnTransaction) {
-            verify(code, method, body, region -> region.calls().stream().filter(WritingCalls::isPlainJdbc).findFirst()
-                    .or(() -> unobservedWrite(region)));
-        }
+        // That transaction observes its connection, but not while it is suspended.
+        List<CodeRegion> unobserved = hasOwnTransaction
+                ? body.calls().stream().filter(TransactionalMethods::suspends).map(code::regionOf).toList()
+                : List.of(body);
+        unobserved.forEach(part -> verify(code, method, part, region -> region.calls().stream()
+                .filter(WritingCalls::isPlainJdbc).findFirst().or(() -> unobservedWrite(region))));
     }
 
     /** As {@link #verifyBody}. It accepts the callbacks of templates, which a request may never reach and which are checked if it does. */
@@ -81,14 +87,20 @@ final class UnobservedWriteCheck {
         boolean createsTemplate = region.created().anyMatch(TEMPLATE.asMatchPredicate())
                 || region.calls().stream().anyMatch(
                         call -> call.type().getName().equals(JDBC_CLIENT) && call.methodName().equals("create"));
+        boolean hasWritingQuery = region.bodies().stream().flatMap(body -> body.texts().stream())
+                .anyMatch(WRITING_QUERY.asPredicate());
         // A write without a known receiver explains the refusal better than one through a bean.
         return region.calls().stream().sorted(Comparator.comparing(call -> call.receiver() != null))
                 .filter(call -> WritingCalls.isOfJdbcHelper(call) || isDriverWrite(call) || takesConnection
                         && (WritingCalls.isPlainJdbc(call)
                                 || isOfStatement(call, "execute") && !readsResults)
-                        || (createsTemplate || call.receiver() == null) && isTemplateWrite(call)
+                        || (createsTemplate || call.receiver() == null) && isOfTemplate(call, TEMPLATE_WRITE)
                         || createsTemplate && call.type().getName().startsWith(JDBC_CLIENT)
-                                && WritingCalls.includes(call))
+                                && WritingCalls.includes(call)
+                        || hasWritingQuery && (takesConnection && isOfStatement(call, "executeQuery")
+                                || (createsTemplate || call.receiver() == null) && isOfTemplate(call, TEMPLATE_QUERY)
+                                || createsTemplate && call.type().getName().startsWith(JDBC_CLIENT)
+                                        && call.methodName().equals("query")))
                 .findFirst();
     }
 
@@ -96,8 +108,8 @@ final class UnobservedWriteCheck {
         return DRIVER_WRITE.matcher(call.type().getName() + "." + call.methodName()).matches();
     }
 
-    private static boolean isTemplateWrite(Call call) {
-        return TEMPLATE.matcher(call.type().getName()).matches() && TEMPLATE_WRITE.matcher(call.methodName()).matches();
+    private static boolean isOfTemplate(Call call, Pattern methods) {
+        return TEMPLATE.matcher(call.type().getName()).matches() && methods.matcher(call.methodName()).matches();
     }
 
     private static boolean isOfStatement(Call call, String method) {

@@ -33,7 +33,10 @@ public final class WritingFunctions {
     private static final Pattern DYNAMIC_WRITE = Pattern
             .compile("(?i)\\b(?:insert|(?<!for\\s)update|delete|merge|truncate)\\b"
                     + "|(?:;|\\b(?:begin|then|else|loop))\\s++execute\\b(?![^;]*\\binto\\b)");
-    private static final Pattern LITERAL_OR_COMMENT = Pattern.compile("(?s)'[^']*+'|--[^\\n]*+|/\\*.*?\\*/");
+    /** Of PostgreSQL. The first group is a quoted name. */
+    private static final Pattern LITERAL_OR_COMMENT = Pattern
+            .compile("(?s)(\"[^\"\\n]*+\")|'[^']*+'|--[^\\n]*+|/\\*.*?\\*/"
+                    + "|(?<![\\w$])(?:[eE]'(?:[^'\\\\]++|\\\\.|'')*+'|(\\$(?:[\\p{L}_]\\w*+)?\\$).*?\\2)");
     /** Objects of users have OIDs from 16384 on. */
     private static final String POSTGRESQL = "select proname, case when prosrc = '' then pg_get_functiondef(oid) else prosrc end,"
             + " provolatile = 'v'"
@@ -126,7 +129,7 @@ public final class WritingFunctions {
                 String text = String.valueOf(routines.getString(2));
                 String code = catalog.equals(MARIADB)
                         ? SqlText.withoutLiterals(text)
-                        : LITERAL_OR_COMMENT.matcher(text).replaceAll(" ");
+                        : LITERAL_OR_COMMENT.matcher(text).replaceAll(part -> part.group(1) == null ? " " : "$0");
                 boolean isDynamic = catalog.equals(POSTGRESQL) && DYNAMIC.matcher(code).find();
                 calls.computeIfAbsent(name, overloaded -> new HashSet<>()).addAll(callsIn(isDynamic ? text : code));
                 // PostgreSQL itself refuses the writes of a function that is not volatile.

@@ -21,6 +21,20 @@ public final class ChangedByCommit {
     public static Runnable record() {
         Map<Object, LoadedEntity> outer = CURRENT.get();
         Map<Object, LoadedEntity> changed = outer == null ? new IdentityHashMap<>() : new IdentityHashMap<>(outer);
+        addTo(changed);
+        CURRENT.set(changed);
+        return () -> CURRENT.set(outer);
+    }
+
+    /** Called before each annotated listener, which has not made the changes of the earlier ones either. */
+    static void recordAgain() {
+        Map<Object, LoadedEntity> changed = CURRENT.get();
+        if (changed != null) {
+            addTo(changed);
+        }
+    }
+
+    private static void addTo(Map<Object, LoadedEntity> changed) {
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             // A transaction on another database may still be open.
             if (!session.isTransactionInProgress()) {
@@ -32,8 +46,6 @@ public final class ChangedByCommit {
                 });
             }
         }
-        CURRENT.set(changed);
-        return () -> CURRENT.set(outer);
     }
 
     /** An entity with the content that it had when its transaction ended. */

@@ -53,6 +53,12 @@ public final class EntitiesAfterCommit {
         OpenSessions.ofThread().forEach(session -> note(session, Effect.REMOTE));
     }
 
+    /** What an earlier listener has lost is no reason to lose the message or Saga of the next one too. */
+    public static void beforeListener() {
+        OpenSessions.ofThread().forEach(session -> EFFECTS.remove(session, Effect.SAVE));
+        ChangedByCommit.recordAgain();
+    }
+
     /** Called when a listener has returned. Its effect cannot be refused any more, but Spring logs the exception. */
     public static void afterListener() {
         if (OpenSessions.ofThread().stream().anyMatch(session -> EFFECTS.get(session) == Effect.REMOTE)) {

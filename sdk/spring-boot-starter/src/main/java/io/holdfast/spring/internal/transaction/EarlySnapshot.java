@@ -20,7 +20,7 @@ public final class EarlySnapshot implements CallObserver {
     private static final Pattern READS_TABLE = Pattern.compile("(?i)\\bfrom\\b(?!\\s*+dual\\b)");
     /** A procedure, or a function other than the usual ones of the database. */
     private static final Pattern CALLS_ROUTINE = Pattern
-            .compile("(?i)^[\\s{?=]*+call\\b|\\b(?!(?:select|now|sysdate|cur\\w++"
+            .compile("(?i)^[\\s{?=]*+call\\b|\\b(?!(?:select|database|now|sysdate|cur\\w++"
                     + "|\\w*timestamp|uuid\\w*+|nextval|lastval|last_insert_id|row_count|found_rows|\\w+_lock|version)\\b)\\w++\\(");
     private static final Pattern DELETES = Pattern.compile("(?i)\\s*delete\\b");
 

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.transaction;
 import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jpa.ChangedByCommit;
+import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
@@ -44,6 +45,17 @@ final class EndOfTransaction implements TransactionSynchronization {
 
     void listenerFailed() {
         hasFailedListener = true;
+    }
+
+    /** An annotated listener begins, which should not fail for the mistakes of an earlier one. */
+    void beforeListener() {
+        betweenListeners();
+        if (statements != null) {
+            statements.endAbortedTransaction();
+        }
+        if (hasCallbacks && Library.HIBERNATE.isPresent()) {
+            EntitiesAfterCommit.beforeListener();
+        }
     }
 
     void betweenListeners() {

@@ -171,6 +171,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     @Override
     public TransactionStatus getTransaction(@Nullable TransactionDefinition definition) {
+        statements = 0;
         readOnly = Library.HIBERNATE.isPresent() ? ReadOnlyEntities.ofThread() : null;
         ofCaller = TransactionSynchronizationManager.getSynchronizations();
         activate(ofCaller.stream().filter(callback -> !isCheck(callback)).toList());

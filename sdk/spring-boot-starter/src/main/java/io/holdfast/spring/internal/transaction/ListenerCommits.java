@@ -54,7 +54,7 @@ final class ListenerCommits {
         // One listener can publish the event of another.
         boolean isOutermost = scope.outer == null || scope.outer.transaction != null;
         if (isOutermost) {
-            ends.forEach(EndOfTransaction::betweenListeners);
+            ends.forEach(EndOfTransaction::beforeListener);
         }
         INNERMOST.set(scope);
         boolean hasReturned = false;

@@ -3,10 +3,12 @@ package io.holdfast.spring.internal.transaction;
 import io.holdfast.fence.internal.HikariAccess;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -54,25 +56,49 @@ public final class ListenerConnections {
         if (pool == null) {
             return work.call();
         }
-        admit(pool);
+        if (!admit(pool)) {
+            throw new IllegalStateException("this transactional listener needs a second connection, but such listeners"
+                    + " hold all " + pool.size() + " connections of the pool. Send a message before the commit instead,"
+                    + " or make the listener @Async");
+        }
         try {
             return work.call();
         } finally {
-            NEEDING_SECOND.computeIfPresent(pool.pool(), (same, count) -> count == 1 ? null : count - 1);
+            release(pool);
         }
     }
 
-    private static void admit(HikariAccess pool) throws SQLException {
-        int size = pool.size();
-        NEEDING_SECOND.compute(pool.pool(), (same, others) -> {
-            int count = others == null ? 1 : others + 1;
-            if (count >= size) {
-                throw new IllegalStateException(
-                        "this transactional listener needs a second connection, but such listeners hold all "
-                                + size
-                                + " connections of the pool. Send a message before the commit instead, or make the listener @Async");
+    /** Waits for branches on other threads, unless the listeners that wait would then hold a whole pool. */
+    public static <T> T whileWaiting(Supplier<T> waiting, Supplier<T> withoutWaiting) {
+        List<HikariAccess> admitted = new ArrayList<>();
+        try {
+            for (DataSource database : SUSPENDED.get()) {
+                HikariAccess pool = HikariAccess.behind(database);
+                if (pool != null) {
+                    if (!admit(pool)) {
+                        return withoutWaiting.get();
+                    }
+                    admitted.add(pool);
+                }
             }
-            return count;
-        });
+            return waiting.get();
+        } catch (SQLException unknownSize) {
+            return waiting.get();
+        } finally {
+            admitted.forEach(ListenerConnections::release);
+        }
+    }
+
+    private static boolean admit(HikariAccess pool) throws SQLException {
+        int size = pool.size();
+        boolean hasRoom = NEEDING_SECOND.merge(pool.pool(), 1, Integer::sum) < size;
+        if (!hasRoom) {
+            release(pool);
+        }
+        return hasRoom;
+    }
+
+    private static void release(HikariAccess pool) {
+        NEEDING_SECOND.computeIfPresent(pool.pool(), (same, count) -> count == 1 ? null : count - 1);
     }
 }

@@ -72,7 +72,6 @@ final class ListenerSagaCheck {
     }
 
     private static boolean leavesTransaction(Call call) {
-        return WritingCalls.annotations(call).contains(Async.class) || ReachableCode.isApplication(call.type())
-                && call.method().filter(method -> TransactionalMethods.suspends(method, call.type())).isPresent();
+        return WritingCalls.annotations(call).contains(Async.class) || TransactionalMethods.suspends(call);
     }
 }

@@ -11,6 +11,8 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Follows what listeners write and lock on the connection of an ended transaction. Their writes commit before they begin a global transaction,
@@ -18,6 +20,8 @@ import java.util.Set;
  * must not write again. For one thread.
  */
 final class ListenerStatements {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ListenerStatements.class);
 
     private final Connection connection;
     private OfListener running = new OfListener();
@@ -88,6 +92,20 @@ final class ListenerStatements {
     private boolean insertsMayProtectLaterWrites() throws SQLException {
         return !running.insertedTables.isEmpty() && (!running.wordsOfQueries.isEmpty()
                 || ImplicitLocks.arePossibleInInsert(running.insertedTables, connection));
+    }
+
+    /** PostgreSQL has already discarded the writes of a transaction with an SQL error. */
+    void endAbortedTransaction() {
+        if (AbortedTransactions.isKnownToBeLost(connection) && AbortedTransactions.hasLostWrites(connection)) {
+            LOG.error("The writes of transactional listeners are lost, because one of them has had an SQL error");
+            try {
+                connection.rollback();
+                AbortedTransactions.ended(connection);
+                ended();
+            } catch (SQLException e) {
+                LOG.debug("The connection of the listeners cannot be rolled back, so their next statement fails", e);
+            }
+        }
     }
 
     void betweenListeners() {

@@ -34,6 +34,8 @@ public final class AsyncHandlers {
     private static final String EMITTER = "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter";
     private static final Pattern ASYNC_RESULT = Pattern
             .compile("org\\.springframework\\.web\\..*(Emitter|DeferredResult)");
+    private static final Pattern FUTURE = Pattern.compile(
+            "java\\.util\\.concurrent\\.(CompletableFuture|CompletionStage)|reactor\\.core\\.publisher\\.(Mono|Flux)");
     private static final List<Class<?>> TASKS = List.of(Callable.class, WebAsyncTask.class);
 
     private final ConfigurableListableBeanFactory beans;
@@ -83,7 +85,9 @@ public final class AsyncHandlers {
                     AdviceChain.singletonTarget(handler.createWithResolvedBean().getBean()))
                     .regionOf(handler.getMethod());
             return code.calls().stream().anyMatch(call -> call.methodName().equals("startAsync"))
-                    || resultOf(handler) == Object.class && code.created().anyMatch(ASYNC_RESULT.asMatchPredicate());
+                    || resultOf(handler) == Object.class && code.created().anyMatch(ASYNC_RESULT.asMatchPredicate())
+                    || handler.getMethod().getReturnType() == Object.class && code.bodies().stream()
+                            .flatMap(body -> body.obtained().stream()).anyMatch(FUTURE.asMatchPredicate());
         } catch (LinkageError | TypeNotPresentException | IllegalStateException missingClass) {
             return false;
         }
