@@ -2,25 +2,33 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.client.Holdfast;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
-import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
+import org.springframework.boot.test.context.runner.ContextConsumer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionalEventListener;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The publisher learns of a Saga that its listener could not begin. */
+/** A Saga below a listener starts with the commit of its transaction, or fails the publisher. It is never dropped. */
 class ListenerSagasTest {
+
+    record Published(Runnable listener) {}
 
     enum OwnTransaction {
         EVENT
@@ -30,19 +38,11 @@ class ListenerSagasTest {
         EVENT
     }
 
-    enum ReadOnly {
+    enum InTemplate {
         EVENT
     }
 
     enum Suspended {
-        EVENT
-    }
-
-    enum AfterOwnCommit {
-        EVENT
-    }
-
-    enum BesideService {
         EVENT
     }
 
@@ -53,100 +53,139 @@ class ListenerSagasTest {
             this.holdfast = holdfast;
         }
 
-        public void ship() {
-            holdfast.saga().then(holdfast.branch(Mail.class)::send, "shipped").start();
+        public void await() {
+            holdfast.saga().then(holdfast.branch(Mail.class)::send, "shipped").run().get();
         }
 
-        @Transactional
-        public void shipInTransaction() {
-            ship();
+        @Transactional(readOnly = true)
+        public void awaitInTransaction() {
+            await();
         }
 
         @Transactional(propagation = Propagation.NOT_SUPPORTED)
-        public void shipWithoutTransaction() {
-            ship();
+        public void awaitWithoutTransaction() {
+            await();
         }
+    }
 
-        @Transactional(propagation = Propagation.REQUIRES_NEW)
-        public void prepare() {
-            assertThat(TransactionSynchronizationManager.isActualTransactionActive()).isTrue();
+    static class Audit {
+        @Async
+        public void note() {
+            // It only has to leave the transaction.
         }
     }
 
     static class Listeners {
         private final Shipping shipping;
+        private final Audit audit;
+        private final TransactionTemplate template;
 
-        Listeners(Shipping shipping) {
+        Listeners(Shipping shipping, Audit audit, TransactionTemplate template) {
             this.shipping = shipping;
+            this.audit = audit;
+            this.template = template;
+        }
+
+        @TransactionalEventListener
+        public void on(Published event) {
+            event.listener().run();
         }
 
         @TransactionalEventListener
         @Transactional(propagation = Propagation.REQUIRES_NEW)
         public void on(OwnTransaction event) {
-            shipping.ship();
-        }
-
-        @TransactionalEventListener
-        @Transactional(propagation = Propagation.REQUIRES_NEW, readOnly = true)
-        public void on(ReadOnly event) {
-            shipping.ship();
+            shipping.await();
+            audit.note();
         }
 
         @TransactionalEventListener
         public void on(ThroughService event) {
-            shipping.shipInTransaction();
+            shipping.awaitInTransaction();
+        }
+
+        @TransactionalEventListener
+        public void on(InTemplate event) {
+            template.executeWithoutResult(status -> shipping.await());
         }
 
         @TransactionalEventListener
         @Transactional(propagation = Propagation.REQUIRES_NEW)
         public void on(Suspended event) {
-            shipping.shipWithoutTransaction();
-        }
-
-        @TransactionalEventListener
-        @Transactional(propagation = Propagation.REQUIRES_NEW)
-        public void on(AfterOwnCommit event) {
-            afterCommit(shipping::ship);
-        }
-
-        @TransactionalEventListener
-        public void on(BesideService event) {
-            shipping.prepare();
-            shipping.ship();
-        }
-
-        private static void afterCommit(Runnable callback) {
-            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                    callback.run();
-                }
-            });
+            shipping.awaitWithoutTransaction();
         }
     }
 
     private final Post post = new Post();
 
-    private void run(Class<?> event, Consumer<Runnable> test) {
-        Banks.with(Shipping.class, Listeners.class).withBean(Post.class, () -> post)
-                .withConfiguration(
-                        AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
-                .run(context -> test.accept(() -> context.getBean(TransactionTemplate.class)
-                        .executeWithoutResult(status -> context.publishEvent(event.getEnumConstants()[0]))));
+    private void run(ContextConsumer<ApplicationContext> test) {
+        Banks.with(Shipping.class, Audit.class, Listeners.class).withBean(Post.class, () -> post).run(test);
+    }
+
+    private static void publish(ApplicationContext context, Object event) {
+        context.getBean(TransactionTemplate.class).executeWithoutResult(status -> context.publishEvent(event));
+    }
+
+    private static TransactionTemplate template(ApplicationContext context, Propagation propagation) {
+        TransactionTemplate template = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+        template.setPropagationBehavior(propagation.value());
+        return template;
+    }
+
+    private static String start(ApplicationContext context) {
+        Holdfast holdfast = context.getBean(Holdfast.class);
+        return holdfast.saga().then(holdfast.branch(Mail.class)::send, "shipped").start();
+    }
+
+    private static boolean exists(ApplicationContext context, String gid) {
+        return catchThrowable(() -> context.getBean(Holdfast.class).ask(gid)) == null;
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {OwnTransaction.class, ThroughService.class, ReadOnly.class})
-    void aSagaInATransactionalMethodFailsThePublisher(Class<?> event) {
-        run(event, publish -> assertThatThrownBy(publish::run).hasMessageContaining("[holdfast T17]"));
+    @ValueSource(classes = {OwnTransaction.class, ThroughService.class, InTemplate.class})
+    void waitingInATransactionFailsThePublisher(Class<?> event) {
+        run(context -> assertThatThrownBy(() -> publish(context, event.getEnumConstants()[0]))
+                .hasMessageContaining("[holdfast T17]"));
+    }
+
+    @Test
+    void waitingOutsideTheTransactionSucceeds() {
+        run(context -> {
+            publish(context, Suspended.EVENT);
+            assertThat(post.sent).containsExactly("shipped");
+        });
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Suspended.class, AfterOwnCommit.class, BesideService.class})
-    void aSagaOutsideSuchAMethodBegins(Class<?> event) {
-        run(event, publish -> {
-            publish.run();
-            Eventually.holds("the action", () -> post.sent.contains("shipped"));
+    @EnumSource(names = {"REQUIRED", "REQUIRES_NEW"})
+    void aSagaStartsWithTheCommit(Propagation propagation) {
+        run(context -> {
+            List<String> gids = new ArrayList<>();
+            publish(context, new Published(() -> template(context, propagation)
+                    .executeWithoutResult(status -> gids.add(start(context)))));
+
+            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("shipped");
+            assertThat(exists(context, gids.get(0))).isTrue();
+        });
+    }
+
+    @Test
+    void aRollbackDropsOnlyTheSagasOfItsScope() {
+        run(context -> {
+            List<String> gids = new ArrayList<>();
+            Consumer<TransactionStatus> startAndRollBack = status -> {
+                gids.add(start(context));
+                status.setRollbackOnly();
+            };
+            TransactionTemplate own = template(context, Propagation.REQUIRES_NEW);
+            publish(context, new Published(() -> {
+                own.executeWithoutResult(startAndRollBack);
+                own.executeWithoutResult(status -> {
+                    gids.add(start(context));
+                    template(context, Propagation.NESTED).executeWithoutResult(startAndRollBack);
+                });
+            }));
+
+            assertThat(gids).map(gid -> exists(context, gid)).containsExactly(false, true, false);
         });
     }
 }

@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -277,6 +278,28 @@ class UnversionedEntitiesTest extends JpaApplication {
                 crate.note = "mailed";
             }));
             assertThat(row()).containsExactly(70, 30, "mailed");
+        });
+    }
+
+    @Test
+    void aListenerThatSavesTheEntityOfItsCallerKeepsTheConfirm() {
+        run(context -> {
+            TransactionTemplate own = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
+            own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            orderAndListen(context, () -> {
+                Crate ofCaller = entities(context).find(Crate.class, 1L);
+                awaitConfirm();
+                for (String note : List.of("mailed", "")) {
+                    ofCaller.note = note;
+                    own.executeWithoutResult(status -> entities(context).merge(ofCaller));
+                    assertThat(row()).containsExactly(70, 30, note);
+                }
+                ofCaller.sold = 1;
+                assertThatThrownBy(() -> own.executeWithoutResult(status -> entities(context).merge(ofCaller)))
+                        .hasStackTraceContaining("could erase the write of a branch");
+                ofCaller.sold = 0;
+            });
+            assertThat(row()).containsExactly(70, 30, "");
         });
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.fence.Fence;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,11 @@ public interface Surroundings {
 
     /** Called when a caller begins to wait: gives back what others may need meanwhile, for example a connection. */
     default void beforeWaiting() {
+    }
+
+    /** Runs code when the database transaction commits that a listener has open; null if this thread has no such transaction. */
+    default @Nullable Executor commitOfListener() {
+        return null;
     }
 
     /**

@@ -19,10 +19,15 @@ import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.client.internal.workflow.RecordedReads;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a Saga. */
 public final class SagaPlan extends CallPlan<Saga> implements Saga {
+
+    /** Null unless the start waits for a database transaction. */
+    private @Nullable List<NewBranch> stepsBeforeCommit;
 
     public SagaPlan(ClientRuntime client) {
         super(client);
@@ -65,6 +70,18 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         String id = gidFor(Scope.current());
         // A refund has to succeed, however late.
         Duration bound = deadline == null || DerivedGid.isFromCompensation(id) ? Duration.ZERO : deadline;
+        Executor commit = client.surroundings().commitOfListener();
+        if (commit == null) {
+            return startAs(id, bound);
+        }
+        begin();
+        // They depend on what this thread has selected now.
+        stepsBeforeCommit = steps(id);
+        commit.execute(() -> startAs(id, bound));
+        return id;
+    }
+
+    private String startAs(String id, Duration bound) {
         TraceScope trace = client.tracing().transaction(Tracing.Type.SAGA, id);
         try {
             return client.watchers().during(id, Mode.SAGA, () -> new Outcomes.Pending<>(
@@ -93,7 +110,9 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
     }
 
     private String submitOnce(String id, Duration bound, boolean isWaitedFor) {
-        begin();
+        if (stepsBeforeCommit == null) {
+            begin();
+        }
         markIfAfterCommit();
         Scope scope = Scope.current();
         if (scope instanceof BodyScope body) {
@@ -116,7 +135,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         }
         try {
             client.surroundings().beforeWaiting();
-            List<NewBranch> steps = steps(id);
+            List<NewBranch> steps = stepsBeforeCommit == null ? steps(id) : stepsBeforeCommit;
             try {
                 return begin(id, bound, steps);
             } catch (RefusedException e) {

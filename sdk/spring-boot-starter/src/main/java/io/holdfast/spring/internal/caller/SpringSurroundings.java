@@ -23,6 +23,7 @@ import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.participant.ParticipantFences;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.Library;
+import io.holdfast.spring.internal.transaction.AtCommit;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.spring.internal.transaction.DynamicTransactions;
 import io.holdfast.spring.internal.transaction.ListenerConnections;
@@ -33,6 +34,7 @@ import io.holdfast.spring.internal.transaction.ThreadResources;
 import io.holdfast.spring.internal.transaction.TransactionGuard;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -223,6 +225,15 @@ public final class SpringSurroundings extends TenantSurroundings {
         }
     }
 
+    /** The refusal of a Saga would only be logged there. An operation has its own rules. */
+    @Override
+    public @Nullable Executor commitOfListener() {
+        return TransactionSynchronizationManager.isActualTransactionActive()
+                && TransactionSynchronizationManager.isSynchronizationActive() && !DynamicTransactions.isOpen()
+                && !CurrentScope.isActive() && ClientRuntime.operation() == null
+                && listenerPhase() != ListenerPhase.NONE && !isBetweenTransactions() ? AtCommit::run : null;
+    }
+
     @Override
     public <T> T awaitLocalBranches(Supplier<T> waiting, Supplier<T> withoutWaiting) {
         return Library.JDBC.isPresent() ? ListenerConnections.whileWaiting(waiting, withoutWaiting) : waiting.get();
@@ -242,8 +253,8 @@ public final class SpringSurroundings extends TenantSurroundings {
                     && TransactionProgress.ofCurrentThread() == TransactionProgress.COMPLETED) {
                 throw new IllegalStateException(what + " while a database transaction is open"
                         + (name == null ? "" : " (" + name + ")")
-                        + " below an after-commit listener. Start a Saga in the listener itself,"
-                        + " outside any @Transactional method. For a TCC, use @Transactional(propagation = REQUIRES_NEW)");
+                        + " below an after-commit listener. For a Saga, use start(), which waits for the commit."
+                        + " For a TCC, use @Transactional(propagation = REQUIRES_NEW)");
             }
             throw new IllegalStateException(what + " while a database transaction is open"
                     + (name == null ? "" : " (" + name + ")") + ": it could still roll back after the decision."

@@ -30,7 +30,7 @@ public final class EntitiesInBody implements BodyChecks.Check {
     /** Those of an independent block, which may save its own changes. They are watched from its end. */
     private final Map<Object, Supplier<LoadedEntity>> ofBlock = new IdentityHashMap<>(0);
 
-    /** Those that the body has received, with the callers that may save them. */
+    /** Those that the body has received or that were changed before it, with the callers that may save them. */
     private final Map<Object, LaterWrites> arguments = new IdentityHashMap<>(0);
 
     public static EntityLoads.Observer observerOf(SessionFactory sessions) {
@@ -54,10 +54,22 @@ public final class EntitiesInBody implements BodyChecks.Check {
             if (!entities.isEmpty() && WATCHED.contains(session.getFactory())) {
                 entities.forEach((entity, entry) -> add(entity, entry.getPersister(), session));
                 EntitiesInBody body = BodyChecks.current(EntitiesInBody.class, EntitiesInBody::new);
+                if (body != null && !session.isTransactionInProgress()) {
+                    entities.forEach((entity, entry) -> body.watchEarlierChange(entity, entry, session, callers));
+                }
                 if (input != null && body != null) {
                     body.passedBy(callers, HeldObjects.all(input).stream().filter(entities::containsKey).toList());
                 }
             }
+        }
+    }
+
+    /** Without Holdfast, the commit of a Try would have saved what the request had changed before. */
+    private synchronized void watchEarlierChange(Object entity, EntityEntry entry,
+            SharedSessionContractImplementor session, LaterWrites callers) {
+        if (loaded.containsKey(entity) && EntityState.isChanged(entity, entry, session)) {
+            loaded.put(entity, new LoadedEntity(entity, entry, session));
+            arguments.put(entity, callers);
         }
     }
 
@@ -108,7 +120,7 @@ public final class EntitiesInBody implements BodyChecks.Check {
                 .findFirst()
                 .ifPresent(attribute -> {
                     throw new IllegalStateException("[holdfast " + CODE + "] " + attribute
-                            + " was changed in a global transaction, which is not a database transaction and does"
+                            + " was changed in or before a global transaction, which is not a database transaction and does"
                             + " not save it. Change it in a branch, or make the outermost caller @Transactional. If other code saves it, set "
                             + CheckSwitches.SETTING + "=" + CODE);
                 });

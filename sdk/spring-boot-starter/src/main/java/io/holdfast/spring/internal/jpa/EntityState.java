@@ -176,6 +176,14 @@ public final class EntityState {
                 && !isRounded(entry.getLoadedState()[staleAttribute], stored[staleAttribute]);
     }
 
+    /** Whether the row and the application have given an attribute different new values. Any writer may set a time. */
+    static boolean isConflict(Type type, @Nullable Object before, @Nullable Object value, @Nullable Object stored,
+            SharedSessionContractImplementor session) {
+        return !(stored instanceof Temporal || stored instanceof Date || isRounded(before, stored)
+                || isPadded(before, stored) || hasSameContent(type, before, stored, session)
+                || hasSameContent(type, value, stored, session));
+    }
+
     /** Whether the database may have made the stored value of the one that the session has written. */
     private static boolean isRounded(@Nullable Object written, @Nullable Object stored) {
         if (written instanceof BigDecimal exact && stored instanceof BigDecimal rounded) {
@@ -189,7 +197,7 @@ public final class EntityState {
     }
 
     /** Hibernate takes a value without {@code equals} for changed, even if it was only read. */
-    private static boolean hasSameContent(Type type, @Nullable Object value, @Nullable Object other,
+    static boolean hasSameContent(Type type, @Nullable Object value, @Nullable Object other,
             SharedSessionContractImplementor session) {
         return AttributeContent.of(type, value, session).equals(AttributeContent.of(type, other, session));
     }

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.jpa;
 
+import io.holdfast.spring.internal.listener.PendingConfirms;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.OptimisticLockException;
 import java.util.Collection;
@@ -96,6 +97,22 @@ public final class RacingEntities {
                 onMerge(event);
             }
         });
+        events.appendListeners(EventType.MERGE, new MergeEventListener() {
+            @Override
+            public void onMerge(MergeEvent event) {
+                CommittedEntities ofCaller = PendingConfirms.entities();
+                if (ofCaller != null && event.getResult() != null && Hibernate.isInitialized(event.getOriginal())
+                        && Hibernate.isInitialized(event.getResult())) {
+                    ofCaller.afterMerge(Hibernate.unproxy(event.getOriginal()), Hibernate.unproxy(event.getResult()),
+                            event.getSession());
+                }
+            }
+
+            @Override
+            public void onMerge(MergeEvent event, MergeContext cascading) {
+                onMerge(event);
+            }
+        });
     }
 
     /** @param resources what Spring has bound to the thread. Their sessions are guarded until they close */
@@ -142,7 +159,7 @@ public final class RacingEntities {
         }
     }
 
-    private static OptimisticLockException conflict(EntityEntry entry) {
+    static OptimisticLockException conflict(EntityEntry entry) {
         return new OptimisticLockException(entry.getEntityName() + " " + entry.getId()
                 + " has changed in the database since it was loaded, and saving it could erase the write of a"
                 + " branch. Load it again, and repeat the change");

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.listener;
 
+import io.holdfast.spring.internal.jpa.CommittedEntities;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +20,15 @@ public final class PendingConfirms {
     private final Thread caller = Thread.currentThread();
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    private PendingConfirms() {
+    private final @Nullable CommittedEntities entities;
+
+    private PendingConfirms(@Nullable CommittedEntities entities) {
+        this.entities = entities;
     }
 
-    public static PendingConfirms begin() {
-        PendingConfirms pending = new PendingConfirms();
+    /** @param entities null without Hibernate or without listeners */
+    public static PendingConfirms begin(@Nullable CommittedEntities entities) {
+        PendingConfirms pending = new PendingConfirms(entities);
         OF_THREAD.set(pending);
         return pending;
     }
@@ -36,6 +41,12 @@ public final class PendingConfirms {
     /** Whether this thread works for a listener of a transactional caller. */
     public static boolean arePossible() {
         return OF_THREAD.get() != null;
+    }
+
+    /** Those of the caller whose listener this thread works for. */
+    public static @Nullable CommittedEntities entities() {
+        PendingConfirms pending = OF_THREAD.get();
+        return pending == null ? null : pending.entities;
     }
 
     /** Makes a task part of such a listener. An {@code @Async} method also starts only when the caller has waited. */

@@ -11,6 +11,7 @@ import io.holdfast.fence.internal.routing.FixedDataSources;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.CommittingProcedures;
 import io.holdfast.spring.internal.jdbc.SqlText;
+import io.holdfast.spring.internal.jpa.CommittedEntities;
 import io.holdfast.spring.internal.jpa.SessionConnections;
 import io.holdfast.spring.internal.listener.PendingConfirms;
 import io.holdfast.spring.internal.settings.Library;
@@ -474,7 +475,10 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         phase = Phase.ENDED;
         end(0, Ending.COMMITTED);
         if (decides() && !followUps.isEmpty()) {
-            PendingConfirms pending = PendingConfirms.begin();
+            PendingConfirms pending = PendingConfirms
+                    .begin(Library.HIBERNATE.isPresent() && ApplicationCallbacks.firstAfterCommit() != null
+                            ? CommittedEntities.ofThread()
+                            : null);
             followUps.add(mayWait -> pending.end());
         }
     }
