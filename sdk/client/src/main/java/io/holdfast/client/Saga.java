@@ -16,8 +16,8 @@ public interface Saga extends Plan<Saga> {
      * Starts the Saga without waiting for its outcome. The Saga is durable when this method returns. It has no deadline unless one is
      * set.
      * <p>
-     * In a Spring transaction that an after-commit listener has opened, the Saga starts when that transaction commits, and not at all if it
-     * rolls back. The commit then throws the exceptions of this method.
+     * If a Spring after-commit listener has an open transaction or uncommitted statements, the Saga starts when they commit, and not at all if they
+     * roll back. The commit then throws the exceptions of this method.
      *
      * @return the gid
      * @throws io.holdfast.api.UnavailableException if the Saga was not started

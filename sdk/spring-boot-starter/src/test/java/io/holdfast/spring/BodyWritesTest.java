@@ -293,8 +293,9 @@ class BodyWritesTest {
             JdbcTemplate db = context.getBean(JdbcTemplate.class);
             List<Callable<Object>> bodies = List.of(() -> joinThread(db), () -> awaitLatch(db), () -> awaitPool(db));
             for (Callable<Object> body : bodies) {
-                Object refusal = context.getBean(Holdfast.class).tcc().call(body).get();
-                assertThat(refusal).asString().contains("[holdfast T13]");
+                assertThatThrownBy(context.getBean(Holdfast.class).tcc().call(body)::get,
+                        "although the task has caught it")
+                        .hasMessageContaining("[holdfast T13]");
                 assertThat(free()).isEqualTo(5);
             }
         });

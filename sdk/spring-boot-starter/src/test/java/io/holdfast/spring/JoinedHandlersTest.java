@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -148,6 +149,25 @@ class JoinedHandlersTest {
         Object untyped() {
             return CompletableFuture.supplyAsync(() -> db.update("update visits set n = n + 1"),
                     CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS));
+        }
+
+        @GetMapping("/fallback")
+        CompletableFuture<Integer> fallback() {
+            return CompletableFuture.supplyAsync(() -> db.update("update visits set n = n + 1"))
+                    .exceptionally(failure -> 0);
+        }
+
+        @GetMapping("/beside")
+        CompletableFuture<String> beside() {
+            CompletableFuture<String> response = new CompletableFuture<>();
+            ForkJoinPool.commonPool().execute(() -> {
+                try {
+                    db.update("update visits set n = n + 1");
+                } finally {
+                    response.complete("");
+                }
+            });
+            return response;
         }
 
         @GetMapping("/completed")
@@ -315,7 +335,7 @@ class JoinedHandlersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"connection", "shards", "emitter", "servlet", "completed", "untyped"})
+    @ValueSource(strings = {"connection", "shards", "emitter", "servlet", "completed", "untyped", "fallback", "beside"})
     void aJoinedRequestCannotWriteBesideTheTemplateBeans(String path) {
         int before = visits();
         assertThatThrownBy(open.getBean(Holdfast.class).tcc().run(() -> request(path))::get)

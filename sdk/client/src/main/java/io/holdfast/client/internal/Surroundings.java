@@ -87,7 +87,7 @@ public interface Surroundings {
     default void beforeWaiting() {
     }
 
-    /** Runs code when the database transaction commits that a listener has open; null if this thread has no such transaction. */
+    /** Runs code when the open work of an after-commit listener has committed; null if this thread has no such work. */
     default @Nullable Executor commitOfListener() {
         return null;
     }

@@ -2,6 +2,7 @@ package io.holdfast.client.internal.propagation;
 
 import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.caller.Capture;
+import io.holdfast.client.internal.caller.OpenTransaction;
 import io.holdfast.client.internal.participant.BranchScope;
 import org.jspecify.annotations.Nullable;
 
@@ -59,14 +60,24 @@ public enum StrayWrite {
         if (this == IN_BODY && Scope.current() instanceof BodyScope body) {
             body.transaction().abort(refusal);
         }
+        abortOrigin(refusal);
         return refusal;
     }
 
     /** Throws the {@link #refusal}, unless the caller of this request has committed without waiting for it. The write is then independent. */
     public void refuse(String message) {
         IllegalStateException refusal = new IllegalStateException(message);
+        abortOrigin(refusal);
         if (this != IN_BODY || !(Scope.current() instanceof BodyScope body) || body.transaction().tryAbort(refusal)) {
             throw refusal;
+        }
+    }
+
+    /** The code that waits for a task may have a fallback for its failure. */
+    private void abortOrigin(IllegalStateException refusal) {
+        OpenTransaction origin = this == IN_TASK ? Strays.origin() : null;
+        if (origin != null) {
+            origin.abort(refusal);
         }
     }
 

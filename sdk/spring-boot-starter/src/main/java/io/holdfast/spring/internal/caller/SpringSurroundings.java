@@ -225,13 +225,18 @@ public final class SpringSurroundings extends TenantSurroundings {
         }
     }
 
-    /** The refusal of a Saga would only be logged there. An operation has its own rules. */
+    /** A refusal would only be logged there. An operation has its own rules. */
     @Override
     public @Nullable Executor commitOfListener() {
+        if (CurrentScope.isActive() || ClientRuntime.operation() != null || DynamicTransactions.isOpen()
+                || listenerPhase() == ListenerPhase.NONE) {
+            return null;
+        }
+        if (isBetweenTransactions()) {
+            return LostListenerWork.refuseOrPostpone();
+        }
         return TransactionSynchronizationManager.isActualTransactionActive()
-                && TransactionSynchronizationManager.isSynchronizationActive() && !DynamicTransactions.isOpen()
-                && !CurrentScope.isActive() && ClientRuntime.operation() == null
-                && listenerPhase() != ListenerPhase.NONE && !isBetweenTransactions() ? AtCommit::run : null;
+                && TransactionSynchronizationManager.isSynchronizationActive() ? AtCommit::run : null;
     }
 
     @Override

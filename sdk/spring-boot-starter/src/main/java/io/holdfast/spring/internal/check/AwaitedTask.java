@@ -51,13 +51,21 @@ record AwaitedTask(Lambdas lambdas, Handoff handoff, CodeRegion region) {
 
     static List<AwaitedTask> of(ReachableCode code, Method operation) {
         List<Lambdas> all = code.lambdasOf(operation);
-        return withoutUnknownBlocks(among(all, code, operation), all);
+        return withoutUnknownBlocks(among(all, code, operation, false), all);
+    }
+
+    /** The response of an asynchronous handler may wait for any of its tasks. Omits those that may carry the transaction. */
+    static List<AwaitedTask> ofResponse(ReachableCode code, Method handler) {
+        List<Lambdas> all = code.lambdasOf(handler);
+        return withoutUnknownBlocks(among(all, code, handler, true), all).stream()
+                .filter(task -> task.handoff() == Handoff.THREAD || !mayCarry(task.lambdas().task(), code, handler))
+                .toList();
     }
 
     /** @param method the body, or the one that passes it as a lambda */
     static List<AwaitedTask> ofBody(ReachableCode code, Method method, CodeRegion body) {
         List<Lambdas> all = code.lambdasOf(method).stream().filter(lambdas -> body.passes(lambdas.task())).toList();
-        List<AwaitedTask> tasks = new ArrayList<>(among(all, code, method));
+        List<AwaitedTask> tasks = new ArrayList<>(among(all, code, method, false));
         // At run time nothing relates the operators of a flow to their transaction.
         if (body.calls().stream().anyMatch(call -> call.methodName().equals("flowOn"))
                 || code.fieldsOf(method, Object.class).stream().anyMatch(DispatcherFields::carriesNothing)) {
@@ -67,7 +75,8 @@ record AwaitedTask(Lambdas lambdas, Handoff handoff, CodeRegion region) {
         return withoutUnknownBlocks(tasks, all);
     }
 
-    private static List<AwaitedTask> among(List<Lambdas> all, ReachableCode code, Method method) {
+    private static List<AwaitedTask> among(List<Lambdas> all, ReachableCode code, Method method,
+            boolean areAllAwaited) {
         Map<String, Handoff> helpers = helpers(all);
         List<AwaitedTask> tasks = new ArrayList<>();
         for (Lambdas lambdas : all) {
@@ -76,7 +85,7 @@ record AwaitedTask(Lambdas lambdas, Handoff handoff, CodeRegion region) {
                 continue;
             }
             boolean isAwaitedAtOnce = !handoff.isAsynchronous() || waitsInHelper(lambdas, all);
-            if (isAwaitedAtOnce || Handoff.waits(lambdas.context())
+            if (areAllAwaited || isAwaitedAtOnce || Handoff.waits(lambdas.context())
                     || code.futuresOf(method).isAwaited(lambdas.entry())) {
                 CodeRegion own = code.regionOf(lambdas);
                 CodeRegion region = handoff.isAsynchronous()

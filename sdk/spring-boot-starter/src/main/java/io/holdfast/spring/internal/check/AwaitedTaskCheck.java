@@ -136,6 +136,19 @@ public final class AwaitedTaskCheck {
         }
     }
 
+    /** At run time, such a task cannot be told from that of a concurrent request without a transaction, whose write would be refused too. */
+    static void verifyAsyncHandler(ReachableCode code, Method handler) {
+        if (usesContext(code.regionOf(handler), "propagating")) {
+            return;
+        }
+        for (AwaitedTask task : AwaitedTask.ofResponse(code, handler)) {
+            task.calls().stream().filter(call -> writes(task, call)).findFirst().ifPresent(call -> {
+                throw refusal(task, call, "outside a branch, so the write would remain after a cancellation",
+                        "An asynchronous response may wait for any task of its handler. Move the write into a branch");
+            });
+        }
+    }
+
     private static boolean usesContext(CodeRegion body, String methods) {
         return body.calls().stream()
                 .anyMatch(call -> call.type() == TransactionContext.class && call.methodName().matches(methods));

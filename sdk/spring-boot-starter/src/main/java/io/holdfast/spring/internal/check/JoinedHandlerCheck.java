@@ -32,14 +32,15 @@ public final class JoinedHandlerCheck {
 
     /**
      * @param type the class of the bean, without its proxies
+     * @param isAsync whether it can respond after it has returned
      * @throws IllegalStateException if the handler has an effect that would not be part of the transaction of its request
      */
-    public void verify(Supplier<Object> bean, Class<?> type, Method handler) {
-        problems.computeIfAbsent(new MethodClassKey(handler, type), key -> problemOf(bean, type, handler))
+    public void verify(Supplier<Object> bean, Class<?> type, Method handler, boolean isAsync) {
+        problems.computeIfAbsent(new MethodClassKey(handler, type), key -> problemOf(bean, type, handler, isAsync))
                 .ifPresent(StrayWrite.IN_BODY::refuse);
     }
 
-    private Optional<String> problemOf(Supplier<Object> bean, Class<?> type, Method handler) {
+    private Optional<String> problemOf(Supplier<Object> bean, Class<?> type, Method handler, boolean isAsync) {
         if (ReachableCode.isLibrary(type)) {
             return Optional.empty();
         }
@@ -49,6 +50,9 @@ public final class JoinedHandlerCheck {
             if (AwaitedTaskCheck.isOn(beans)) {
                 ReachableCode code = AwaitedTaskCheck.codeOf(beans, target);
                 AwaitedTaskCheck.verifyBody(code, handler, code.regionOf(handler), refusesWrites);
+                if (isAsync && refusesWrites) {
+                    AwaitedTaskCheck.verifyAsyncHandler(code, handler);
+                }
             }
             if (refusesWrites) {
                 UnobservedWriteCheck.verifyHandler(new ReachableCode(beans, target), handler);

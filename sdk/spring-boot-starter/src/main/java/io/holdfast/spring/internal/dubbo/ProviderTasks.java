@@ -31,7 +31,7 @@ final class ProviderTasks {
     /**
      * Empty for a synchronous method.
      *
-     * @throws IllegalStateException if such a method fails the {@link JoinedHandlerCheck}
+     * @throws IllegalStateException if the method fails the {@link JoinedHandlerCheck}
      */
     Set<MethodName> sources(Invocation invocation, ConfigurableListableBeanFactory beans) {
         Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(service));
@@ -41,9 +41,7 @@ final class ProviderTasks {
         }
         Set<MethodName> sources = known.computeIfAbsent(method,
                 handler -> isAsync(type, handler) ? TaskSources.of(beans, service, type, handler) : Set.of());
-        if (sources.isEmpty()) {
-            checks.computeIfAbsent(beans, JoinedHandlerCheck::new).verify(() -> service, type, method);
-        }
+        checks.computeIfAbsent(beans, JoinedHandlerCheck::new).verify(() -> service, type, method, !sources.isEmpty());
         return sources;
     }
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -146,6 +147,32 @@ final class ListenerCommits {
         }
     }
 
+    /** Runs code when the running annotated listener has committed its work; null if it has no work or locks that a commit would end. */
+    static @Nullable Executor afterPendingWork() {
+        ListenerCommits scope = INNERMOST.get();
+        if (scope == null || scope.transaction != null) {
+            return null;
+        }
+        for (Map.Entry<Object, Object> bound : TransactionSynchronizationManager.getResourceMap().entrySet()) {
+            if (bound.getKey() instanceof DataSource database && statementsOn(database) != null) {
+                Connection connection = ((ConnectionHolder) bound.getValue()).getConnection();
+                Work work = isPending(connection) ? on(database, connection) : null;
+                if (work != null) {
+                    return work.afterCommit::add;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static boolean isPending(Connection connection) {
+        try {
+            return PendingWork.isPossibleOn(connection);
+        } catch (SQLException reportedByCommit) {
+            return true;
+        }
+    }
+
     /** Null unless the transaction of this thread on a database has ended, and its listeners are observed. */
     static @Nullable ListenerStatements statementsOn(DataSource database) {
         EndOfTransaction end = endOf(TransactionSynchronizationManager.getResource(database));
@@ -191,15 +218,15 @@ final class ListenerCommits {
         if (work == null) {
             return;
         }
-        IllegalStateException failure = null;
+        RuntimeException failure = null;
         for (Work onConnection : work.values()) {
             try {
                 onConnection.commit();
-            } catch (IllegalStateException e) {
+            } catch (RuntimeException e) {
                 if (throwsFailure && failure == null) {
                     failure = e;
                 } else {
-                    LOG.error(e.getMessage(), e.getCause());
+                    LOG.error(e.getMessage(), e);
                 }
             }
         }
@@ -214,6 +241,7 @@ final class ListenerCommits {
         private final Connection connection;
         private final @Nullable EndOfTransaction end;
         private final List<Commits.Part> messages = new ArrayList<>(1);
+        private final List<Runnable> afterCommit = new ArrayList<>(0);
 
         private Work(Connection connection, @Nullable EndOfTransaction end) {
             this.connection = connection;
@@ -237,6 +265,13 @@ final class ListenerCommits {
         }
 
         private void commit() {
+            List<Runnable> due = List.copyOf(afterCommit);
+            afterCommit.clear();
+            commitStatements();
+            due.forEach(Runnable::run);
+        }
+
+        private void commitStatements() {
             try {
                 if (connection.isClosed()) {
                     throw new IllegalStateException("its connection is closed");

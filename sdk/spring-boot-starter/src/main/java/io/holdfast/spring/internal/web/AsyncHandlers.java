@@ -54,12 +54,15 @@ public final class AsyncHandlers {
             incoming.requireNoTenant(handler + " returns a " + result.getSimpleName());
         }
         boolean isLazy = ReturnedValues.isLazy(result) || ReturnedValues.isSuspending(handler.getMethod());
-        if (isLazy || FUTURES.stream().anyMatch(type -> type.isAssignableFrom(result)) || isEmitter(result)
-                || startsAsync.computeIfAbsent(handler, this::startsAsync)) {
-            incoming.continuesAfter(known.computeIfAbsent(handler, this::reachable));
-        }
+        boolean isAsync = isLazy || FUTURES.stream().anyMatch(type -> type.isAssignableFrom(result))
+                || isEmitter(result)
+                || startsAsync.computeIfAbsent(handler, this::startsAsync);
         if (!isLazy && !result.getName().equals("kotlinx.coroutines.flow.Flow")) {
-            check.verify(() -> handler.createWithResolvedBean().getBean(), handler.getBeanType(), handler.getMethod());
+            check.verify(() -> handler.createWithResolvedBean().getBean(), handler.getBeanType(), handler.getMethod(),
+                    isAsync);
+        }
+        if (isAsync) {
+            incoming.continuesAfter(known.computeIfAbsent(handler, this::reachable));
         }
     }
 

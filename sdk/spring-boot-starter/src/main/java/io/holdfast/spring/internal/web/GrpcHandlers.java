@@ -28,7 +28,7 @@ public final class GrpcHandlers {
 
     void verify(MethodDescriptor<?, ?> called) {
         for (Handler handler : known.computeIfAbsent(called.getFullMethodName(), name -> handlersOf(called))) {
-            check.verify(handler::bean, handler.type(), handler.method());
+            check.verify(handler::bean, handler.type(), handler.method(), false);
         }
     }
 

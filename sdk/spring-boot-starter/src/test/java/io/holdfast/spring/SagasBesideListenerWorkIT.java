@@ -17,8 +17,8 @@ import org.springframework.core.annotation.Order;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.event.TransactionalEventListener;
 
-/** A listener starts its Saga although an earlier listener has lost its own work. */
-class EarlierListenersIT extends JpaApplication {
+/** A listener starts its Saga between its own writes, and although an earlier listener has lost its work. */
+class SagasBesideListenerWorkIT extends JpaApplication {
 
     private static final AutoConfigurations TRANSACTIONS = AutoConfigurations.of(AopAutoConfiguration.class,
             TransactionAutoConfiguration.class);
@@ -46,7 +46,7 @@ class EarlierListenersIT extends JpaApplication {
     }
 
     @Test
-    void afterAChangeOfAnEntity() {
+    void anEarlierListenerHasChangedAnEntity() {
         application(Crate.class).withConfiguration(TRANSACTIONS).withBean(Listeners.class).run(context -> {
             transaction(context).executeWithoutResult(status -> {
                 Crate crate = new Crate();
@@ -61,7 +61,21 @@ class EarlierListenersIT extends JpaApplication {
     }
 
     @Test
-    void afterAnSqlErrorOnPostgres() throws Exception {
+    void aListenerWritesBeforeAndAfterItsSaga() {
+        DataSource database = Banks.database();
+        Banks.on(database, Listeners.class, Banks.Till.class).withBean(Post.class, () -> post).run(context -> {
+            transaction(context).executeWithoutResult(status -> context.publishEvent(new Ordered(() -> {
+                Banks.move(database, "free", "held", 1);
+                context.getBean(Holdfast.class).saga().then(context.getBean(Banks.Payment.class)::pay, 30).start();
+                Banks.move(database, "free", "held", 2);
+            })));
+
+            Eventually.holds("both writes and the action", () -> Banks.account(database).equals("67/3/30"));
+        });
+    }
+
+    @Test
+    void anEarlierListenerHasHadAnSqlErrorOnPostgres() throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start()) {
             DataSource database = postgres.getPostgresDatabase();
             Banks.on(database, Listeners.class).withBean(Post.class, () -> post).withConfiguration(TRANSACTIONS)
