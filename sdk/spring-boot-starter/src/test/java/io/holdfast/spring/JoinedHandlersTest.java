@@ -40,8 +40,10 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.web.embedded.tomcat.TomcatServletWebServerFactory;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.context.ServletWebServerApplicationContext;
+import org.springframework.boot.web.servlet.error.DefaultErrorAttributes;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.EnableAspectJAutoProxy;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
@@ -53,6 +55,7 @@ import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.servlet.DispatcherServlet;
 import org.springframework.web.servlet.config.annotation.EnableWebMvc;
+import org.springframework.web.servlet.handler.MappedInterceptor;
 import org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter;
 
 /** Handlers of Spring MVC whose work runs on threads that do not carry the transaction of their request. */
@@ -239,8 +242,10 @@ class JoinedHandlersTest {
 
     @Configuration(proxyBeanMethods = false)
     @EnableWebMvc
+    @EnableAspectJAutoProxy(proxyTargetClass = true)
     @ImportAutoConfiguration({HoldfastAutoConfiguration.class, JoiningAutoConfiguration.class})
-    @Import({Seller.class, Agent.class, Counter.class, Forwarder.class, LegacyCounter.class})
+    @Import({Seller.class, Agent.class, Counter.class, Forwarder.class, LegacyCounter.class, IndirectWriters.class,
+            IndirectWriters.Advice.class})
     static class Application {
         @Bean
         TomcatServletWebServerFactory tomcat() {
@@ -274,6 +279,23 @@ class JoinedHandlersTest {
         @Bean
         FilterRegistrationBean<Filter> auditing(JdbcTemplate jdbc) {
             return early(new Auditing(jdbc), "/audited");
+        }
+
+        @Bean
+        FilterRegistrationBean<Filter> late(DataSource db) {
+            FilterRegistrationBean<Filter> registration = new FilterRegistrationBean<>(new IndirectWriters.Around(db));
+            registration.addUrlPatterns("/filtered");
+            return registration;
+        }
+
+        @Bean
+        MappedInterceptor interceptor(DataSource db) {
+            return new MappedInterceptor(new String[]{"/intercepted"}, new IndirectWriters.Around(db));
+        }
+
+        @Bean
+        DefaultErrorAttributes errors() {
+            return new DefaultErrorAttributes();
         }
 
         private static FilterRegistrationBean<Filter> early(Filter filter, String pattern) {
@@ -335,7 +357,8 @@ class JoinedHandlersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"connection", "shards", "emitter", "servlet", "completed", "untyped", "fallback", "beside"})
+    @ValueSource(strings = {"connection", "shards", "emitter", "servlet", "completed", "untyped", "fallback", "beside",
+            "handled", "handledByJdbc", "intercepted", "filtered", "advised", "published", "besideAudit"})
     void aJoinedRequestCannotWriteBesideTheTemplateBeans(String path) {
         int before = visits();
         assertThatThrownBy(open.getBean(Holdfast.class).tcc().run(() -> request(path))::get)

@@ -130,7 +130,8 @@ class StoredRoutinesIT {
                         shop.global(() -> assertThat(observed.queryForObject("select twice(2)", Integer.class))
                                 .isEqualTo(4));
                         for (String commit : List.of("set statement max_statement_time=5 for truncate orders",
-                                "set foreign_key_checks=1, autocommit=1")) {
+                                "set foreign_key_checks=1, autocommit=1", "/*!40000 alter table orders disable keys */",
+                                "create temporary sequence ids")) {
                             assertThatThrownBy(() -> shop.order(() -> jdbc.execute(commit)))
                                     .hasMessageContaining("would commit");
                         }

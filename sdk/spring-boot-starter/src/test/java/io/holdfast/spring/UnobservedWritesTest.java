@@ -3,13 +3,13 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.GlobalTransaction;
+import io.holdfast.client.TransactionContext;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -40,6 +40,12 @@ class UnobservedWritesTest {
 
         public List<Integer> throughClient(String sql) {
             return JdbcClient.create(database).sql(sql).query(Integer.class).list();
+        }
+
+        public boolean execute(String sql) throws SQLException {
+            try (Connection connection = database.getConnection(); Statement statement = connection.createStatement()) {
+                return statement.execute(sql) && statement.getResultSet().next();
+            }
         }
 
         public boolean throughConnection(String sql) throws SQLException {
@@ -104,6 +110,42 @@ class UnobservedWritesTest {
         }
     }
 
+    static class BesideAudit extends Caller {
+        BesideAudit(Notes notes) {
+            super(notes);
+        }
+
+        @GlobalTransaction
+        public void order() {
+            TransactionContext.independently(() -> notes.query("insert into note values (1) returning id"));
+            notes.query("delete from note returning id");
+        }
+    }
+
+    static class Generic extends Caller {
+        Generic(Notes notes) {
+            super(notes);
+        }
+
+        @GlobalTransaction
+        public void order() throws SQLException {
+            notes.execute("insert into note values (1)");
+        }
+    }
+
+    static class ThroughHelper extends Caller {
+        private final TransactionalCallerTest.Shop shop;
+
+        ThroughHelper(Notes notes, TransactionalCallerTest.Shop shop) {
+            super(notes);
+            this.shop = shop;
+        }
+
+        public void order() throws Exception {
+            shop.order(() -> notes.query("insert into note values (1) returning id"));
+        }
+    }
+
     static class Reading extends Caller {
         Reading(Notes notes) {
             super(notes);
@@ -116,19 +158,21 @@ class UnobservedWritesTest {
     }
 
     private static ApplicationContextRunner application(Class<?> caller) {
-        return Banks.with(Notes.class, caller).withConfiguration(AutoConfigurations.of(JoiningAutoConfiguration.class));
+        return Banks.with(Notes.class, TransactionalCallerTest.Shop.class, caller)
+                .withConfiguration(AutoConfigurations.of(JoiningAutoConfiguration.class));
     }
 
     @ParameterizedTest
     @ValueSource(classes = {Suspending.class, Returning.class, ReturningThroughClient.class,
-            ReturningThroughConnection.class})
+            ReturningThroughConnection.class, BesideAudit.class, Generic.class})
     void aWriteIsRefused(Class<?> caller) {
         application(caller)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T13]"));
     }
 
-    @Test
-    void aQueryIsAllowed() {
-        application(Reading.class).run(context -> assertThat(context).hasNotFailed());
+    @ParameterizedTest
+    @ValueSource(classes = {Reading.class, ThroughHelper.class})
+    void aQueryOrAWriteInTheDecidingTransactionIsAllowed(Class<?> caller) {
+        application(caller).run(context -> assertThat(context).hasNotFailed());
     }
 }

@@ -33,6 +33,7 @@ import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
@@ -300,6 +301,27 @@ class UnversionedEntitiesTest extends JpaApplication {
                 ofCaller.sold = 0;
             });
             assertThat(row()).containsExactly(70, 30, "");
+        });
+    }
+
+    @Test
+    void anAsyncListenerDoesNotWriteBackTheRefreshOfTheCallersEntity() {
+        run(context -> {
+            EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+            CompletableFuture<Object> saved = new CompletableFuture<>();
+            try (EntityManager inView = factory.createEntityManager()) {
+                TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(inView));
+                Crate ofCaller = inView.find(Crate.class, 1L);
+                orderAndListen(context, () -> {
+                    var unused = context.getBean(Background.class).get(() -> {
+                        other().update("update Crate set sold = sold + 1");
+                        ofCaller.note = "mailed";
+                        return transaction(context).execute(status -> entities(context).merge(ofCaller));
+                    }).whenComplete((crate, failure) -> saved.complete(String.valueOf(failure)));
+                });
+                assertThat(saved).succeedsWithin(Duration.ofSeconds(30)).isEqualTo("null");
+            }
+            assertThat(row()).containsExactly(70, 31, "mailed");
         });
     }
 

@@ -20,14 +20,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardedConnection implements InvocationHandler {
 
-    private static final String PREFIX = "(?is)(?:\\s++|(?:--|#)[^\\n]*+\\n|/\\*.*?\\*/)*+";
+    /** MariaDB and MySQL execute a comment that starts with {@code !}. */
+    private static final String PREFIX = "(?is)(?:\\s++|(?:--|#)[^\\n]*+\\n|/\\*M?!\\d*+|/\\*.*?\\*/)*+";
     private static final Pattern COMMITS = Pattern.compile(PREFIX + "(commit|end)\\b");
     /** MariaDB, MySQL and H2 also commit before these. */
     private static final Pattern COMMITS_IMPLICITLY = Pattern.compile(PREFIX + "(?>set\\s+statement\\b.*?\\bfor\\s+)?"
             + "(commit|alter|rename|truncate|grant|revoke|flush|optimize|repair|start\\s+transaction|lock\\s+tables?"
             + "|(?:analyze|check)\\s+table|begin(?!\\s+not\\s+atomic)"
             + "|set\\s+(?:(?:'[^']*+'|[^;'])*?,\\s*)?(?:(?:session|local)\\s+|@@(?:session\\.|local\\.)?)?autocommit(?=\\s*+:?=|\\s++\\w)"
-            + "|(?:create|drop)(?!\\s+(?:or\\s+replace\\s+|local\\s+)?temporary|\\s+prepare))\\b");
+            + "|(?:create|drop)(?!\\s+(?:or\\s+replace\\s+|local\\s+)?temporary(?!\\s+sequence)|\\s+prepare))\\b");
 
     private final Connection connection;
     private final Pattern commits;

@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -20,6 +23,7 @@ public final class Activity {
     public static final Duration GRACE = Duration.ofSeconds(2);
 
     private final Map<Thread, Work> running = new HashMap<>();
+    private final Set<Thread> handling = ConcurrentHashMap.newKeySet();
     private volatile boolean hasEnded;
     private long endedNanos;
     private @Nullable Throwable failure;
@@ -49,6 +53,22 @@ public final class Activity {
             notifyAll();
         }
         work.afterwards.forEach(Runnable::run);
+    }
+
+    /** Runs the handler of a request, which can continue after its response. */
+    public <T extends @Nullable Object> T handle(Callable<T> handler) throws Exception {
+        boolean isOutermost = handling.add(Thread.currentThread());
+        try {
+            return handler.call();
+        } finally {
+            if (isOutermost) {
+                handling.remove(Thread.currentThread());
+            }
+        }
+    }
+
+    boolean isHandlingHere() {
+        return handling.contains(Thread.currentThread());
     }
 
     public synchronized boolean isRunningHere() {

@@ -121,10 +121,14 @@ public final class BodyScope extends Scope {
         }
     }
 
-    /** An abandoned attempt stays attached: its caller has gone on without it, so it must not start transactions of its own. */
+    /**
+     * An abandoned attempt stays attached: its caller has gone on without it, so it must not start transactions of its own. So does the thread
+     * of a request that has failed, which still runs exception handlers and filters.
+     */
     @Override
     public boolean isOver() {
-        return transaction.activity().isOver() && (attempt == null || !attempt.isAbandoned());
+        return transaction.activity().isOver() && (attempt == null || !attempt.isAbandoned())
+                && !(transaction.isDiscarded() && transaction.activity().isHandlingHere());
     }
 
     public boolean sendsHeader() {

@@ -111,6 +111,9 @@ public final class TryCall {
             advice = "the deadline of the transaction. To allow more time, raise holdfast.deadline, or the deadline"
                     + " that the transaction declares";
         }
+        if (client.surroundings().localTransaction() != null) {
+            advice += ". More time does not help if it waits for a row or a connection that the caller's transaction holds";
+        }
         // The coordinator only relays the call, so it is rarely the cause.
         String problem = failure.getCause() instanceof NoAnswerException ? noResponseTo(request) : failure.getMessage();
         return new CancelledException(gid, problem + ". The Try exceeded " + advice, failure.getCause());

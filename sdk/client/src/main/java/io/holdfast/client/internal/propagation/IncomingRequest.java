@@ -75,10 +75,10 @@ public final class IncomingRequest {
         OpenTransaction outer = Strays.enter(transaction);
         LogContext logging = transaction.openLogContext();
         try {
-            Tasks.<E>run(() -> transaction.onOwnThread(() -> {
+            Tasks.<E>run(() -> transaction.onOwnThread(() -> transaction.activity().handle(() -> {
                 handler.run();
                 return true;
-            }));
+            })));
         } finally {
             logging.close();
             Strays.exit(outer);

@@ -39,6 +39,14 @@ public final class BodyLambdas {
         return known;
     }
 
+    /** Whether the helper that gets a body begins a read-write transaction for it. Needs Spring's transaction module. */
+    public boolean isTransactional(ClassCode.Task task) {
+        Class<?> owner = ReachableCode.isLibrary(task.callee().owner()) ? null : code.load(task.callee().owner());
+        return owner != null && Stream.of(owner.getMethods())
+                .anyMatch(method -> ClassCode.signature(method).equals(task.callee().signature())
+                        && TransactionalMethods.isReadWrite(method, owner));
+    }
+
     private boolean runsItsLambdaAsBody(ClassCode.Member helper) {
         Class<?> owner = code.load(helper.owner());
         return owner != null && (Stream.of(owner.getMethods())

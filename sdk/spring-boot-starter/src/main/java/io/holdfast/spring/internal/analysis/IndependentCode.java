@@ -6,6 +6,7 @@ import io.holdfast.spring.internal.analysis.ReachableCode.Lambdas;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.function.Predicate;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.scheduling.annotation.Async;
 
 /** The parts of a body or operation whose effects may remain after a cancel: blocks of {@code independently}, and tasks that may outlive it. */
@@ -13,10 +14,22 @@ public record IndependentCode(ReachableCode code, Method method) {
 
     /** Whether one of them has an effect, or may have it because its lambda is unknown. */
     public boolean has(Predicate<CodeRegion> effect) {
-        return code.lambdasOf(method).stream().filter(IndependentCode::isIndependent)
+        return code.lambdasOf(method).stream().filter(lambdas -> isIndependent(lambdas.task().callee()))
                 .anyMatch(lambdas -> lambdas.task().isUnknown() || effect.test(code.regionOf(lambdas)))
                 || code.from(method).stream().filter(call -> WritingCalls.annotations(call).contains(Async.class))
                         .map(code::regionOf).anyMatch(effect);
+    }
+
+    /** The code of a bean without those parts. */
+    public static ReachableCode excludedFrom(ConfigurableListableBeanFactory beans, Object bean) {
+        return new ReachableCode(beans, bean, IndependentCode::isIndependent,
+                call -> call.signature().endsWith(")V") && WritingCalls.annotations(call).contains(Async.class));
+    }
+
+    /** Whether one of them is not written at its call, so that any code may belong to it. */
+    public boolean isUnknown() {
+        return code.lambdasOf(method).stream().map(Lambdas::task)
+                .anyMatch(task -> isIndependent(task.callee()) && task.isUnknown());
     }
 
     /** Whether a block of {@code independently} has an effect, or may have it. */
@@ -36,8 +49,7 @@ public record IndependentCode(ReachableCode code, Method method) {
                 call -> call.type() == TransactionContext.class && call.methodName().equals("independently"));
     }
 
-    private static boolean isIndependent(Lambdas lambdas) {
-        ClassCode.Member callee = lambdas.task().callee();
+    private static boolean isIndependent(ClassCode.Member callee) {
         return callee.owner().equals(TransactionContext.class.getName())
                 ? beginsBlock(callee)
                 : callee.name().matches(".*Async|execute|submit|schedule.*")

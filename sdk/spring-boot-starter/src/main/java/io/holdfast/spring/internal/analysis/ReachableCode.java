@@ -91,6 +91,7 @@ public final class ReachableCode {
     private final String rootPackage;
     private final Map<Class<?>, String[]> beanNames = new HashMap<>();
     private final Object participant;
+    private final Predicate<Call> excludesMethod;
 
     public ReachableCode(ConfigurableListableBeanFactory beans, Object participant) {
         this(beans, participant, callee -> false);
@@ -99,6 +100,13 @@ public final class ReachableCode {
     /** @param excludesLambdas selects the methods whose lambdas are not followed */
     public ReachableCode(ConfigurableListableBeanFactory beans, Object participant,
             Predicate<ClassCode.Member> excludesLambdas) {
+        this(beans, participant, excludesLambdas, call -> false);
+    }
+
+    /** @param excludesMethod selects the calls that are not followed */
+    ReachableCode(ConfigurableListableBeanFactory beans, Object participant,
+            Predicate<ClassCode.Member> excludesLambdas, Predicate<Call> excludesMethod) {
+        this.excludesMethod = excludesMethod;
         this.beans = beans;
         this.participant = participant;
         this.code = new ClassCode(participant.getClass().getClassLoader(), excludesLambdas);
@@ -357,7 +365,8 @@ public final class ReachableCode {
         return !isLibrary(call.type()) && !isBranchCall(call) && !DataSource.class.isAssignableFrom(call.type())
                 && (call.receiver() != null || call.type().getName().startsWith(rootPackage)
                         || isBesideParticipant(call.type())
-                        || isBeanType(call.type()));
+                        || isBeanType(call.type()))
+                && !excludesMethod.test(call);
     }
 
     /** In the same jar, or in a folder of class files. */
@@ -377,7 +386,7 @@ public final class ReachableCode {
     }
 
     /** A participant may be injected by its class. */
-    private static boolean isBranchCall(Call call) {
+    static boolean isBranchCall(Call call) {
         return (call.receiver() == null || call.receiver() instanceof Advised)
                 && Stream.of(ClassUtils.getAllInterfacesForClass(call.type())).filter(ClientRuntime::isContract)
                         .flatMap(contract -> Stream.of(contract.getMethods()))

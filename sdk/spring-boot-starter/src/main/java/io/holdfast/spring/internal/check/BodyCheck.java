@@ -4,9 +4,12 @@ import io.holdfast.api.GlobalTransaction;
 import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.BodyLambdas;
 import io.holdfast.spring.internal.analysis.CodeRegion;
+import io.holdfast.spring.internal.analysis.IndependentCode;
 import io.holdfast.spring.internal.analysis.ReachableCode;
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.settings.CheckSwitches;
+import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.WrongSetupException;
 import java.lang.reflect.Method;
 import java.util.Collections;
@@ -58,36 +61,48 @@ public final class BodyCheck implements SmartInitializingSingleton {
         Class<?> type = ClassUtils.getUserClass(bean);
         ReachableCode code = new ReachableCode(beans, bean);
         ReachableCode ofTasks = AwaitedTaskCheck.codeOf(beans, bean);
+        ReachableCode dependent = IndependentCode.excludedFrom(beans, bean);
         BodyLambdas bodies = new BodyLambdas(type.getClassLoader());
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
+            List<Body> found = bodiesOf(code, type, method, bodies);
+            if (found.isEmpty()) {
+                continue;
+            }
+            boolean refusesWrites = BodyWrites.areRefused(beans, type, method);
             if (AwaitedTaskCheck.isOn(beans)) {
                 bodiesOf(ofTasks, type, method, bodies)
-                        .forEach(body -> AwaitedTaskCheck.verifyBody(ofTasks, method, body,
-                                BodyWrites.areRefused(beans, type, method)));
+                        .forEach(body -> AwaitedTaskCheck.verifyBody(ofTasks, method, body.region(), refusesWrites));
             }
-            bodiesOf(code, type, method, bodies).forEach(body -> verifyBody(code, type, method, body));
+            if (refusesWrites) {
+                found.forEach(body -> UnobservedWriteCheck.guardTemplates(body.region()));
+                bodiesOf(dependent, type, method, bodies).forEach(body -> UnobservedWriteCheck.verifyBody(beans,
+                        dependent, method, body.region(), body.isTransactional()));
+            }
+            if (CheckSwitches.isOn(beans, UnjoinedClientCheck.CODE)) {
+                found.forEach(body -> UnjoinedClientCheck.verify(code, method, body.region()));
+            }
         }
         if (CheckSwitches.isOn(beans, KotlinFunctionCheck.CODE)) {
             UnwrappedCallerCheck.verify(bean, targets);
         }
     }
 
-    private static List<CodeRegion> bodiesOf(ReachableCode code, Class<?> type, Method method, BodyLambdas bodies) {
+    /** @param isTransactional whether it runs in a read-write database transaction */
+    private record Body(CodeRegion region, boolean isTransactional) {}
+
+    private static List<Body> bodiesOf(ReachableCode code, Class<?> type, Method method, BodyLambdas bodies) {
         if (AnnotatedElementUtils.hasAnnotation(method, GlobalTransaction.class)) {
-            return List.of(code.regionOf(method));
+            return List.of(new Body(code.regionOf(method), isTransactional(type, method)));
         }
         return !ReachableCode.isLibrary(method.getDeclaringClass()) && bodies.arePassedBy(type, method)
                 ? code.lambdasOf(method).stream().filter(lambdas -> bodies.isBody(lambdas.task()))
-                        .map(code::regionOf).toList()
+                        .map(lambdas -> new Body(code.regionOf(lambdas), isTransactional(type, method)
+                                || Library.TRANSACTIONS.isPresent() && bodies.isTransactional(lambdas.task())))
+                        .toList()
                 : List.of();
     }
 
-    private void verifyBody(ReachableCode code, Class<?> type, Method method, CodeRegion body) {
-        if (BodyWrites.areRefused(beans, type, method)) {
-            UnobservedWriteCheck.verifyBody(code, type, method, body);
-        }
-        if (CheckSwitches.isOn(beans, UnjoinedClientCheck.CODE)) {
-            UnjoinedClientCheck.verify(code, method, body);
-        }
+    private static boolean isTransactional(Class<?> type, Method method) {
+        return Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type);
     }
 }

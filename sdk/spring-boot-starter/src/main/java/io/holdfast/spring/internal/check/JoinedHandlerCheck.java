@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.check;
 
 import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.spring.internal.analysis.AdviceChain;
+import io.holdfast.spring.internal.analysis.IndirectCode;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.settings.WrongSetupException;
@@ -14,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodClassKey;
+import org.springframework.util.ClassUtils;
 
 /**
  * Checks T12 and T13 for the handlers of Spring MVC, gRPC and Dubbo. Startup cannot tell which of them will join a transaction, so this
@@ -40,12 +42,18 @@ public final class JoinedHandlerCheck {
                 .ifPresent(StrayWrite.IN_BODY::refuse);
     }
 
+    /** As {@link #verify}, for code that a server runs around a handler. */
+    public void verify(IndirectCode code) {
+        verify(code::bean, ClassUtils.getUserClass(code.bean()), code.method(), false);
+    }
+
     private Optional<String> problemOf(Supplier<Object> bean, Class<?> type, Method handler, boolean isAsync) {
         if (ReachableCode.isLibrary(type)) {
             return Optional.empty();
         }
         try {
-            Object target = AdviceChain.singletonTarget(bean.get());
+            Object proxy = bean.get();
+            Object target = AdviceChain.singletonTarget(proxy);
             boolean refusesWrites = BodyWrites.areRefused(beans, type, handler);
             if (AwaitedTaskCheck.isOn(beans)) {
                 ReachableCode code = AwaitedTaskCheck.codeOf(beans, target);
@@ -55,7 +63,7 @@ public final class JoinedHandlerCheck {
                 }
             }
             if (refusesWrites) {
-                UnobservedWriteCheck.verifyHandler(new ReachableCode(beans, target), handler);
+                UnobservedWriteCheck.verifyHandler(beans, proxy, handler);
             }
         } catch (WrongSetupException refusal) {
             return Optional.of(String.valueOf(refusal.getMessage()));

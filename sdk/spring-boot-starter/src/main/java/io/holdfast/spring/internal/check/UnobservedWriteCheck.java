@@ -1,8 +1,10 @@
 package io.holdfast.spring.internal.check;
 
 import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.CodeRegion;
 import io.holdfast.spring.internal.analysis.IndependentCode;
+import io.holdfast.spring.internal.analysis.IndirectCode;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.ReachableCode.Call;
 import io.holdfast.spring.internal.analysis.TransactionalMethods;
@@ -15,12 +17,15 @@ import io.holdfast.spring.internal.settings.WrongSetupException;
 import java.lang.reflect.Method;
 import java.sql.Statement;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.NativeDetector;
+import org.springframework.util.ClassUtils;
 
 /** Check T13 for the writes that nothing observes at run time: those of plain JDBC and its utilities, and of templates that the code creates or that no field shows. */
 final class UnobservedWriteCheck {
@@ -30,8 +35,9 @@ final class UnobservedWriteCheck {
                     "org\\.springframework\\.jdbc\\..*(Jdbc(Template|Operations|Insert|Call)(Operations)?|SqlUpdate|StoredProcedure)");
     private static final Pattern TEMPLATE_WRITE = Pattern.compile("update.*|batchUpdate|execute.*");
     private static final Pattern TEMPLATE_QUERY = Pattern.compile("query.*");
-    private static final Pattern WRITING_QUERY = Pattern.compile(
-            "(?is)\\b(?:(?:insert|replace|merge)\\s++(?:ignore\\s++)?into|delete\\s++from|update\\s.*\\sset)\\s.*\\breturning\\b");
+    private static final Pattern WRITE = Pattern.compile(
+            "(?is)\\b(?:(?:insert|replace|merge)\\s++(?:ignore\\s++)?into|delete\\s++from|update\\s.*\\sset)\\s");
+    private static final Pattern WRITING_QUERY = Pattern.compile(WRITE.pattern() + ".*\\breturning\\b");
     private static final Pattern DRIVER_WRITE = Pattern.compile("java\\.sql\\.ResultSet\\.(insert|update|delete)Row"
             + "|org\\.postgresql\\..*\\.(copyIn|writeToCopy|createLO|unlink|delete|truncate(64)?)|org\\.postgresql\\..*(CopyOutputStream|LargeObject)\\.write");
     private static final String JDBC_CLIENT = "org.springframework.jdbc.core.simple.JdbcClient";
@@ -41,54 +47,69 @@ final class UnobservedWriteCheck {
     private UnobservedWriteCheck() {
     }
 
-    /** @throws WrongSetupException for the first such write */
-    static void verifyBody(ReachableCode code, Class<?> type, Method method, CodeRegion body) {
-        guardTemplates(body);
-        boolean hasOwnTransaction = Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type)
-                && body.calls().stream().noneMatch(OwnConnectionCheck::opensConnection);
+    /**
+     * @param code without {@link IndependentCode}
+     * @param isTransactional whether the body runs in a read-write transaction of its own
+     * @throws WrongSetupException for the first such write
+     */
+    static void verifyBody(ConfigurableListableBeanFactory beans, ReachableCode code, Method method, CodeRegion body,
+            boolean isTransactional) {
         // That transaction observes its connection, but not while it is suspended.
-        List<CodeRegion> unobserved = hasOwnTransaction
-                ? body.calls().stream().filter(TransactionalMethods::suspends).map(code::regionOf).toList()
-                : List.of(body);
-        unobserved.forEach(part -> verify(code, method, part, region -> region.calls().stream()
-                .filter(WritingCalls::isPlainJdbc).findFirst().or(() -> unobservedWrite(region))));
+        List<CodeRegion> unobserved = isTransactional
+                && body.calls().stream().noneMatch(OwnConnectionCheck::opensConnection)
+                        ? body.calls().stream().filter(TransactionalMethods::suspends).map(code::regionOf).toList()
+                        : List.of(body);
+        unobserved.forEach(region -> region.calls().stream().filter(WritingCalls::isPlainJdbc).findFirst()
+                .or(() -> unobservedWrite(region)).ifPresent(write -> refuse(write, code, method)));
+        verifyIndirect(beans, IndirectCode.of(beans, body), isTransactional, new HashSet<>());
     }
 
     /** As {@link #verifyBody}. It accepts the callbacks of templates, which a request may never reach and which are checked if it does. */
-    static void verifyHandler(ReachableCode code, Method handler) {
-        CodeRegion body = code.regionOf(handler);
-        guardTemplates(body);
-        verify(code, handler, body, UnobservedWriteCheck::unobservedWrite);
+    static void verifyHandler(ConfigurableListableBeanFactory beans, Object bean, Method handler) {
+        verifyIndirect(beans, Stream.concat(Stream.of(new IndirectCode(AdviceChain.singletonTarget(bean), handler)),
+                IndirectCode.adviceOf(bean, handler)), false, new HashSet<>());
     }
 
-    private static void verify(ReachableCode code, Method method, CodeRegion body,
-            Function<CodeRegion, Optional<Call>> firstWrite) {
-        Call write = firstWrite.apply(body).orElse(null);
-        if (write != null && !new IndependentCode(code, method).has(region -> firstWrite.apply(region).isPresent())) {
-            throw new WrongSetupException(
-                    "[holdfast " + BodyWrites.CODE + "] " + write.path() + " writes with " + WritingCalls.name(write)
-                            + " "
-                            + StrayWrite.IN_BODY.explanation() + ".",
+    private static void verifyIndirect(ConfigurableListableBeanFactory beans, Stream<IndirectCode> entries,
+            boolean isTransactional, Set<Method> verified) {
+        for (IndirectCode entry : entries.toList()) {
+            Method method = entry.method();
+            if (verified.add(method) && BodyWrites.areRefused(beans, ClassUtils.getUserClass(entry.bean()), method)) {
+                guardTemplates(new ReachableCode(beans, entry.bean()).regionOf(method));
+                ReachableCode code = IndependentCode.excludedFrom(beans, entry.bean());
+                CodeRegion region = code.regionOf(method);
+                if (!isTransactional || region.calls().stream().anyMatch(OwnConnectionCheck::opensConnection)) {
+                    unobservedWrite(region).ifPresent(write -> refuse(write, code, method));
+                }
+                verifyIndirect(beans, IndirectCode.of(beans, region), isTransactional, verified);
+            }
+        }
+    }
+
+    private static void refuse(Call write, ReachableCode code, Method method) {
+        if (!new IndependentCode(code, method).isUnknown()) {
+            throw new WrongSetupException("[holdfast " + BodyWrites.CODE + "] " + write.path() + " writes with "
+                    + WritingCalls.name(write) + " " + StrayWrite.IN_BODY.explanation() + ".",
                     "To allow writes in all transaction bodies:\n\n" + CheckSwitches.SETTING + "=" + BodyWrites.CODE);
         }
     }
 
     /** Guards the templates that the code holds, so that only their actual writes are refused. */
-    private static void guardTemplates(CodeRegion region) {
+    static void guardTemplates(CodeRegion region) {
         if (Library.JDBC.isPresent() && !NativeDetector.inNativeImage()) {
             region.calls().forEach(call -> GuardedTemplates.guard(call.receiver()));
         }
     }
 
-    private static Optional<Call> unobservedWrite(CodeRegion region) {
+    static Optional<Call> unobservedWrite(CodeRegion region) {
         boolean takesConnection = region.calls().stream()
                 .anyMatch(call -> LENDS_CONNECTION.contains(call.methodName()));
-        boolean readsResults = region.calls().stream().anyMatch(call -> isOfStatement(call, "getResultSet"));
+        boolean readsResults = region.calls().stream().anyMatch(call -> isOfStatement(call, "getResultSet"))
+                && !hasText(region, WRITE);
         boolean createsTemplate = region.created().anyMatch(TEMPLATE.asMatchPredicate())
                 || region.calls().stream().anyMatch(
                         call -> call.type().getName().equals(JDBC_CLIENT) && call.methodName().equals("create"));
-        boolean hasWritingQuery = region.bodies().stream().flatMap(body -> body.texts().stream())
-                .anyMatch(WRITING_QUERY.asPredicate());
+        boolean hasWritingQuery = hasText(region, WRITING_QUERY);
         // A write without a known receiver explains the refusal better than one through a bean.
         return region.calls().stream().sorted(Comparator.comparing(call -> call.receiver() != null))
                 .filter(call -> WritingCalls.isOfJdbcHelper(call) || isDriverWrite(call) || takesConnection
@@ -102,6 +123,10 @@ final class UnobservedWriteCheck {
                                 || createsTemplate && call.type().getName().startsWith(JDBC_CLIENT)
                                         && call.methodName().equals("query")))
                 .findFirst();
+    }
+
+    private static boolean hasText(CodeRegion region, Pattern sql) {
+        return region.bodies().stream().flatMap(body -> body.texts().stream()).anyMatch(sql.asPredicate());
     }
 
     private static boolean isDriverWrite(Call call) {

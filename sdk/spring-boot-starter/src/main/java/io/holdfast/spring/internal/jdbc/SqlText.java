@@ -18,9 +18,11 @@ public final class SqlText {
     /** A query that can contain another statement. */
     private static final Pattern ENCLOSING = Pattern.compile(START + "(?:with\\b|explain\\b.*\\banaly[sz]e\\b)");
     private static final Pattern ENCLOSED_WRITE = Pattern.compile(
-            "(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?update\\b|(update|delete|merge|create|execute|insert(?!\\s*+\\())\\b)");
+            "(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?update\\b|as\\s++(?:update|delete)\\s*+(?:[,)]|from\\b)|(update|delete|merge|create|execute|insert(?!\\s*+\\())\\b)");
     private static final Pattern SELECT = Pattern.compile(START + "select\\b");
     private static final Pattern INTO_TABLE = Pattern.compile("(?i)\\binto\\b(?!\\s*+@)");
+    private static final Pattern WRITES_LARGE_OBJECT = Pattern
+            .compile("\\blo_(?:from_bytea|create?|import|put|unlink|truncate(?:64)?)\\s*+\\(");
     private static final Pattern SETTINGS = Pattern.compile(START + "(?:set|use|reset)\\b[^;]*+;?\\s*+");
     private static final Pattern LOCKS = Pattern.compile("(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?(?:update|share)\\b"
             + "|lock\\s++in\\s++share\\s++mode|pg_(?:try_)?advisory_|get_lock\\b)");
@@ -67,7 +69,8 @@ public final class SqlText {
     }
 
     private static boolean isQuery(String statement) {
-        if (!QUERY.matcher(statement).lookingAt()) {
+        if (!QUERY.matcher(statement).lookingAt()
+                || statement.contains("lo_") && WRITES_LARGE_OBJECT.matcher(statement).find()) {
             return false;
         }
         boolean isEnclosing = ENCLOSING.matcher(statement).lookingAt();

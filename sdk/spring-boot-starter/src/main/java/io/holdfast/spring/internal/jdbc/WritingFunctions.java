@@ -26,7 +26,7 @@ public final class WritingFunctions {
     private static final Logger LOG = LoggerFactory.getLogger(WritingFunctions.class);
     private static final Pattern CALL = Pattern.compile("(?<![\\p{L}\\w$])([\\p{L}\\w$]++)[`\"]?+\\s*+\\(");
     private static final Pattern WRITE = Pattern.compile("(?i)\\b(?:(?:insert|replace|merge)(?:\\s++ignore)?\\s++into"
-            + "|delete(?:\\s++[\\w.`]++)?\\s++from|truncate\\s++\\w++|update\\s[^;]*?\\sset)\\b");
+            + "|delete(?:\\s++[\\w.`]++)?\\s++from|truncate\\s++\"?\\w++|update\\s[^;]*?\\sset)\\b");
     /** A function can execute its literals. */
     private static final Pattern DYNAMIC = Pattern.compile("(?i)\\b(?:execute|dblink\\w*+|plpy|spi_\\w++)\\b");
     /** The keyword of a write, or computed SQL whose result is not used. */

@@ -35,6 +35,12 @@ public final class CommittedEntities {
         return committed;
     }
 
+    /** Called on the thread of the caller when it has refreshed its entities, which is no change of a listener. */
+    public synchronized void afterRefresh() {
+        ofThread().entities.forEach((entity, refreshed) -> entities.computeIfPresent(entity,
+                (same, committed) -> new Committed(refreshed.values(), committed.changed())));
+    }
+
     /**
      * Restores the stored attributes of the result of a merge that no listener has changed in the original.
      *

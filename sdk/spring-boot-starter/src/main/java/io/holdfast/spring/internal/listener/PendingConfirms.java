@@ -35,6 +35,9 @@ public final class PendingConfirms {
 
     public void end() {
         OF_THREAD.set(outer);
+        if (entities != null) {
+            entities.afterRefresh();
+        }
         ended.countDown();
     }
 

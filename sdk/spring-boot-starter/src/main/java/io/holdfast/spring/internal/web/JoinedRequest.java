@@ -12,6 +12,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
@@ -21,17 +22,21 @@ import org.springframework.web.method.HandlerMethod;
 final class JoinedRequest extends HttpServletRequestWrapper {
 
     /** Spring Boot notes an exception before its handler runs, Spring MVC afterwards. */
-    private static final List<String> HANDLED_EXCEPTIONS = List.of(".DefaultErrorAttributes.ERROR",
+    private static final String BEFORE_HANDLING = ".DefaultErrorAttributes.ERROR";
+    private static final List<String> HANDLED_EXCEPTIONS = List.of(BEFORE_HANDLING,
             ".DispatcherServlet.EXCEPTION");
 
     private final JoinedResponse response;
     private final IncomingRequest incoming;
     private final AsyncHandlers handlers;
+    private final Supplier<CodeAroundHandlers> around;
+    private volatile @Nullable HandlerMethod matched;
     private final AtomicInteger asyncStarts = new AtomicInteger();
 
     JoinedRequest(HttpServletRequest request, JoinedResponse response, IncomingRequest incoming,
-            AsyncHandlers handlers) {
+            AsyncHandlers handlers, Supplier<CodeAroundHandlers> around) {
         super(request);
+        this.around = around;
         this.handlers = handlers;
         this.response = response;
         this.incoming = incoming;
@@ -55,7 +60,15 @@ final class JoinedRequest extends HttpServletRequestWrapper {
     public void setAttribute(String name, @Nullable Object value) {
         if (value instanceof Throwable failure && HANDLED_EXCEPTIONS.stream().anyMatch(name::endsWith)) {
             response.failHandled(failure);
+            HandlerMethod failed = matched;
+            if (failed != null && name.endsWith(BEFORE_HANDLING)) {
+                // The error of a refusal is noted in the same attribute.
+                matched = null;
+                around.get().beforeExceptionHandler(failed, failure);
+            }
         } else if (value instanceof HandlerMethod handler && name.endsWith(".bestMatchingHandler")) {
+            matched = handler;
+            around.get().beforeHandler(this);
             handlers.beforeHandler(handler, incoming);
         }
         super.setAttribute(name, value);

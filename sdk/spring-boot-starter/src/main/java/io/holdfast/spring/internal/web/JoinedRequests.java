@@ -5,7 +5,7 @@ import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
-import io.holdfast.spring.internal.check.EarlyFilterCheck;
+import io.holdfast.spring.internal.check.FilterCheck;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Lets the requests of other services take part in the transaction that they name, in async dispatches too. */
 public final class JoinedRequests implements Filter {
@@ -28,11 +29,14 @@ public final class JoinedRequests implements Filter {
 
     private final Supplier<ClientRuntime> client;
     private final AsyncHandlers handlers;
-    private final EarlyFilterCheck earlyFilters;
+    /** Only a request of Spring MVC needs it, and other servlet applications lack its classes. */
+    private final Supplier<CodeAroundHandlers> around;
+    private final FilterCheck filters;
 
     public JoinedRequests(Supplier<ClientRuntime> client, ConfigurableListableBeanFactory beans) {
         this.handlers = new AsyncHandlers(beans);
-        this.earlyFilters = new EarlyFilterCheck(beans, this);
+        this.around = SingletonSupplier.of(() -> new CodeAroundHandlers(beans));
+        this.filters = new FilterCheck(beans, this);
         this.client = client;
     }
 
@@ -64,10 +68,10 @@ public final class JoinedRequests implements Filter {
             incoming.markAsCommand();
         }
         JoinedRequest joined = new JoinedRequest(http, new JoinedResponse((HttpServletResponse) response, incoming),
-                incoming, handlers);
+                incoming, handlers, around);
         request.setAttribute(ATTRIBUTE, joined);
         dispatch(joined, () -> {
-            earlyFilters.verify(http.getServletPath() + Objects.requireNonNullElse(http.getPathInfo(), ""));
+            filters.verify(http.getServletPath() + Objects.requireNonNullElse(http.getPathInfo(), ""));
             chain.doFilter(joined, joined.response());
         });
     }

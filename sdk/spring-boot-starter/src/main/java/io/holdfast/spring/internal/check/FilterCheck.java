@@ -24,12 +24,12 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Check T13 for the servlet filters of the application that run before a request joins, where nothing observes their writes. An idempotency
+ * Check T13 for the servlet filters of the application whose writes nothing observes: all writes before a request joins, and plain JDBC afterwards. An idempotency
  * filter, for example, would remember the success of a request whose branches are cancelled. Thread-safe.
  */
-public final class EarlyFilterCheck {
+public final class FilterCheck {
 
-    private static final Logger LOG = LoggerFactory.getLogger(EarlyFilterCheck.class);
+    private static final Logger LOG = LoggerFactory.getLogger(FilterCheck.class);
 
     /** @param patterns empty for all requests */
     private record WritingFilter(List<String> patterns, String problem) {
@@ -44,9 +44,9 @@ public final class EarlyFilterCheck {
     private final ConfigurableListableBeanFactory beans;
     private final SingletonSupplier<List<WritingFilter>> filters;
 
-    public EarlyFilterCheck(ConfigurableListableBeanFactory beans, Filter joining) {
+    public FilterCheck(ConfigurableListableBeanFactory beans, Filter joining) {
         this.beans = beans;
-        this.filters = SingletonSupplier.of(() -> writingBefore(joining));
+        this.filters = SingletonSupplier.of(() -> writingAround(joining));
     }
 
     /**
@@ -58,27 +58,31 @@ public final class EarlyFilterCheck {
                 .ifPresent(StrayWrite.IN_BODY::refuse);
     }
 
-    private List<WritingFilter> writingBefore(Filter joining) {
+    private List<WritingFilter> writingAround(Filter joining) {
         List<WritingFilter> found = new ArrayList<>();
+        boolean hasJoined = false;
         for (Object initializer : new ServletContextInitializerBeans(beans)) {
             if (initializer instanceof FilterRegistrationBean<?> registration && registration.isEnabled()) {
                 if (joining.equals(registration.getFilter())) {
-                    return found;
+                    hasJoined = true;
+                    continue;
                 }
-                problemOf(AdviceChain.singletonTarget(registration.getFilter())).ifPresent(
+                problemOf(AdviceChain.singletonTarget(registration.getFilter()), hasJoined).ifPresent(
                         problem -> found.add(new WritingFilter(List.copyOf(registration.getUrlPatterns()), problem)));
             }
         }
-        return List.of();
+        return hasJoined ? found : List.of();
     }
 
-    private Optional<String> problemOf(Object filter) {
+    private Optional<String> problemOf(Object filter, boolean hasJoined) {
         Class<?> type = ClassUtils.getUserClass(filter);
         try {
             return Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type))
                     .filter(method -> ReachableCode.isApplication(method.getDeclaringClass())
                             && BodyWrites.areRefused(beans, type, method) && handlesRequests(method))
-                    .flatMap(method -> dependentWrite(new ReachableCode(beans, filter), method).stream()).findFirst()
+                    .flatMap(method -> dependentWrite(IndependentCode.excludedFrom(beans, filter), method, hasJoined)
+                            .stream())
+                    .findFirst()
                     .map(write -> "[holdfast " + BodyWrites.CODE + "] the servlet filter " + type.getName()
                             + " calls " + WritingCalls.name(write) + " around a joined request: the write would"
                             + " persist if the transaction is cancelled. Move it into a branch, or use"
@@ -94,12 +98,11 @@ public final class EarlyFilterCheck {
         return method.getName().matches("doFilter.*|(before|after)Request");
     }
 
-    private static Optional<Call> dependentWrite(ReachableCode code, Method method) {
-        return firstWrite(code.regionOf(method))
-                .filter(write -> !new IndependentCode(code, method).has(region -> firstWrite(region).isPresent()));
-    }
-
-    private static Optional<Call> firstWrite(CodeRegion region) {
-        return region.calls().stream().filter(WritingCalls::includes).findFirst();
+    private static Optional<Call> dependentWrite(ReachableCode code, Method method, boolean hasJoined) {
+        CodeRegion region = code.regionOf(method);
+        return (hasJoined
+                ? UnobservedWriteCheck.unobservedWrite(region)
+                : region.calls().stream().filter(WritingCalls::includes).findFirst())
+                .filter(write -> !new IndependentCode(code, method).isUnknown());
     }
 }
