@@ -66,6 +66,7 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** A statement of a body that would remain after a cancel is refused, with or without a database transaction. */
@@ -177,6 +178,26 @@ class BodyWritesTest {
     void aWriteThroughAJdbcUtilityFailsTheStartup(Class<?> caller) {
         application().withConfiguration(AutoConfigurations.of(JoiningAutoConfiguration.class)).withBean(caller)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T13]"));
+    }
+
+    @Test
+    void aTemplateCannotWriteOnAConnectionThatSpringHasBoundForReading() {
+        application().run(context -> {
+            JdbcTemplate db = context.getBean(JdbcTemplate.class);
+            StockMapper mapper = mapper(context);
+            TransactionTemplate supports = new TransactionTemplate(new DataSourceTransactionManager(database));
+            supports.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
+            TransactionTemplate readOnly = new TransactionTemplate(new DataSourceTransactionManager(database));
+            readOnly.setReadOnly(true);
+            for (TransactionTemplate scope : List.of(supports, readOnly)) {
+                assertThatThrownBy(inBody(context, () -> scope.executeWithoutResult(status -> {
+                    assertThat(db.queryForObject("select free from stock where free = ?", Integer.class, mapper.free()))
+                            .isEqualTo(5);
+                    db.update(WRITE);
+                }))::get).hasMessageContaining("[holdfast T13]");
+                assertThat(free()).isEqualTo(5);
+            }
+        });
     }
 
     @Test

@@ -73,6 +73,7 @@ class EntityArgumentsTest {
             }
             CompletableFuture.runAsync(() -> {
                 request.handle(() -> web.entities.find(Purse.class, 1L).cents -= 3);
+                assertThat(request.isPending()).as("the response has to wait for the check").isEqualTo(isCommand);
                 request.end();
             }).join();
         })).asString().contains(outcome));

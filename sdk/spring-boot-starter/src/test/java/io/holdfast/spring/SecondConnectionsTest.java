@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.spring.TransactionalCallerTest.Gateway;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
+import jakarta.persistence.Id;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -15,13 +21,17 @@ import javax.sql.DataSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
 /** A local Try that would wait for a second connection of its caller's pool fails before it runs. */
-class SecondConnectionsTest {
+class SecondConnectionsTest extends JpaApplication {
 
     abstract static class Holds implements Gateway {
         final DataSource database;
@@ -129,6 +139,59 @@ class SecondConnectionsTest {
         public void authorize(int amount) {
             jdbc.update("insert into holds values (?)", ids.nextIntValue());
         }
+    }
+
+    @Entity(name = "Hold")
+    static class Hold {
+        @Id
+        @GeneratedValue(strategy = GenerationType.TABLE)
+        public long id;
+    }
+
+    static class Persisting extends Holds {
+        private final EntityManager entities;
+
+        Persisting(DataSource database, EntityManagerFactory factory) {
+            super(database);
+            entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
+        }
+
+        @Override
+        public void authorize(int amount) {
+            entities.persist(new Hold());
+        }
+    }
+
+    static class OwnSession extends Holds {
+        private final EntityManagerFactory factory;
+
+        OwnSession(DataSource database, EntityManagerFactory factory) {
+            super(database);
+            this.factory = factory;
+        }
+
+        @Override
+        public void authorize(int amount) {
+            try (EntityManager own = factory.createEntityManager()) {
+                own.find(Hold.class, 1L);
+            }
+        }
+    }
+
+    static Stream<Arguments> participantsWithJpa() {
+        return Stream.of(Arguments.of(Persisting.class, "gets its id from a table"),
+                Arguments.of(OwnSession.class, "opens its own JPA session"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("participantsWithJpa")
+    void aTransactionalCallerWithJpaIsRefused(Class<?> participant, String reason) {
+        application(Hold.class).withBean(participant).withBean(Shop.class)
+                .withConfiguration(
+                        AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
+                .run(context -> assertThatThrownBy(
+                        () -> context.getBean(Shop.class).order(() -> context.getBean(Gateway.class).authorize(1)))
+                        .hasStackTraceContaining(reason));
     }
 
     static Stream<Arguments> participants() {

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * </pre>
  *
- * A branch without a participant is stubbed and succeeds. If a test fails, its participant calls are printed to standard error. Tests must
- * not be {@code @Transactional}, because Confirm and Cancel commit on other threads.
+ * A branch without a participant is stubbed and succeeds. If a test fails, its participant calls are printed to standard error. A
+ * {@code @Transactional} test never commits, so its TCC transactions are cancelled.
  */
 @Documented
 @Inherited

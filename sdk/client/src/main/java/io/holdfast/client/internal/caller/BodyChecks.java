@@ -68,6 +68,10 @@ public final class BodyChecks {
         }
     }
 
+    public boolean isEmpty() {
+        return checks.isEmpty();
+    }
+
     /** Runs each check once. */
     public void verify() {
         for (Class<?> type : checks.keySet()) {

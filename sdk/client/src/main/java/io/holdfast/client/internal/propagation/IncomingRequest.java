@@ -103,9 +103,10 @@ public final class IncomingRequest {
         })::run);
     }
 
-    /** Whether a caller that saw the response now could not confirm yet. */
+    /** Whether a caller that saw the response now could not confirm yet, or could confirm before a check has cancelled. */
     public boolean isPending() {
-        return reservations.hasPending() || !transaction.activity().isIdle();
+        return reservations.hasPending() || isCommand && !transaction.checks().isEmpty()
+                || !transaction.activity().isIdle();
     }
 
     /** The caller is about to see a successful response, or a part of one. Records the Trys so far, unless a method is half-way. */

@@ -13,7 +13,7 @@ import javax.sql.DataSource;
 /** Check P10 at start-up: an operation writes only on a connection or in a JPA transaction that it opens itself, beside that of its fence. */
 public final class OwnConnectionCheck {
 
-    static final String CODE = "P10";
+    public static final String CODE = "P10";
     private static final List<String> JOINING = List.of("TransactionAwareDataSourceProxy", "JoiningDataSource");
 
     private OwnConnectionCheck() {

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.check;
 
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.ReachableCode.Call;
+import io.holdfast.spring.internal.analysis.Supertypes;
 import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.analysis.WritingCalls;
 import io.holdfast.spring.internal.settings.CheckSwitches;
@@ -10,6 +11,7 @@ import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.beans.DirectFieldAccessor;
@@ -21,6 +23,10 @@ public final class SecondConnectionCheck {
 
     /** @param reason completes "needs a second connection, because" */
     public record Use(DataSource database, String reason) {}
+
+    private static final String FACTORY = "jakarta.persistence.EntityManagerFactory";
+    private static final Pattern OPENS_SESSION = Pattern
+            .compile("createEntityManager\\(.*|open(Stateless)?Session\\(\\).*|(in|from)(Stateless)?Session\\(.*");
 
     private final ParticipantDefinition definition;
     private final ReachableCode code;
@@ -48,6 +54,11 @@ public final class SecondConnectionCheck {
     private Stream<Use> usesOf(Call call) {
         if (OwnConnectionCheck.opensConnection(call) && call.receiver() instanceof DataSource database) {
             return Stream.of(new Use(database, call.path() + " calls DataSource.getConnection"));
+        }
+        if (OPENS_SESSION.matcher(call.signature()).matches()
+                && Supertypes.of(call.type()).map(Class::getName).anyMatch(FACTORY::equals)) {
+            return databaseOf(call).stream()
+                    .map(database -> new Use(database, call.path() + " opens its own JPA session"));
         }
         if (call.receiver() instanceof MySQLMaxValueIncrementer ids && call.methodName().startsWith("next")
                 && Boolean.TRUE.equals(new DirectFieldAccessor(ids).getPropertyValue("useNewConnection"))) {

@@ -35,7 +35,10 @@ public final class BodyWritesOfMyBatis implements BeanPostProcessor {
 
         @Override
         public Object plugin(Object target) {
-            return StatementChecks.areNeeded() || LocalTry.isRunning() ? Interceptor.super.plugin(target) : target;
+            return StatementChecks.areNeeded() || LocalTry.isRunning()
+                    || target instanceof StatementHandler && DatabaseTransaction.isDeciding()
+                            ? Interceptor.super.plugin(target)
+                            : target;
         }
 
         @Override
@@ -45,7 +48,10 @@ public final class BodyWritesOfMyBatis implements BeanPostProcessor {
             if (LocalTry.isRunning()) {
                 LocalTry.beforeMapperStatement(configuration.getEnvironment().getDataSource(), sql, connection);
             }
-            DataSource database = CurrentScope.isDecidedHere() ? configuration.getEnvironment().getDataSource() : null;
+            DataSource database = CurrentScope.isDecidedHere()
+                    || !CurrentScope.isActive() && DatabaseTransaction.isDeciding()
+                            ? configuration.getEnvironment().getDataSource()
+                            : null;
             if (database != null) {
                 DatabaseTransaction.beforeStatement(database, sql);
             }

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.instrumentation;
 
 import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
+import io.holdfast.spring.internal.check.OwnConnectionCheck;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.jpa.EntitiesBetweenSteps;
@@ -65,6 +66,9 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
             EntitiesBetweenCalls.watch(events);
             LateLocks.watch(events);
             BypassedEntities.watch(events);
+            if (isOn.test(OwnConnectionCheck.CODE)) {
+                TableGenerators.watch(events);
+            }
             new EntityWrites((entity, session) -> {
                 refuseReadOnly();
                 EntitiesWithoutTransaction.onWrite(entity);

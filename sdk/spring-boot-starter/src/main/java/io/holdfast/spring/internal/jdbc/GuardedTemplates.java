@@ -65,9 +65,12 @@ public final class GuardedTemplates {
             super(database);
         }
 
+        /** Spring calls this before each statement of the template, to find a bound connection. */
         @Override
         public Object getWrappedObject() {
-            return TransactionSynchronizationUtils.unwrapResourceIfNecessary(obtainTargetDataSource());
+            Object database = TransactionSynchronizationUtils.unwrapResourceIfNecessary(obtainTargetDataSource());
+            CheckedHolders.beforeUse(database);
+            return database;
         }
 
         @Override

@@ -135,6 +135,12 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         return transaction != null && source != null && transaction.isOn(source);
     }
 
+    /** Whether the transaction of this thread decides a global one, whose body may have returned. */
+    public static boolean isDeciding() {
+        DatabaseTransaction transaction = current();
+        return transaction != null && transaction.decides();
+    }
+
     /** For a statement of an ORM, which keeps a connection that nothing observes. */
     public static void beforeStatement(@Nullable DataSource source, String sql) {
         DatabaseTransaction transaction = current();

@@ -205,7 +205,7 @@ public final class LocalTry {
                 "Move that work into the caller, or into a branch with the local fence and the caller's transaction manager, without REQUIRES_NEW");
     }
 
-    private static IllegalStateException secondConnection(String reason, String advice) {
+    public static IllegalStateException secondConnection(String reason, String advice) {
         return new IllegalStateException(
                 "this Try needs a second connection while its caller holds one, because " + reason
                         + ". Concurrent callers would exhaust the pool. " + advice
