@@ -31,6 +31,9 @@ class TransactionalMyBatisCallerTest {
         @Select("select count(*) from orders")
         int count();
 
+        @Select("select held from account")
+        int held();
+
         @Flush
         List<BatchResult> flush();
     }
@@ -70,6 +73,12 @@ class TransactionalMyBatisCallerTest {
                     assertThat(new JdbcTemplate(database).queryForList("select id from orders", Integer.class))
                             .containsExactly(0);
                     assertThat(Banks.account(database)).startsWith("70/");
+
+                    shop.order(() -> {
+                        int held = simple.held();
+                        money.hold(2);
+                        assertThat(simple.held()).as("after a Try that has bypassed the cache").isEqualTo(held + 2);
+                    });
 
                     shop.order(() -> {
                         batch.count();

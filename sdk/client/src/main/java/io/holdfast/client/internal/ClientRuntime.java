@@ -374,7 +374,7 @@ public final class ClientRuntime extends Client {
         }
         if (!(outcome instanceof Outcome.Pending)) {
             awaitBranches(outcome);
-            surroundings.afterBranches();
+            surroundings.afterBranches(outcome.gid());
         }
         return outcome;
     }
@@ -425,10 +425,10 @@ public final class ClientRuntime extends Client {
             if (!confirmed.done()) {
                 surroundings.besideBranches();
             }
-            surroundings.afterBranches();
+            surroundings.afterBranches(outcome.gid());
         } else if (outcome instanceof Outcome.Cancelled) {
             awaitBranches(outcome);
-            surroundings.afterCancel();
+            surroundings.afterCancel(outcome.gid());
         } else if (outcome instanceof Outcome.Pending) {
             surroundings.besideBranches();
         }

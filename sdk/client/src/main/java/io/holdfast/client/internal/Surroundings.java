@@ -60,7 +60,7 @@ public interface Surroundings {
     }
 
     /** Called when the caller learns that branches have written: what the caller has cached may be stale. */
-    default void afterBranches() {
+    default void afterBranches(String gid) {
     }
 
     /** Called instead of {@link #requireNoDatabaseTransaction} before a Saga that may start within the transaction of a fence. */
@@ -80,7 +80,7 @@ public interface Surroundings {
     }
 
     /** Called when a transaction is cancelled: what its caller has changed in memory must not be saved by accident. */
-    default void afterCancel() {
+    default void afterCancel(String gid) {
     }
 
     /** Called when a caller begins to wait: gives back what others may need meanwhile, for example a connection. */

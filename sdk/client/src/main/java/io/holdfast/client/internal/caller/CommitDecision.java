@@ -331,7 +331,7 @@ public final class CommitDecision implements LocalTransaction.Member {
         client.surroundings().beforeWaiting();
         if (outcome instanceof Outcome.Confirmed) {
             resolve(Decision.CONFIRM, "", mayWait ? wait : Duration.ZERO);
-            client.surroundings().afterBranches();
+            client.surroundings().afterBranches(gid);
         } else if (outcome instanceof Outcome.Cancelled<Void> cancelled) {
             if (progress == Progress.PREPARED) {
                 resolve(Decision.CANCEL, cancelled.reason(), Duration.ZERO);

@@ -299,7 +299,7 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
                 T value = inOrder(met, body);
                 if (met.isGuest()) {
                     // This process never learns the outcome.
-                    client.surroundings().afterBranches();
+                    client.surroundings().afterBranches(met.gid());
                 }
                 return value;
             }));
@@ -341,7 +341,7 @@ public final class TccPlan extends CallPlan<Tcc> implements Tcc {
             if (prepare(transaction, true)) {
                 asBody(transaction, Outcomes::nothing);
                 transaction.leaveUndecided();
-                client.surroundings().afterBranches();
+                client.surroundings().afterBranches(transaction.gid());
                 return transaction.gid();
             }
         } catch (Throwable e) {

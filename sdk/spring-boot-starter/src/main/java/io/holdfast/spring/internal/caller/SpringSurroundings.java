@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.caller;
 
 import io.holdfast.client.TenantSource;
+import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;
@@ -172,23 +173,23 @@ public final class SpringSurroundings extends TenantSurroundings {
     }
 
     @Override
-    public void afterCancel() {
+    public void afterCancel(String gid) {
         if (mayHaveIdleSession()) {
-            StaleEntities.discardChanges(TransactionSynchronizationManager.getResourceMap().values());
+            StaleEntities.discardChanges(TransactionSynchronizationManager.getResourceMap().values(), gid);
             // Their changes belong to transactions that continue.
-            StaleEntities.reload(SuspendedSessions.holders());
+            StaleEntities.reload(SuspendedSessions.holders(), gid);
         }
     }
 
     @Override
-    public void afterBranches() {
+    public void afterBranches(String gid) {
         LocalTransaction open = Library.HIBERNATE.isPresent() && !CurrentScope.isActive() ? localTransaction() : null;
         if (open != null) {
             BypassedEntities.beforeUpdate(table -> true, open);
         }
         if (mayHaveIdleSession()) {
-            StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values());
-            StaleEntities.reload(SuspendedSessions.holders());
+            StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values(), gid);
+            StaleEntities.reload(SuspendedSessions.holders(), gid);
         } else if (Library.HIBERNATE.isPresent() && !CurrentScope.isActive()) {
             guardOpenSessions();
         }
@@ -214,7 +215,7 @@ public final class SpringSurroundings extends TenantSurroundings {
                     + " TransactionContext.independently would save even if the global transaction is cancelled."
                     + " Change them in a branch, or inside that block");
         }
-        afterBranches();
+        afterBranches(CurrentScope.isActive() ? TransactionContext.current().gid() : "");
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.instrumentation;
 import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.check.OwnConnectionCheck;
+import io.holdfast.spring.internal.jpa.BranchVersions;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.jpa.EntitiesBetweenSteps;
@@ -66,6 +67,7 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
             EntitiesBetweenCalls.watch(events);
             LateLocks.watch(events);
             BypassedEntities.watch(events);
+            BranchVersions.watch(events);
             if (isOn.test(OwnConnectionCheck.CODE)) {
                 TableGenerators.watch(events);
             }

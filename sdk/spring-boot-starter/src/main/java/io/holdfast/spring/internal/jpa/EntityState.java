@@ -160,7 +160,7 @@ public final class EntityState {
                 && padded.stripTrailing().equals(text.stripTrailing());
     }
 
-    private static int versionIndex(EntityPersister persister) {
+    static int versionIndex(EntityPersister persister) {
         return persister.getVersionMapping().getVersionAttribute().getStateArrayPosition();
     }
 

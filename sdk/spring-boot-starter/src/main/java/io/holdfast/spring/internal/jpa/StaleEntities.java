@@ -32,14 +32,17 @@ public final class StaleEntities {
     private StaleEntities() {
     }
 
-    /** @param resources what Spring has bound to the thread, which has no database transaction */
-    public static void reload(Collection<Object> resources) {
-        sessions(resources).forEach(manager -> reload(manager, true));
+    /**
+     * @param resources what Spring has bound to the thread, which has no database transaction
+     * @param gid of the branches that have run
+     */
+    public static void reload(Collection<Object> resources, String gid) {
+        sessions(resources).forEach(manager -> reload(manager, true, gid));
     }
 
     /** As {@link #reload}, but a session with unsaved changes is cleared, as Spring does after a rollback. */
-    public static void discardChanges(Collection<Object> resources) {
-        sessions(resources).forEach(manager -> reload(manager, false));
+    public static void discardChanges(Collection<Object> resources, String gid) {
+        sessions(resources).forEach(manager -> reload(manager, false, gid));
     }
 
     /** Whether a session has loaded entities. */
@@ -74,7 +77,7 @@ public final class StaleEntities {
                 .toList();
     }
 
-    private static void reload(EntityManager manager, boolean keepsChanges) {
+    private static void reload(EntityManager manager, boolean keepsChanges, String gid) {
         SharedSessionContractImplementor session;
         try {
             session = manager.unwrap(SharedSessionContractImplementor.class);
@@ -94,10 +97,12 @@ public final class StaleEntities {
                     hasChanges |= entry.getStatus() != Status.READ_ONLY;
                 }
             }
+            Runnable keepVersions = BranchVersions.beforeRefresh(session, gid);
             try (StoredCopies other = new StoredCopies(session)) {
                 reload(loaded, manager, session, other,
                         !hasChanges ? null : keepsChanges ? UnsavedChanges.watch(session) : new UnsavedChanges());
             }
+            keepVersions.run();
             if (hasChanges && !keepsChanges) {
                 // After the reload, because the request may still merge these entities.
                 manager.clear();

@@ -242,6 +242,7 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     /** Runs a branch, which may write where its caller may not. */
     <T extends @Nullable Object> T runBranch(Callable<T> branch) throws Exception {
         runQueued();
+        clearMapperCaches();
         // The fence has its own rule for other databases.
         OtherConnections suspended = others;
         if (suspended != null) {
@@ -250,9 +251,17 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         try {
             return writes == null ? branch.call() : writes.excluding(branch);
         } finally {
+            clearMapperCaches();
             if (suspended != null) {
                 suspended.resume();
             }
+        }
+    }
+
+    /** A mapper would answer a repeated query from its cache, even one that writes, or whose rows a template has changed. */
+    private static void clearMapperCaches() {
+        if (Library.MYBATIS_SPRING.isPresent()) {
+            MyBatisCaches.clearSessions();
         }
     }
 

@@ -42,6 +42,7 @@ public final class EarlySnapshot implements CallObserver {
     private final Supplier<RuntimeException> onFound;
     private Progress call = Progress.BETWEEN_CALLS;
     private boolean isTaken;
+    private boolean isOfCaller;
     /** All templates count as one call. */
     private boolean isLockedInTemplate;
     private @Nullable RuntimeException finding;
@@ -60,6 +61,7 @@ public final class EarlySnapshot implements CallObserver {
     static EarlySnapshot ofCaller(Supplier<RuntimeException> onFound) {
         EarlySnapshot snapshot = new EarlySnapshot(onFound);
         snapshot.isTaken = true;
+        snapshot.isOfCaller = true;
         snapshot.beginCall();
         return snapshot;
     }
@@ -111,7 +113,7 @@ public final class EarlySnapshot implements CallObserver {
         if (readsTable || CALLS_ROUTINE.matcher(sql).find() && (!locks || isProcedure(sql))) {
             beforeRead(sql);
             // Otherwise the call would not certainly have a snapshot of its own.
-            if (call == Progress.NOTHING && readsTable && !isCachedQuery) {
+            if (call == Progress.NOTHING && readsTable && !isCachedQuery && !isOfCaller) {
                 call = Progress.QUERY;
             }
         }
