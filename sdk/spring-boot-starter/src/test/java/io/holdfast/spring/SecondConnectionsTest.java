@@ -14,6 +14,7 @@ import jakarta.persistence.Id;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -27,6 +28,7 @@ import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfigu
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -107,9 +109,55 @@ class SecondConnectionsTest extends JpaApplication {
             jdbc = new JdbcTemplate(database);
         }
 
+        @Async
+        public CompletableFuture<Integer> countLater() {
+            return CompletableFuture.completedFuture(jdbc.queryForList("select 1").size());
+        }
+
         @Transactional(propagation = Propagation.NOT_SUPPORTED, readOnly = true)
         public int count() {
             return jdbc.queryForList("select 1").size();
+        }
+    }
+
+    static class AwaitedAsync extends Holds {
+        private final Prices prices;
+
+        AwaitedAsync(DataSource database, Prices prices) {
+            super(database);
+            this.prices = prices;
+        }
+
+        @Override
+        public void authorize(int amount) {
+            jdbc.update("insert into holds values (?)", prices.countLater().join());
+        }
+    }
+
+    static class ThroughGetter implements Gateway {
+        private final JdbcTemplate jdbc;
+
+        ThroughGetter(DataSource database) {
+            jdbc = new JdbcTemplate(database);
+        }
+
+        @Override
+        public void authorize(int amount) {
+            try (Connection own = Objects.requireNonNull(jdbc.getDataSource()).getConnection()) {
+                jdbc.update("insert into holds values (?)", own.getTransactionIsolation());
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
+        @Override
+        public void capture(int amount) {
+            jdbc.update("delete from holds");
+        }
+
+        @Override
+        public void release(int amount) {
+            jdbc.update("delete from holds");
         }
     }
 
@@ -198,7 +246,9 @@ class SecondConnectionsTest extends JpaApplication {
         return Stream.of(Arguments.of(OwnConnection.class, "calls DataSource.getConnection"),
                 Arguments.of(OwnConnectionInCancel.class, "its own connection, but would be skipped"),
                 Arguments.of(AwaitedQuery.class, "that uses the database"),
-                Arguments.of(Suspending.class, "Prices.count is NOT_SUPPORTED"),
+                Arguments.of(Suspending.class, "suspends the caller's transaction"),
+                Arguments.of(AwaitedAsync.class, "waits for the @Async method"),
+                Arguments.of(ThroughGetter.class, "calls DataSource.getConnection"),
                 Arguments.of(Incrementing.class, "useNewConnection"));
     }
 

@@ -41,7 +41,8 @@ public final class NonTransactionalClientCheck {
         try {
             return definition.operations().stream().filter(operation -> operation.isAnnotationPresent(Cancel.class))
                     .flatMap(cancel -> code.from(cancel).stream())
-                    .anyMatch(call -> RemoteClients.clientOf(call) != null || OwnConnectionCheck.opensConnection(call));
+                    .anyMatch(
+                            call -> RemoteClients.clientOf(call) != null || OwnConnectionCheck.mayOpenConnection(call));
         } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
             return false;
         }

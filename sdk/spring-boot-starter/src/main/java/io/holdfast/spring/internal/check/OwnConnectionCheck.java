@@ -50,9 +50,19 @@ public final class OwnConnectionCheck {
                 && call.methodName().equals("begin");
     }
 
+    /** As {@link #opensConnection}, also on a data source that start-up cannot see, such as the result of a getter. */
+    static boolean mayOpenConnection(Call call) {
+        return opensConnection(call) || call.receiver() == null && call.type() == DataSource.class
+                && call.methodName().equals("getConnection");
+    }
+
     /** A data source that start-up cannot see may join the transaction. */
     static boolean opensConnection(Call call) {
         return call.methodName().equals("getConnection") && (call.type() == DriverManager.class
-                || call.receiver() instanceof DataSource && !JOINING.contains(call.type().getSimpleName()));
+                || call.receiver() instanceof DataSource && !joinsTransaction(call.type()));
+    }
+
+    static boolean joinsTransaction(Class<?> dataSource) {
+        return JOINING.contains(dataSource.getSimpleName());
     }
 }

@@ -1,14 +1,15 @@
 package io.holdfast.spring.internal.check;
 
+import io.holdfast.spring.internal.analysis.CodeRegion;
+import io.holdfast.spring.internal.analysis.Handoff;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.ReachableCode.Call;
 import io.holdfast.spring.internal.analysis.Supertypes;
-import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.analysis.WritingCalls;
 import io.holdfast.spring.internal.settings.CheckSwitches;
-import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import java.lang.reflect.Method;
+import java.sql.DriverManager;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -17,6 +18,7 @@ import javax.sql.DataSource;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
+import org.springframework.scheduling.annotation.Async;
 
 /** Check P10 for a Try whose caller holds a connection: finds where it takes another one, which nothing observes at run time. */
 public final class SecondConnectionCheck {
@@ -42,7 +44,9 @@ public final class SecondConnectionCheck {
         }
         SecondConnectionCheck check = new SecondConnectionCheck(definition, participant);
         try {
-            return Stream.concat(check.code.from(operation).stream().flatMap(check::usesOf),
+            CodeRegion region = check.code.regionOf(operation);
+            boolean waits = Handoff.waits(region.bodies());
+            return Stream.concat(region.calls().stream().flatMap(call -> check.usesOf(call, waits)),
                     AwaitedTask.of(check.code, operation).stream().flatMap(task -> check.queries(task.calls(),
                             task.path() + " waits for " + task.handoff().description() + " that uses the database")))
                     .toList();
@@ -51,9 +55,16 @@ public final class SecondConnectionCheck {
         }
     }
 
-    private Stream<Use> usesOf(Call call) {
-        if (OwnConnectionCheck.opensConnection(call) && call.receiver() instanceof DataSource database) {
-            return Stream.of(new Use(database, call.path() + " calls DataSource.getConnection"));
+    /** @param waits whether the Try waits for any future */
+    private Stream<Use> usesOf(Call call, boolean waits) {
+        if (OwnConnectionCheck.mayOpenConnection(call) && call.type() != DriverManager.class) {
+            return databaseOf(call).stream()
+                    .filter(database -> !OwnConnectionCheck.joinsTransaction(database.getClass()))
+                    .map(database -> new Use(database, call.path() + " calls DataSource.getConnection"));
+        }
+        if (waits && !call.signature().endsWith(")V") && WritingCalls.annotations(call).contains(Async.class)) {
+            return queries(code.regionOf(call).calls(),
+                    call.path() + " waits for the @Async method " + WritingCalls.name(call));
         }
         if (OPENS_SESSION.matcher(call.signature()).matches()
                 && Supertypes.of(call.type()).map(Class::getName).anyMatch(FACTORY::equals)) {
@@ -64,10 +75,7 @@ public final class SecondConnectionCheck {
                 && Boolean.TRUE.equals(new DirectFieldAccessor(ids).getPropertyValue("useNewConnection"))) {
             return Stream.of(new Use(ids.getDataSource(), call.path() + " uses an incrementer with useNewConnection"));
         }
-        // The other fences lend the connection of the caller to such a method.
-        return definition.style() == FenceStyle.TRANSACTION && TransactionalMethods.suspends(call)
-                ? queries(code.regionOf(call).calls(), WritingCalls.name(call) + " is NOT_SUPPORTED")
-                : Stream.empty();
+        return Stream.empty();
     }
 
     private Stream<Use> queries(List<Call> calls, String reason) {
@@ -77,6 +85,9 @@ public final class SecondConnectionCheck {
 
     /** Only a template tells which of several data sources it uses. */
     private Optional<DataSource> databaseOf(Call call) {
+        if (call.receiver() instanceof DataSource database) {
+            return Optional.of(database);
+        }
         if (call.receiver() instanceof JdbcTemplate template) {
             return Optional.ofNullable(template.getDataSource());
         }

@@ -56,7 +56,7 @@ final class UnobservedWriteCheck {
             boolean isTransactional) {
         // That transaction observes its connection, but not while it is suspended.
         List<CodeRegion> unobserved = isTransactional
-                && body.calls().stream().noneMatch(OwnConnectionCheck::opensConnection)
+                && body.calls().stream().noneMatch(OwnConnectionCheck::mayOpenConnection)
                         ? body.calls().stream().filter(TransactionalMethods::suspends).map(code::regionOf).toList()
                         : List.of(body);
         unobserved.forEach(region -> region.calls().stream().filter(WritingCalls::isPlainJdbc).findFirst()
@@ -78,7 +78,7 @@ final class UnobservedWriteCheck {
                 guardTemplates(new ReachableCode(beans, entry.bean()).regionOf(method));
                 ReachableCode code = IndependentCode.excludedFrom(beans, entry.bean());
                 CodeRegion region = code.regionOf(method);
-                if (!isTransactional || region.calls().stream().anyMatch(OwnConnectionCheck::opensConnection)) {
+                if (!isTransactional || region.calls().stream().anyMatch(OwnConnectionCheck::mayOpenConnection)) {
                     unobservedWrite(region).ifPresent(write -> refuse(write, code, method));
                 }
                 verifyIndirect(beans, IndirectCode.of(beans, region), isTransactional, verified);

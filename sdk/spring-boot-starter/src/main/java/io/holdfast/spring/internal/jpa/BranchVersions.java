@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.jpa;
 
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
+import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -9,6 +10,7 @@ import java.util.Map;
 import org.hibernate.LockMode;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
@@ -16,6 +18,8 @@ import org.hibernate.event.spi.PostUpdateEvent;
 import org.hibernate.event.spi.PostUpdateEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Keeps the optimistic locks of a session through the refresh that follows a global transaction. An entity takes a newer version only if the
@@ -25,6 +29,9 @@ public final class BranchVersions implements PostUpdateEventListener {
 
     /** The caller reads them within its wait for the Confirms. */
     private static final int MAX_UPDATES = 20_000;
+
+    /** Its return type differs between Hibernate 6 and 7. */
+    private static final Method SESSION = ClassUtils.getMethod(PostUpdateEvent.class, "getSession");
 
     private record Update(String gid, String entityName, Object id, @Nullable Object fromVersion) {}
 
@@ -54,8 +61,9 @@ public final class BranchVersions implements PostUpdateEventListener {
         Object before = event.getOldState()[EntityState.versionIndex(persister)];
         Object after = persister.getVersion(event.getEntity());
         // An update of attributes that are excluded from locking keeps the version.
-        if (after != null && !after.equals(before)) {
-            event.getSession().getEventListenerManager().addListener(new Pending(
+        if (after != null && !after.equals(before)
+                && ReflectionUtils.invokeMethod(SESSION, event) instanceof SessionImplementor session) {
+            session.getEventListenerManager().addListener(new Pending(
                     new Update(TransactionContext.current().gid(), persister.getEntityName(), event.getId(), before),
                     after));
         }

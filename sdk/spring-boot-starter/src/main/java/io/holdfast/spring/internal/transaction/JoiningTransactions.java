@@ -175,6 +175,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         readOnly = Library.HIBERNATE.isPresent() ? ReadOnlyEntities.ofThread() : null;
         ofCaller = TransactionSynchronizationManager.getSynchronizations();
         activate(ofCaller.stream().filter(callback -> !isCheck(callback)).toList());
+        TransactionSynchronizationManager.registerSynchronization(new NoSuspension());
         return new SimpleTransactionStatus(false) {
             @Override
             public boolean isRollbackOnly() {
