@@ -149,6 +149,7 @@ class JoinedHandlersTest {
         }
 
         @GetMapping("/untyped")
+        @SuppressWarnings("FutureReturnValueIgnored") // Spring MVC waits for it
         Object untyped() {
             return CompletableFuture.supplyAsync(() -> db.update("update visits set n = n + 1"),
                     CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS));
