@@ -181,7 +181,7 @@ class BodyWritesTest {
     }
 
     @Test
-    void aTemplateCannotWriteOnAConnectionThatSpringHasBoundForReading() {
+    void aTemplateCannotWriteOnAConnectionThatAnotherScopeHasBound() {
         application().run(context -> {
             JdbcTemplate db = context.getBean(JdbcTemplate.class);
             StockMapper mapper = mapper(context);
@@ -189,7 +189,8 @@ class BodyWritesTest {
             supports.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
             TransactionTemplate readOnly = new TransactionTemplate(new DataSourceTransactionManager(database));
             readOnly.setReadOnly(true);
-            for (TransactionTemplate scope : List.of(supports, readOnly)) {
+            for (TransactionTemplate scope : List.of(supports, readOnly,
+                    new TransactionTemplate(new DataSourceTransactionManager(database)))) {
                 assertThatThrownBy(inBody(context, () -> scope.executeWithoutResult(status -> {
                     assertThat(db.queryForObject("select free from stock where free = ?", Integer.class, mapper.free()))
                             .isEqualTo(5);

@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import java.util.List;
 import javax.sql.DataSource;
@@ -73,6 +74,12 @@ class TransactionalMyBatisCallerTest {
                     assertThat(new JdbcTemplate(database).queryForList("select id from orders", Integer.class))
                             .containsExactly(0);
                     assertThat(Banks.account(database)).startsWith("70/");
+
+                    assertThatThrownBy(() -> shop.order(() -> {
+                        TransactionContext.independently(() -> batch.save(9));
+                        throw new ArithmeticException();
+                    })).isInstanceOf(ArithmeticException.class);
+                    assertThat(new JdbcTemplate(database).update("delete from orders where id = 9")).isOne();
 
                     shop.order(() -> {
                         int held = simple.held();

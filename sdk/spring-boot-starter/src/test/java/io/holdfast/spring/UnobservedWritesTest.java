@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.TransactionContext;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -12,6 +14,7 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -133,6 +136,24 @@ class UnobservedWritesTest {
         }
     }
 
+    static class OwnSession {
+        private final ObjectProvider<EntityManagerFactory> factory;
+
+        OwnSession(ObjectProvider<EntityManagerFactory> factory) {
+            this.factory = factory;
+        }
+
+        @GlobalTransaction
+        @Transactional
+        public void order(Object entity) {
+            try (EntityManager own = factory.getObject().createEntityManager()) {
+                own.getTransaction().begin();
+                own.persist(entity);
+                own.getTransaction().commit();
+            }
+        }
+    }
+
     static class ThroughHelper extends Caller {
         private final TransactionalCallerTest.Shop shop;
 
@@ -164,7 +185,7 @@ class UnobservedWritesTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Suspending.class, Returning.class, ReturningThroughClient.class,
-            ReturningThroughConnection.class, BesideAudit.class, Generic.class})
+            ReturningThroughConnection.class, BesideAudit.class, Generic.class, OwnSession.class})
     void aWriteIsRefused(Class<?> caller) {
         application(caller)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining("[holdfast T13]"));

@@ -17,8 +17,10 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.h2.api.Trigger;
@@ -323,6 +325,50 @@ class UnversionedEntitiesTest extends JpaApplication {
             }
             assertThat(row()).containsExactly(70, 31, "mailed");
         });
+    }
+
+    @Test
+    void savingTheEntityThatACallerHasReturnedCannotEraseTheConfirm() {
+        run(context -> {
+            AtomicReference<Crate> returned = new AtomicReference<>();
+            context.getBean(Shop.class).order(() -> {
+                returned.set(entities(context).find(Crate.class, 1L));
+                context.getBean(Banks.Money.class).hold(30);
+            });
+            Crate crate = Objects.requireNonNull(returned.get());
+            crate.note = "mailed";
+
+            assertThatThrownBy(
+                    () -> transaction(context).executeWithoutResult(status -> entities(context).merge(crate)))
+                    .hasStackTraceContaining("could erase the write of a branch");
+            assertThat(row()).containsExactly(70, 30, "");
+
+            crate.sold = 30;
+            transaction(context).executeWithoutResult(status -> entities(context).merge(crate));
+            assertThat(row()).containsExactly(70, 30, "mailed");
+        });
+    }
+
+    @Test
+    void savingAnEntityThatWasLoadedBeforeALateConfirmCannotEraseIt() {
+        Crates.mayConfirm = new CompletableFuture<>();
+        try {
+            run("50ms", context -> {
+                context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(30));
+                TransactionTemplate reading = transaction(context);
+                reading.setReadOnly(true);
+                Crate crate = reading.execute(status -> entities(context).find(Crate.class, 1L));
+                Crates.mayConfirm.complete(true);
+                awaitConfirm();
+
+                assertThatThrownBy(
+                        () -> transaction(context).executeWithoutResult(status -> entities(context).merge(crate)))
+                        .hasStackTraceContaining("could erase the write of a branch");
+                assertThat(row()).containsExactly(70, 30, "");
+            });
+        } finally {
+            Crates.mayConfirm.complete(true);
+        }
     }
 
     @Test

@@ -267,8 +267,11 @@ public final class CommitDecision implements LocalTransaction.Member {
             progress = Progress.PREPARED;
         } catch (RefusedException e) {
             TransactionStatus now = e.transaction();
-            throw new CancelledException(gid, "cancelled: " + transaction.requests()
-                    .explain(now == null || now.reason().isEmpty() ? String.valueOf(e.getMessage()) : now.reason()), e);
+            String reason = now == null || now.reason().isEmpty() ? String.valueOf(e.getMessage()) : now.reason();
+            if (now != null && now.reason().isEmpty() && now.state().decision() == Decision.CANCEL) {
+                reason = "its deadline has expired, or a service that joined it has cancelled it, for example for a refused write";
+            }
+            throw new CancelledException(gid, "cancelled: " + transaction.requests().explain(reason), e);
         } catch (NoAnswerException e) {
             // If it is prepared after all, the check finds no marker.
             throw new CancelledException(gid, "the coordinator did not respond before the commit: " + e.getMessage(),

@@ -28,7 +28,8 @@ public final class SecondConnectionCheck {
 
     private static final String FACTORY = "jakarta.persistence.EntityManagerFactory";
     private static final Pattern OPENS_SESSION = Pattern
-            .compile("createEntityManager\\(.*|open(Stateless)?Session\\(\\).*|(in|from)(Stateless)?Session\\(.*");
+            .compile(
+                    "createEntityManager\\(.*|open(Stateless)?Session\\(\\).*|(in|from)(Stateless)?(Session|Transaction)\\(.*");
 
     private final ParticipantDefinition definition;
     private final ReachableCode code;
@@ -66,8 +67,7 @@ public final class SecondConnectionCheck {
             return queries(code.regionOf(call).calls(),
                     call.path() + " waits for the @Async method " + WritingCalls.name(call));
         }
-        if (OPENS_SESSION.matcher(call.signature()).matches()
-                && Supertypes.of(call.type()).map(Class::getName).anyMatch(FACTORY::equals)) {
+        if (opensSession(call)) {
             return databaseOf(call).stream()
                     .map(database -> new Use(database, call.path() + " opens its own JPA session"));
         }
@@ -76,6 +76,11 @@ public final class SecondConnectionCheck {
             return Stream.of(new Use(ids.getDataSource(), call.path() + " uses an incrementer with useNewConnection"));
         }
         return Stream.empty();
+    }
+
+    static boolean opensSession(Call call) {
+        return OPENS_SESSION.matcher(call.signature()).matches()
+                && Supertypes.of(call.type()).map(Class::getName).anyMatch(FACTORY::equals);
     }
 
     private Stream<Use> queries(List<Call> calls, String reason) {

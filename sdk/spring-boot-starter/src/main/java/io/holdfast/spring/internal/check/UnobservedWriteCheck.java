@@ -40,6 +40,9 @@ final class UnobservedWriteCheck {
     private static final Pattern WRITING_QUERY = Pattern.compile(WRITE.pattern() + ".*\\breturning\\b");
     private static final Pattern DRIVER_WRITE = Pattern.compile("java\\.sql\\.ResultSet\\.(insert|update|delete)Row"
             + "|org\\.postgresql\\..*\\.(copyIn|writeToCopy|createLO|unlink|delete|truncate(64)?)|org\\.postgresql\\..*(CopyOutputStream|LargeObject)\\.write");
+    /** A session of the application writes only in a transaction of its own. */
+    private static final Pattern SESSION_WRITE = Pattern.compile("(jakarta\\.persistence|org\\.hibernate)\\..*\\."
+            + "(commit|(in|from)(Stateless)?Transaction|(insert|update|upsert|delete)(Multiple)?)");
     private static final String JDBC_CLIENT = "org.springframework.jdbc.core.simple.JdbcClient";
     private static final Set<String> LENDS_CONNECTION = Set.of("doWork", "doReturningWork", "runWithConnection",
             "callWithConnection", "getConnection", "doGetConnection");
@@ -61,6 +64,13 @@ final class UnobservedWriteCheck {
                         : List.of(body);
         unobserved.forEach(region -> region.calls().stream().filter(WritingCalls::isPlainJdbc).findFirst()
                 .or(() -> unobservedWrite(region)).ifPresent(write -> refuse(write, code, method)));
+        // At run time, the statements of such a session cannot be told from those of the transaction.
+        if (isTransactional && body.calls().stream().anyMatch(SecondConnectionCheck::opensSession)) {
+            body.calls().stream()
+                    .filter(call -> SESSION_WRITE.matcher(call.type().getName() + "." + call.methodName()).matches())
+                    .findFirst()
+                    .ifPresent(write -> refuse(write, code, method));
+        }
         verifyIndirect(beans, IndirectCode.of(beans, body), isTransactional, new HashSet<>());
     }
 

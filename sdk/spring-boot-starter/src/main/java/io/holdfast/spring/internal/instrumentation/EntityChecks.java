@@ -5,6 +5,7 @@ import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.check.OwnConnectionCheck;
 import io.holdfast.spring.internal.jpa.BranchVersions;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
+import io.holdfast.spring.internal.jpa.DetachedEntities;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.jpa.EntitiesBetweenSteps;
 import io.holdfast.spring.internal.jpa.EntitiesInBody;
@@ -68,6 +69,7 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
             LateLocks.watch(events);
             BypassedEntities.watch(events);
             BranchVersions.watch(events);
+            DetachedEntities.watch(events);
             if (isOn.test(OwnConnectionCheck.CODE)) {
                 TableGenerators.watch(events);
             }

@@ -18,7 +18,7 @@ public final class SqlText {
     /** A query that can contain another statement. */
     private static final Pattern ENCLOSING = Pattern.compile(START + "(?:with\\b|explain\\b.*\\banaly[sz]e\\b)");
     private static final Pattern ENCLOSED_WRITE = Pattern.compile(
-            "(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?update\\b|as\\s++(?:update|delete)\\s*+(?:[,)]|from\\b)|(update|delete|merge|create|execute|insert(?!\\s*+\\())\\b)");
+            "(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?update\\b|as\\s++(?:update|delete)\\s*+(?:[,)]|from\\b)|(update|delete|merge(?=\\s++into\\b)|create|execute|insert(?!\\s*+\\())\\b)");
     private static final Pattern SELECT = Pattern.compile(START + "select\\b");
     private static final Pattern INTO_TABLE = Pattern.compile("(?i)\\binto\\b(?!\\s*+@)");
     private static final Pattern WRITES_LARGE_OBJECT = Pattern

@@ -68,6 +68,11 @@ final class AttributeContent {
         return new Basic(type, Objects.requireNonNullElse(type.deepCopy(value, factory), value));
     }
 
+    /** Null unless it is the content of a basic attribute. */
+    static @Nullable Object basicValue(Object content) {
+        return content instanceof Basic basic ? basic.value() : null;
+    }
+
     /** What a collection contained when it was loaded. Hibernate stores the snapshot of a set as a map. */
     static @Nullable Object snapshotOf(PersistentCollection<?> collection) {
         Object snapshot = collection.getStoredSnapshot();

@@ -176,12 +176,10 @@ public final class EntityState {
                 && !isRounded(entry.getLoadedState()[staleAttribute], stored[staleAttribute]);
     }
 
-    /** Whether the row and the application have given an attribute different new values. Any writer may set a time. */
-    static boolean isConflict(Type type, @Nullable Object before, @Nullable Object value, @Nullable Object stored,
-            SharedSessionContractImplementor session) {
-        return !(stored instanceof Temporal || stored instanceof Date || isRounded(before, stored)
-                || isPadded(before, stored) || hasSameContent(type, before, stored, session)
-                || hasSameContent(type, value, stored, session));
+    /** Whether the stored value may differ without another writer having changed the data. Any writer may set a time. */
+    static boolean mayBeGenerated(@Nullable Object before, @Nullable Object stored) {
+        return stored instanceof Temporal || stored instanceof Date || isRounded(before, stored)
+                || isPadded(before, stored);
     }
 
     /** Whether the database may have made the stored value of the one that the session has written. */
@@ -197,7 +195,7 @@ public final class EntityState {
     }
 
     /** Hibernate takes a value without {@code equals} for changed, even if it was only read. */
-    static boolean hasSameContent(Type type, @Nullable Object value, @Nullable Object other,
+    private static boolean hasSameContent(Type type, @Nullable Object value, @Nullable Object other,
             SharedSessionContractImplementor session) {
         return AttributeContent.of(type, value, session).equals(AttributeContent.of(type, other, session));
     }

@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.jpa;
 
-import io.holdfast.spring.internal.listener.PendingConfirms;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.OptimisticLockException;
 import java.util.Collection;
@@ -81,6 +80,7 @@ public final class RacingEntities {
             Guard guard = event.getSession() == null ? null : GUARDS.get(event.getSession());
             if (guard != null) {
                 guard.loaded(event.getEntity());
+                DetachedEntities.rememberLoaded(event.getEntity(), event.getPersister(), event.getSession());
             }
         });
         events.prependListeners(EventType.MERGE, new MergeEventListener() {
@@ -89,22 +89,6 @@ public final class RacingEntities {
                 Guard guard = GUARDS.get(event.getSession());
                 if (guard != null && Hibernate.isInitialized(event.getOriginal())) {
                     guard.beforeMerge(Hibernate.unproxy(event.getOriginal()));
-                }
-            }
-
-            @Override
-            public void onMerge(MergeEvent event, MergeContext cascading) {
-                onMerge(event);
-            }
-        });
-        events.appendListeners(EventType.MERGE, new MergeEventListener() {
-            @Override
-            public void onMerge(MergeEvent event) {
-                CommittedEntities ofCaller = PendingConfirms.entities();
-                if (ofCaller != null && event.getResult() != null && Hibernate.isInitialized(event.getOriginal())
-                        && Hibernate.isInitialized(event.getResult())) {
-                    ofCaller.afterMerge(Hibernate.unproxy(event.getOriginal()), Hibernate.unproxy(event.getResult()),
-                            event.getSession());
                 }
             }
 

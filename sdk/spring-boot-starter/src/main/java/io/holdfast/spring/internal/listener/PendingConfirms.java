@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.listener;
 
-import io.holdfast.spring.internal.jpa.CommittedEntities;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -20,36 +19,23 @@ public final class PendingConfirms {
     private final Thread caller = Thread.currentThread();
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    private final @Nullable CommittedEntities entities;
-
-    private PendingConfirms(@Nullable CommittedEntities entities) {
-        this.entities = entities;
+    private PendingConfirms() {
     }
 
-    /** @param entities null without Hibernate or without listeners */
-    public static PendingConfirms begin(@Nullable CommittedEntities entities) {
-        PendingConfirms pending = new PendingConfirms(entities);
+    public static PendingConfirms begin() {
+        PendingConfirms pending = new PendingConfirms();
         OF_THREAD.set(pending);
         return pending;
     }
 
     public void end() {
         OF_THREAD.set(outer);
-        if (entities != null) {
-            entities.afterRefresh();
-        }
         ended.countDown();
     }
 
     /** Whether this thread works for a listener of a transactional caller. */
     public static boolean arePossible() {
         return OF_THREAD.get() != null;
-    }
-
-    /** Those of the caller whose listener this thread works for. */
-    public static @Nullable CommittedEntities entities() {
-        PendingConfirms pending = OF_THREAD.get();
-        return pending == null ? null : pending.entities;
     }
 
     /** Makes a task part of such a listener. An {@code @Async} method also starts only when the caller has waited. */

@@ -11,7 +11,7 @@ import io.holdfast.fence.internal.routing.FixedDataSources;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.CommittingProcedures;
 import io.holdfast.spring.internal.jdbc.SqlText;
-import io.holdfast.spring.internal.jpa.CommittedEntities;
+import io.holdfast.spring.internal.jpa.DetachedEntities;
 import io.holdfast.spring.internal.jpa.SessionConnections;
 import io.holdfast.spring.internal.listener.PendingConfirms;
 import io.holdfast.spring.internal.settings.Library;
@@ -268,7 +268,15 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
     public void runSuspended(Runnable code) {
         TransactionTemplate outside = new TransactionTemplate(manager);
         outside.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
-        outside.executeWithoutResult(none -> code.run());
+        outside.executeWithoutResult(none -> {
+            // Otherwise MyBatis would keep one session for this scope, and close it without running its batch.
+            List<TransactionSynchronization> ofScope = ThreadResources.suspendSynchronizations();
+            try {
+                code.run();
+            } finally {
+                ThreadResources.resumeSynchronizations(ofScope);
+            }
+        });
     }
 
     @Override
@@ -490,11 +498,21 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         phase = Phase.ENDED;
         end(0, Ending.COMMITTED);
         if (decides() && !followUps.isEmpty()) {
-            PendingConfirms pending = PendingConfirms
-                    .begin(Library.HIBERNATE.isPresent() && ApplicationCallbacks.firstAfterCommit() != null
-                            ? CommittedEntities.ofThread()
-                            : null);
-            followUps.add(mayWait -> pending.end());
+            PendingConfirms pending = PendingConfirms.begin();
+            rememberEntities();
+            followUps.add(mayWait -> {
+                try {
+                    rememberEntities();
+                } finally {
+                    pending.end();
+                }
+            });
+        }
+    }
+
+    private static void rememberEntities() {
+        if (Library.HIBERNATE.isPresent()) {
+            DetachedEntities.rememberThoseOfThread();
         }
     }
 

@@ -1,0 +1,144 @@
+package io.holdfast.spring.internal.jpa;
+
+import io.holdfast.spring.internal.listener.PendingConfirms;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.MergeContext;
+import org.hibernate.event.spi.MergeEvent;
+import org.hibernate.event.spi.MergeEventListener;
+import org.hibernate.event.spi.PostUpdateEvent;
+import org.hibernate.event.spi.PostUpdateEventListener;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the entities that a Confirm may outdate after their session has ended: those of a transactional caller, and those that a
+ * {@link RacingEntities guarded} session loads. A merge copies every attribute, and would erase that Confirm. Hibernate itself refuses to merge
+ * a stale entity that has a version. Thread-safe.
+ */
+public final class DetachedEntities implements MergeEventListener, PostUpdateEventListener {
+
+    /** @param changed the attributes that the application has merged. They stay its own, even if it restores their first value */
+    private record Known(List<Object> contents, BitSet changed) {}
+
+    private static final WeakIdentityMap<Known> KNOWN = new WeakIdentityMap<>();
+
+    private DetachedEntities() {
+    }
+
+    public static void watch(EventListenerRegistry events) {
+        DetachedEntities listener = new DetachedEntities();
+        events.appendListeners(EventType.MERGE, listener);
+        events.appendListeners(EventType.POST_UPDATE, listener);
+    }
+
+    /** Called when a caller has committed, and again when it has refreshed its entities. */
+    public static void rememberThoseOfThread() {
+        OpenSessions.ofThread().forEach(session -> StaleEntities.loadedBy(session)
+                .forEach((entity, entry) -> remember(entity, entry.getPersister(), i -> entry.getLoadedState()[i],
+                        session)));
+    }
+
+    static void rememberLoaded(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
+        remember(entity, persister, i -> persister.getValue(entity, i), session);
+    }
+
+    private static void remember(Object entity, EntityPersister persister, IntFunction<@Nullable Object> values,
+            SharedSessionContractImplementor session) {
+        if (persister.isVersioned() || !persister.isMutable()) {
+            return;
+        }
+        Type[] types = persister.getPropertyTypes();
+        Known before = KNOWN.get(entity);
+        KNOWN.put(entity, new Known(IntStream.range(0, types.length)
+                .mapToObj(
+                        i -> AttributeContent.of(types[i], isCompared(persister, i) ? values.apply(i) : null, session))
+                .toList(), before == null ? new BitSet() : before.changed()));
+    }
+
+    private static boolean isCompared(EntityPersister persister, int attribute) {
+        return !persister.getPropertyTypes()[attribute].isCollectionType()
+                && !persister.getPropertyLaziness()[attribute]
+                && persister.getPropertyUpdateability()[attribute];
+    }
+
+    /** Its own session has written it since, so what is known of it is outdated. */
+    @Override
+    public void onPostUpdate(PostUpdateEvent event) {
+        KNOWN.remove(event.getEntity());
+    }
+
+    @Override
+    public boolean requiresPostCommitHandling(EntityPersister persister) {
+        return false;
+    }
+
+    @Override
+    public void onMerge(MergeEvent event, MergeContext cascading) {
+        onMerge(event);
+    }
+
+    @Override
+    public void onMerge(MergeEvent event) {
+        if (event.getResult() == null || !Hibernate.isInitialized(event.getOriginal())
+                || !Hibernate.isInitialized(event.getResult())) {
+            return;
+        }
+        Object original = Hibernate.unproxy(event.getOriginal());
+        Known known = KNOWN.get(original);
+        SharedSessionContractImplementor session = event.getSession();
+        if (known == null || session.getPersistenceContextInternal().isEntryFor(original)) {
+            return;
+        }
+        Object managed = Hibernate.unproxy(event.getResult());
+        EntityEntry entry = session.getPersistenceContextInternal().getEntry(managed);
+        if (entry != null && EntityState.isLoaded(entry)) {
+            synchronized (known.changed()) {
+                keepNewerValues(known, managed, entry, session);
+            }
+        }
+    }
+
+    /**
+     * A listener keeps the stored values that it has not changed, because its exception would only be logged. Other code is refused: it may
+     * intend to restore the old value.
+     *
+     * @param managed has the values of the merged entity
+     */
+    private static void keepNewerValues(Known known, Object managed, EntityEntry entry,
+            SharedSessionContractImplementor session) {
+        EntityPersister persister = entry.getPersister();
+        Type[] types = persister.getPropertyTypes();
+        boolean hasConflict = false;
+        for (int i = 0; i < types.length; i++) {
+            if (!isCompared(persister, i) || known.changed().get(i)) {
+                continue;
+            }
+            Object before = known.contents().get(i);
+            Object stored = entry.getLoadedState()[i];
+            Object inRow = AttributeContent.of(types[i], stored, session);
+            Object merged = AttributeContent.of(types[i], persister.getValue(managed, i), session);
+            if (merged.equals(before) && !inRow.equals(before) && PendingConfirms.arePossible()) {
+                persister.setValue(managed, i, types[i].deepCopy(stored, session.getFactory()));
+            } else if (!inRow.equals(before) && !inRow.equals(merged) && persister.getPropertyInsertability()[i]
+                    && !EntityState.mayBeGenerated(AttributeContent.basicValue(before), stored)) {
+                hasConflict = true;
+                // The application may catch the exception, and flush.
+                persister.setValue(managed, i, types[i].deepCopy(stored, session.getFactory()));
+            } else if (!merged.equals(before)) {
+                known.changed().set(i);
+            }
+        }
+        if (hasConflict) {
+            throw RacingEntities.conflict(entry);
+        }
+    }
+}
