@@ -3,10 +3,12 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.api.RejectedException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import io.holdfast.spring.internal.jpa.LateBranches;
 import jakarta.persistence.Column;
+import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
@@ -16,8 +18,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -52,6 +56,7 @@ import org.springframework.web.context.request.ServletRequestAttributes;
 class UnversionedEntitiesTest extends JpaApplication {
 
     private static final int THROUGH_SYNONYM = 7;
+    private static final int REJECTED = 13;
 
     @Entity(name = "Crate")
     static class Crate {
@@ -60,6 +65,8 @@ class UnversionedEntitiesTest extends JpaApplication {
         public int free = 100;
         public int sold;
         public String note = "";
+        @ElementCollection
+        public Set<String> tags = new HashSet<>(Set.of("held"));
     }
 
     @Entity(name = "Tally")
@@ -102,6 +109,9 @@ class UnversionedEntitiesTest extends JpaApplication {
                 return;
             }
             locked().free -= amount;
+            if (amount == REJECTED) {
+                throw new RejectedException("sold out");
+            }
         }
 
         @Override
@@ -369,6 +379,37 @@ class UnversionedEntitiesTest extends JpaApplication {
         } finally {
             Crates.mayConfirm.complete(true);
         }
+    }
+
+    @Test
+    void savingAnEntityCannotKeepTheReservationOfAFailedTry() {
+        run(context -> {
+            AtomicReference<Crate> loaded = new AtomicReference<>();
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                loaded.set(entities(context).find(Crate.class, 1L));
+                context.getBean(Banks.Money.class).hold(REJECTED);
+            })).isInstanceOf(RejectedException.class);
+
+            assertThatThrownBy(
+                    () -> transaction(context).executeWithoutResult(status -> entities(context).merge(loaded.get())))
+                    .hasStackTraceContaining("its own was rolled back");
+            assertThat(row()).containsExactly(100, 0, "");
+        });
+    }
+
+    @Test
+    void aGuardedSessionCannotReplaceACollectionThatHasChanged() {
+        run(context -> {
+            TransactionTemplate own = transaction(context);
+            own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            orderAndListen(context, () -> assertThatThrownBy(() -> own.executeWithoutResult(status -> {
+                Crate crate = entities(context).find(Crate.class, 1L);
+                crate.tags = new HashSet<>(crate.tags);
+                other().update("update Crate_tags set tags = 'sold'");
+            })).hasStackTraceContaining("could erase the write of a branch"));
+
+            assertThat(other().queryForList("select tags from Crate_tags", String.class)).containsExactly("sold");
+        });
     }
 
     @Test

@@ -69,7 +69,7 @@ public final class PayloadComparison {
             for (Class<?> owner = type; owner != null && !isPlatformClass(owner); owner = owner.getSuperclass()) {
                 for (Field field : owner.getDeclaredFields()) {
                     // Compilers and bytecode enhancers use a dollar sign for their own fields.
-                    if (!Modifier.isStatic(field.getModifiers()) && (!isTransient(field) || isSent(field))
+                    if (!Modifier.isStatic(field.getModifiers()) && (!isTransient(field) || isSent(field, type))
                             && (field.getName().indexOf('$') < 0 || field.getName().endsWith(DELEGATE))) {
                         fields.add(field);
                     }
@@ -379,8 +379,8 @@ public final class PayloadComparison {
     }
 
     /** Jackson writes a transient field through its getter, but may be unable to set it. */
-    private static boolean isSent(Field field) {
-        Method getter = getterOf(field);
+    private static boolean isSent(Field field, Class<?> type) {
+        Method getter = getterOf(field, type);
         return getter != null && Modifier.isPublic(getter.getModifiers())
                 && !getter.isAnnotationPresent(JsonIgnore.class)
                 && !field.isAnnotationPresent(JsonIgnore.class)
@@ -397,7 +397,7 @@ public final class PayloadComparison {
     }
 
     private static @Nullable Object throughGetter(Field field, Object owner) throws IllegalAccessException {
-        Method getter = getterOf(field);
+        Method getter = getterOf(field, owner.getClass());
         try {
             return getter != null && getter.trySetAccessible() ? getter.invoke(owner) : null;
         } catch (InvocationTargetException unset) {
@@ -405,14 +405,17 @@ public final class PayloadComparison {
         }
     }
 
-    private static @Nullable Method getterOf(Field field) {
+    /** A subclass may declare it. */
+    private static @Nullable Method getterOf(Field field, Class<?> type) {
         String property = field.getName().replace(DELEGATE, "");
-        for (Method getter : field.getDeclaringClass().getDeclaredMethods()) {
-            if (getter.getParameterCount() == 0 && (getter.getName().equalsIgnoreCase("get" + property)
-                    || getter.getName().equalsIgnoreCase("is" + property) || getter.getName().equals(property))) {
+        for (Method getter : type.getDeclaredMethods()) {
+            if (getter.getParameterCount() == 0 && !getter.isBridge()
+                    && (getter.getName().equalsIgnoreCase("get" + property)
+                            || getter.getName().equalsIgnoreCase("is" + property)
+                            || getter.getName().equals(property))) {
                 return getter;
             }
         }
-        return null;
+        return type == field.getDeclaringClass() ? null : getterOf(field, type.getSuperclass());
     }
 }

@@ -138,6 +138,23 @@ class PayloadSnapshotTest {
         assertRefused(filter, Filter.class, "Filter.ids is empty, but would arrive as null");
     }
 
+    static class Counted {
+        transient int pieces;
+    }
+
+    static final class Parcel extends Counted {
+        public int getPieces() {
+            return pieces;
+        }
+    }
+
+    @Test
+    void aTransientFieldIsComparedIfASubclassSendsIt() {
+        Parcel parcel = new Parcel();
+        parcel.pieces = 4;
+        assertRefused(parcel, Parcel.class, "pieces");
+    }
+
     record Keyed(Map<Long, Integer> byId, SortedMap<Integer, Long> byRank, Map<Short, String> byShelf,
             Map<UUID, String> byToken, Map<LocalDate, Integer> byDay) {}
 

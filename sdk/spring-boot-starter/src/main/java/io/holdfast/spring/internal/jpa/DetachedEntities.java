@@ -47,6 +47,16 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
                         session)));
     }
 
+    /** Called when a Try has failed in the transaction of its caller. Its changes remain in the entities, and no Cancel would revert them. */
+    public static void rememberUnsavedChanges() {
+        OpenSessions.ofThread().forEach(session -> StaleEntities.loadedBy(session).forEach((entity, entry) -> {
+            if (EntityState.isChanged(entity, entry, session)) {
+                KNOWN.remove(entity);
+                rememberLoaded(entity, entry.getPersister(), session);
+            }
+        }));
+    }
+
     static void rememberLoaded(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
         remember(entity, persister, i -> persister.getValue(entity, i), session);
     }

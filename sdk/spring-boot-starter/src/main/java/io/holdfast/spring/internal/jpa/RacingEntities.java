@@ -126,7 +126,8 @@ public final class RacingEntities {
         try (StoredCopies copies = new StoredCopies(session)) {
             Object copy = copies.latestOf(entry);
             if (copy != null && !EntityState.hasOtherVersion(entry, copy)
-                    && !EntityState.merge(entity, entry, copy, session)) {
+                    && (StaleLists.wouldOverwrite(entity, entry, entry.getPersister().getValues(copy), session)
+                            || !EntityState.merge(entity, entry, copy, session))) {
                 throw conflict(entry);
             }
         }
@@ -145,7 +146,7 @@ public final class RacingEntities {
 
     static OptimisticLockException conflict(EntityEntry entry) {
         return new OptimisticLockException(entry.getEntityName() + " " + entry.getId()
-                + " has changed in the database since it was loaded, and saving it could erase the write of a"
-                + " branch. Load it again, and repeat the change");
+                + " differs from its row, because another write has committed or its own was rolled back, and saving it"
+                + " could erase the write of a branch. Load it again, and repeat the change");
     }
 }

@@ -1,8 +1,12 @@
 package io.holdfast.spring.internal.jpa;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -11,7 +15,7 @@ import org.hibernate.type.CollectionType;
 import org.hibernate.type.Type;
 
 /**
- * Refuses a change to a collection that a branch has changed too. Hibernate writes a list as a whole, from the elements that it has loaded,
+ * Refuses a change to a collection that a branch has changed too. Hibernate writes a list or a replaced collection as a whole, from the elements that it has loaded,
  * and deletes only those as the orphans of a cleared collection.
  */
 final class StaleLists {
@@ -20,26 +24,50 @@ final class StaleLists {
     }
 
     /** @param stored the attributes of the entity as they are in the database now */
-    @SuppressWarnings("ReferenceEquality") // the application may replace the list
     static void watch(Object entity, EntityEntry entry, Object[] stored, SharedSessionContractImplementor session,
             UnsavedChanges changes) {
+        find(entity, entry, stored, session, attribute -> true, changes::refuseFlushIf);
+    }
+
+    /** Whether a flush of the entity would now erase what another writer has changed in one of its collections. */
+    static boolean wouldOverwrite(Object entity, EntityEntry entry, Object[] stored,
+            SharedSessionContractImplementor session) {
+        List<BooleanSupplier> conflicts = new ArrayList<>(0);
+        find(entity, entry, stored, session,
+                i -> isReplaced(entity, entry, i) || ((PersistentCollection<?>) entry.getLoadedState()[i]).isDirty(),
+                (role, conflict) -> conflicts.add(conflict));
+        return conflicts.stream().anyMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the application may replace the collection with an equal one
+    private static boolean isReplaced(Object entity, EntityEntry entry, int attribute) {
+        return entry.getPersister().getValue(entity, attribute) != entry.getLoadedState()[attribute];
+    }
+
+    /**
+     * @param isOfInterest selects among the loaded collections, because each costs a query
+     * @param stale gets the role of a collection that has changed in the database, and whether a flush would overwrite that
+     */
+    private static void find(Object entity, EntityEntry entry, Object[] stored,
+            SharedSessionContractImplementor session,
+            IntPredicate isOfInterest, BiConsumer<String, BooleanSupplier> stale) {
         Type[] types = entry.getPersister().getPropertyTypes();
         for (int i = 0; i < types.length; i++) {
             if (types[i] instanceof CollectionType type && stored[i] instanceof Collection<?> now
                     && entry.getLoadedState()[i] instanceof PersistentCollection<?> loaded && loaded.wasInitialized()
-                    && loaded instanceof Collection<?> present) {
+                    && loaded instanceof Collection<?> present && isOfInterest.test(i)) {
                 CollectionPersister persister = session.getFactory().getMappingMetamodel()
                         .getCollectionDescriptor(type.getRole());
                 Collection<?> before = snapshotOf(loaded);
                 int attribute = i;
-                if (now instanceof List && !persister.isInverse()) {
-                    if (before.size() != now.size() || countIn(now, before, type, session) < now.size()) {
-                        changes.refuseFlushIf(type.getRole(), () -> loaded.isDirty()
-                                || entry.getPersister().getValue(entity, attribute) != loaded);
-                    }
-                } else if (persister.hasOrphanDelete() && !before.isEmpty()
+                if (!persister.isInverse()
+                        && (before.size() != now.size() || countIn(now, before, type, session) < now.size())) {
+                    stale.accept(type.getRole(),
+                            () -> now instanceof List && loaded.isDirty() || isReplaced(entity, entry, attribute));
+                }
+                if (persister.hasOrphanDelete() && !before.isEmpty()
                         && countIn(now, before, type, session) < now.size()) {
-                    changes.refuseFlushIf(type.getRole(),
+                    stale.accept(type.getRole(),
                             () -> loaded.isDirty() && countIn(before, present, type, session) == 0);
                 }
             }

@@ -17,6 +17,7 @@ import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.WritingFunctions;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
+import io.holdfast.spring.internal.jpa.DetachedEntities;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.ReadOnlyEntities;
@@ -216,6 +217,9 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     @Override
     public void rollback(TransactionStatus status) {
         handOver(status);
+        if (Library.HIBERNATE.isPresent()) {
+            DetachedEntities.rememberUnsavedChanges();
+        }
     }
 
     private void handOver(TransactionStatus status) {
