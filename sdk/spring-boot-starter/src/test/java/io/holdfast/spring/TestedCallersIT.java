@@ -11,6 +11,7 @@ import io.holdfast.test.HoldfastTest;
 import io.holdfast.test.TestCoordinator;
 import io.holdfast.testkit.component.MariaDbServer;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +29,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The test library with a transactional caller on MariaDB, whose local Try holds the lock of its fence row. */
 @HoldfastTest(strict = true)
@@ -85,6 +88,7 @@ class TestedCallersIT {
 
     @BeforeEach
     void openAccount(@Autowired DataSource db) {
+        POST.sent.clear();
         new JdbcTemplate(db).execute("create or replace table account as select 100 as free, 0 as held, 0 as spent");
     }
 
@@ -103,6 +107,25 @@ class TestedCallersIT {
         assertThat(free(db)).isEqualTo(70);
         assertThat(new JdbcTemplate(db).queryForObject("select spent from account", Integer.class)).isEqualTo(30);
         assertThat(POST.sent).containsExactly("held");
+    }
+
+    @Test
+    void aMessageDoesNotFixTheSnapshotOfALaterCallback(@Autowired Shop shop, @Autowired Messages messages,
+            @Autowired MessagesTest.Mail mail, @Autowired DataSource db, TestCoordinator coordinator) throws Exception {
+        shop.local(() -> {
+            messages.then(mail::send, "ordered").send();
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean isReadOnly) {
+                    CompletableFuture.runAsync(() -> new JdbcTemplate(db).update("update account set free = 99"))
+                            .join();
+                    assertThat(free(db)).isEqualTo(99);
+                }
+            });
+        });
+
+        coordinator.settle();
+        assertThat(POST.sent).containsExactly("ordered");
     }
 
     @Test

@@ -252,7 +252,18 @@ public final class BarrierTable implements BranchRows {
 
     @Override
     public boolean hasRow(Connection connection, BranchCall call) throws SQLException {
-        try (PreparedStatement select = connection.prepareStatement("select 1 from " + table + KEY)) {
+        return hasRow(connection, call, "");
+    }
+
+    @Override
+    public boolean hasOwnRow(Connection connection, BranchCall call) throws SQLException {
+        // With the whole unique key, InnoDB locks no gap.
+        return hasRow(connection, call,
+                dialect == Dialect.MARIADB ? FIRST + " and op = '" + origin(call).wireName() + "' for update" : "");
+    }
+
+    private boolean hasRow(Connection connection, BranchCall call, String rest) throws SQLException {
+        try (PreparedStatement select = connection.prepareStatement("select 1 from " + table + KEY + rest)) {
             select.setString(1, call.gid());
             select.setString(2, call.branchId());
             try (ResultSet row = select.executeQuery()) {

@@ -46,6 +46,11 @@ final class MariaDbFenceTable extends FenceTable {
         return List.of(upsertSql, lockSql, updateSql, expiredSql, deleteSql);
     }
 
+    @Override
+    public boolean hasOwnRow(Connection connection, BranchCall call) throws SQLException {
+        return lock(connection, call) != null;
+    }
+
     /** The collation considers "a" and "a " equal, so a control character replaces the blank. Ids never contain control characters. */
     @Override
     public String column(String id) {

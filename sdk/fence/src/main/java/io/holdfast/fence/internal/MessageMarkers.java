@@ -154,7 +154,8 @@ public final class MessageMarkers {
     public void requireWritten(String gid, Connection transaction) {
         SQLException failure = null;
         try {
-            if (mayExist(gid, transaction)) {
+            if (!(fence instanceof InDatabase<?> local) || local.database.layoutOf(transaction).hasOwnRow(transaction,
+                    new BranchCall(gid, BRANCH_ID, Operation.TRY))) {
                 return;
             }
         } catch (SQLException e) {

@@ -38,6 +38,11 @@ public interface OwnTable {
     /** Whether a call of this branch has committed a row. */
     boolean hasRow(Connection connection, BranchCall call) throws SQLException;
 
+    /** As {@link #hasRow}, for a row that this transaction has written. It does not fix the snapshot of InnoDB, which later queries would read. */
+    default boolean hasOwnRow(Connection connection, BranchCall call) throws SQLException {
+        return hasRow(connection, call);
+    }
+
     /** The random id of this table; null if it has none yet. */
     @Nullable
     String findId(Connection connection) throws SQLException;
