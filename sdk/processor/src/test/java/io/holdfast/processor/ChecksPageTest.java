@@ -63,8 +63,8 @@ class ChecksPageTest {
             | P17 | A workflow depends on a value that it read between steps and that has changed since. |
             | P18 | The fence's database does not flush its log on every commit. |
             | P19 | An XA branch uses a MariaDB database with partitioned tables. |
-            | T16 | A global transaction changes a JPA entity outside a branch, so the change is not saved. |
-            | T17 | A [transactional listener](../guides/spring.md#after-commit-listeners) begins a Saga inside a `@Transactional` method. Publishing its event fails. |
+            | T16 | A global transaction, or its web request before it, changes a JPA entity outside a branch, so the change is not saved. |
+            | T17 | A [transactional listener](../guides/spring.md#after-commit-listeners) calls `run()` of a Saga inside a `@Transactional` method or a `TransactionTemplate`. Publishing its event fails. It does not follow further events. |
             """;
 
     private enum Group {
