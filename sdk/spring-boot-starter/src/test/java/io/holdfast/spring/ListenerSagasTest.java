@@ -169,6 +169,19 @@ class ListenerSagasTest {
     }
 
     @Test
+    void anEarlierFailureInTheEndedTransactionDropsNoSaga() {
+        run(context -> {
+            TransactionTemplate joining = template(context, Propagation.REQUIRED);
+            publish(context, new Published(() -> {
+                joining.executeWithoutResult(TransactionStatus::setRollbackOnly);
+                joining.executeWithoutResult(status -> start(context));
+            }));
+
+            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("shipped");
+        });
+    }
+
+    @Test
     void aRollbackDropsOnlyTheSagasOfItsScope() {
         run(context -> {
             List<String> gids = new ArrayList<>();

@@ -237,7 +237,7 @@ public final class SpringSurroundings extends TenantSurroundings {
             return LostListenerWork.refuseOrPostpone();
         }
         return TransactionSynchronizationManager.isActualTransactionActive()
-                && TransactionSynchronizationManager.isSynchronizationActive() ? AtCommit::run : null;
+                && TransactionSynchronizationManager.isSynchronizationActive() ? AtCommit.ofThread() : null;
     }
 
     @Override
@@ -259,7 +259,7 @@ public final class SpringSurroundings extends TenantSurroundings {
                     && TransactionProgress.ofCurrentThread() == TransactionProgress.COMPLETED) {
                 throw new IllegalStateException(what + " while a database transaction is open"
                         + (name == null ? "" : " (" + name + ")")
-                        + " below an after-commit listener. For a Saga, use start(), which waits for the commit."
+                        + " below an after-commit listener. For a Saga, use start() outside any NESTED scope."
                         + " For a TCC, use @Transactional(propagation = REQUIRES_NEW)");
             }
             throw new IllegalStateException(what + " while a database transaction is open"

@@ -1,7 +1,9 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.spring.internal.settings.Library;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -16,8 +18,15 @@ public final class AtCommit implements TransactionSynchronization {
         this.code = code;
     }
 
-    public static void run(Runnable code) {
-        TransactionSynchronizationManager.registerSynchronization(new AtCommit(code));
+    /**
+     * A method that has joined an ended transaction commits with its listener. Spring reports a rollback for it after any earlier failure,
+     * although its writes remain.
+     */
+    public static Executor ofThread() {
+        Executor withListener = Library.JDBC.isPresent() ? ListenerCommits.afterJoinedWork() : null;
+        return withListener != null
+                ? withListener
+                : code -> TransactionSynchronizationManager.registerSynchronization(new AtCommit(code));
     }
 
     @Override

@@ -149,6 +149,15 @@ final class ListenerCommits {
 
     /** Runs code when the running annotated listener has committed its work; null if it has no work or locks that a commit would end. */
     static @Nullable Executor afterPendingWork() {
+        return afterWork(ListenerCommits::isPending);
+    }
+
+    /** As {@link #afterPendingWork}, in a method that has joined the ended transaction; null in a transaction of its own. */
+    static @Nullable Executor afterJoinedWork() {
+        return afterWork(connection -> true);
+    }
+
+    private static @Nullable Executor afterWork(Predicate<Connection> isAwaited) {
         ListenerCommits scope = INNERMOST.get();
         if (scope == null || scope.transaction != null) {
             return null;
@@ -156,7 +165,7 @@ final class ListenerCommits {
         for (Map.Entry<Object, Object> bound : TransactionSynchronizationManager.getResourceMap().entrySet()) {
             if (bound.getKey() instanceof DataSource database && statementsOn(database) != null) {
                 Connection connection = ((ConnectionHolder) bound.getValue()).getConnection();
-                Work work = isPending(connection) ? on(database, connection) : null;
+                Work work = isAwaited.test(connection) ? on(database, connection) : null;
                 if (work != null) {
                     return work.afterCommit::add;
                 }
