@@ -1,7 +1,6 @@
 package io.holdfast.spring.internal.jdbc;
 
 import io.holdfast.client.internal.propagation.StrayWrite;
-import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.sql.Connection;
 import java.util.Collections;
 import java.util.Map;
@@ -11,7 +10,7 @@ import org.springframework.jdbc.datasource.SmartDataSource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Applies {@link StatementChecks} to a connection that Spring has bound outside a {@link DatabaseTransaction}: for a manager that is
+ * Applies {@link StatementChecks} to a connection that Spring has bound outside a {@link CheckingTransaction}: for a manager that is
  * no bean, for a read-only transaction, which MariaDB does not enforce, or for another library in a method with {@code SUPPORTS}. Thread-safe.
  */
 final class CheckedHolders {
@@ -24,7 +23,7 @@ final class CheckedHolders {
     /** @param database the key of Spring's resource */
     @SuppressWarnings("ReferenceEquality") // a proxy equals its target
     static void beforeUse(Object database) {
-        if (!StrayWrite.isPossible() || database instanceof SmartDataSource || DatabaseTransaction.current() != null) {
+        if (!StrayWrite.isPossible() || database instanceof SmartDataSource || CheckingTransaction.isOpenOnThread()) {
             return;
         }
         if (TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder

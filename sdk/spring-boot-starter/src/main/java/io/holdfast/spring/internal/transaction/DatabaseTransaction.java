@@ -9,6 +9,7 @@ import io.holdfast.fence.internal.GuardedConnection;
 import io.holdfast.fence.internal.OwnTransactions;
 import io.holdfast.fence.internal.routing.FixedDataSources;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
+import io.holdfast.spring.internal.jdbc.CheckingTransaction;
 import io.holdfast.spring.internal.jdbc.CommittingProcedures;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.DetachedEntities;
@@ -47,7 +48,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 /** Follows a read-write transaction of a JDBC or JPA manager, for the global transactions that depend on it. For its thread. */
-public final class DatabaseTransaction implements LocalTransaction, TransactionSynchronization {
+public final class DatabaseTransaction implements LocalTransaction, CheckingTransaction {
 
     /** Spring has cleared the synchronizations when it reports a failed commit to its listeners. */
     private static final ThreadLocal<@Nullable DatabaseTransaction> IN_DOUBT = new ThreadLocal<>();
@@ -122,11 +123,16 @@ public final class DatabaseTransaction implements LocalTransaction, TransactionS
         if (TransactionSynchronizationManager.isSynchronizationActive()) {
             for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
                 if (callback instanceof DatabaseTransaction transaction) {
-                    return transaction.phase == Phase.OPEN ? transaction : null;
+                    return transaction.isOpen() ? transaction : null;
                 }
             }
         }
         return null;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return phase == Phase.OPEN;
     }
 
     /** Whether a write of this thread's body through a data source is committed if and only if the global transaction is confirmed. */
