@@ -1,8 +1,8 @@
 package shop
 
-import io.holdfast.client.internal.propagation.CurrentScope
 import io.holdfast.client.Holdfast
 import io.holdfast.client.TransactionContext
+import io.holdfast.client.internal.propagation.CurrentScope
 import io.holdfast.spring.HoldfastAutoConfiguration
 import io.holdfast.spring.TransactionElement
 import kotlinx.coroutines.Dispatchers
