@@ -259,7 +259,7 @@ public final class BarrierTable implements BranchRows {
     public boolean hasOwnRow(Connection connection, BranchCall call) throws SQLException {
         // With the whole unique key, InnoDB locks no gap.
         return hasRow(connection, call,
-                dialect == Dialect.MARIADB ? FIRST + " and op = '" + origin(call).wireName() + "' for update" : "");
+                dialect == Dialect.MARIADB ? FIRST + " and op = '" + origin(call).wireName() + "'" + LOCK_OWN_ROW : "");
     }
 
     private boolean hasRow(Connection connection, BranchCall call, String rest) throws SQLException {

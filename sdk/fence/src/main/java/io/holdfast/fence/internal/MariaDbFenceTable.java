@@ -4,6 +4,7 @@ import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.Dialect;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,14 @@ final class MariaDbFenceTable extends FenceTable {
 
     @Override
     public boolean hasOwnRow(Connection connection, BranchCall call) throws SQLException {
-        return lock(connection, call) != null;
+        try (PreparedStatement select = connection
+                .prepareStatement("select 1 from " + table() + " where gid = ? and branch_id = ?" + LOCK_OWN_ROW)) {
+            select.setString(1, column(call.gid()));
+            select.setString(2, column(call.branchId()));
+            try (ResultSet row = select.executeQuery()) {
+                return row.next();
+            }
+        }
     }
 
     /** The collation considers "a" and "a " equal, so a control character replaces the blank. Ids never contain control characters. */

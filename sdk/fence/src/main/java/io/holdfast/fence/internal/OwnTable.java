@@ -38,6 +38,9 @@ public interface OwnTable {
     /** Whether a call of this branch has committed a row. */
     boolean hasRow(Connection connection, BranchCall call) throws SQLException;
 
+    /** Ends the locking query of {@link #hasOwnRow}, which takes no lock that the transaction lacks. */
+    String LOCK_OWN_ROW = " for update /* own row */";
+
     /** As {@link #hasRow}, for a row that this transaction has written. It does not fix the snapshot of InnoDB, which later queries would read. */
     default boolean hasOwnRow(Connection connection, BranchCall call) throws SQLException {
         return hasRow(connection, call);

@@ -1,5 +1,6 @@
 package io.holdfast.fence.internal.xa;
 
+import io.holdfast.fence.internal.OwnTable;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -80,6 +81,9 @@ final class UnmodifiedLocks {
     }
 
     void observe(String statement) {
+        if (statement.endsWith(OwnTable.LOCK_OWN_ROW)) {
+            return;
+        }
         String sql = TEXT.matcher(statement).replaceAll(" ").toLowerCase(Locale.ROOT);
         Matcher lock = LOCK.matcher(sql);
         if (READS.matcher(sql).find()) {
