@@ -10,6 +10,7 @@ import io.holdfast.fence.internal.FenceDatabase;
 import io.holdfast.fence.internal.FenceTable;
 import io.holdfast.fence.internal.HikariAccess;
 import io.holdfast.fence.internal.OwnTransactions;
+import io.holdfast.fence.internal.PoolShare;
 import io.holdfast.fence.internal.ShardedConnections;
 import io.holdfast.fence.internal.Transition;
 import io.holdfast.fence.internal.routing.RouteSwitchCheck;
@@ -18,7 +19,6 @@ import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.xa.DecisionConnections;
 import io.holdfast.fence.internal.xa.PreparedLocks;
 import io.holdfast.fence.internal.xa.RecentTrys;
-import io.holdfast.fence.internal.xa.TryAdmission;
 import io.holdfast.fence.internal.xa.XaDatabase;
 import io.holdfast.fence.internal.xa.XaDecision;
 import io.holdfast.fence.internal.xa.XaTry;
@@ -44,6 +44,11 @@ final class XaFence implements Fence, Routed, PreparedLocks {
     private static final Duration SOON = Duration.ofMillis(100);
 
     private final FenceDatabase<FenceTable> database;
+    /** While the first Trys of global transactions wait for a lock, its holder may need a connection for its next branch. A fifth stays free. */
+    private static final PoolShare FIRST_TRYS = new PoolShare(
+            pool -> pool.size() - pool.size() / 5 - (pool.isDirect() ? 0 : 1), "XA Trys",
+            "Enlarge the pool, or give a branch that writes a contended row a Confirm and a Cancel");
+
     private final PreparingDataSource preparing;
     private final Transactions transactions;
     private volatile @Nullable Known known;
@@ -134,7 +139,7 @@ final class XaFence implements Fence, Routed, PreparedLocks {
             return prepare(branch, delivery.timeout(), method);
         }
         long beganNanos = System.nanoTime();
-        return TryAdmission.run(hikari, delivery.timeout(),
+        return FIRST_TRYS.run(hikari, delivery.timeout(),
                 () -> prepare(branch, delivery.timeout().minusNanos(System.nanoTime() - beganNanos), method));
     }
 

@@ -3,6 +3,8 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.client.Holdfast;
+import io.holdfast.client.Outcome;
 import io.holdfast.spring.TransactionalCallerTest.Gateway;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import jakarta.persistence.Entity;
@@ -14,11 +16,16 @@ import jakarta.persistence.Id;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -240,6 +247,42 @@ class SecondConnectionsTest extends JpaApplication {
                 .run(context -> assertThatThrownBy(
                         () -> context.getBean(Shop.class).order(() -> context.getBean(Gateway.class).authorize(1)))
                         .hasStackTraceContaining(reason));
+    }
+
+    static class Slow extends Holds {
+        private final Prices prices;
+
+        Slow(DataSource database, Prices prices) {
+            super(database);
+            this.prices = prices;
+        }
+
+        /** Gives the other callers time to take the remaining connections. */
+        @Override
+        public void authorize(int amount) {
+            jdbc.update("insert into holds values (1)");
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+            prices.count();
+        }
+    }
+
+    @Test
+    void callersWithoutATransactionLeaveConnectionsForTheirTrys() {
+        pool.setDataSource(Banks.database());
+        pool.setMaximumPoolSize(4);
+        new JdbcTemplate(pool).execute("create table holds (id int)");
+        Banks.on(pool, Slow.class, Prices.class).withPropertyValues("holdfast.branches.gateway.timeout=20s")
+                .run(context -> {
+                    Holdfast holdfast = context.getBean(Holdfast.class);
+                    Gateway gateway = context.getBean(Gateway.class);
+                    List<CompletableFuture<Outcome<Void>>> outcomes = IntStream.range(0, 12)
+                            .mapToObj(i -> CompletableFuture.supplyAsync(
+                                    () -> holdfast.tcc().and(gateway::authorize, 1).run(),
+                                    task -> new Thread(task).start()))
+                            .toList();
+
+                    assertThat(outcomes).map(CompletableFuture::join).hasOnlyElementsOfType(Outcome.Confirmed.class);
+                });
     }
 
     static Stream<Arguments> participants() {

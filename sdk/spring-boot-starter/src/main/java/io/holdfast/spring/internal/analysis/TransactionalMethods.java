@@ -33,10 +33,28 @@ public final class TransactionalMethods {
 
     /** Whether it enters a method of the application that runs without the transaction of its caller, and begins none. */
     public static boolean suspends(ReachableCode.Call call) {
-        TransactionAttribute declared = ReachableCode.isApplication(call.type())
+        TransactionAttribute declared = of(call);
+        return declared != null && declared.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
+    }
+
+    /** Whether it enters a method of the application or a template that runs without the transaction of its caller. */
+    public static boolean leavesTransaction(ReachableCode.Call call) {
+        TransactionDefinition declared = call.receiver() instanceof TransactionDefinition template
+                ? template
+                : of(call);
+        return declared != null && leavesTransaction(declared);
+    }
+
+    /** Whether a method suspends the transaction of its caller. */
+    public static boolean leavesTransaction(TransactionDefinition attributes) {
+        return attributes.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                || attributes.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
+    }
+
+    private static @Nullable TransactionAttribute of(ReachableCode.Call call) {
+        return ReachableCode.isApplication(call.type())
                 ? call.method().map(method -> of(method, call.type())).orElse(null)
                 : null;
-        return declared != null && declared.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
     }
 
     /** Whether it names an exception after which its writes should commit. */

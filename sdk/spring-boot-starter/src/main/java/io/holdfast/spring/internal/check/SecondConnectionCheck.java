@@ -5,6 +5,7 @@ import io.holdfast.spring.internal.analysis.Handoff;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.ReachableCode.Call;
 import io.holdfast.spring.internal.analysis.Supertypes;
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.analysis.WritingCalls;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
@@ -40,15 +41,32 @@ public final class SecondConnectionCheck {
     }
 
     public static List<Use> find(ParticipantDefinition definition, Object participant, Method operation) {
-        if (!CheckSwitches.isOn(definition.beans(), OwnConnectionCheck.CODE)) {
-            return List.of();
-        }
+        return CheckSwitches.isOn(definition.beans(), OwnConnectionCheck.CODE)
+                ? new SecondConnectionCheck(definition, participant).usesOf(operation)
+                : List.of();
+    }
+
+    /** Whether any operation may take a connection of this database beside that of its fence, including for a separate transaction. */
+    public static boolean findsAny(ParticipantDefinition definition, Object participant, DataSource database) {
         SecondConnectionCheck check = new SecondConnectionCheck(definition, participant);
+        return definition.operations().stream().anyMatch(operation -> check.leavesTransaction(operation)
+                || check.usesOf(operation).stream().map(Use::database).anyMatch(database::equals));
+    }
+
+    private boolean leavesTransaction(Method operation) {
         try {
-            CodeRegion region = check.code.regionOf(operation);
+            return code.regionOf(operation).calls().stream().anyMatch(TransactionalMethods::leavesTransaction);
+        } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
+            return false;
+        }
+    }
+
+    private List<Use> usesOf(Method operation) {
+        try {
+            CodeRegion region = code.regionOf(operation);
             boolean waits = Handoff.waits(region.bodies());
-            return Stream.concat(region.calls().stream().flatMap(call -> check.usesOf(call, waits)),
-                    AwaitedTask.of(check.code, operation).stream().flatMap(task -> check.queries(task.calls(),
+            return Stream.concat(region.calls().stream().flatMap(call -> usesOf(call, waits)),
+                    AwaitedTask.of(code, operation).stream().flatMap(task -> queries(task.calls(),
                             task.path() + " waits for " + task.handoff().description() + " that uses the database")))
                     .toList();
         } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {

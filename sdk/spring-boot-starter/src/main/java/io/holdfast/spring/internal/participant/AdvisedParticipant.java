@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
@@ -43,7 +44,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
 
     /** The operations of one instance. A scoped participant has a new instance after each refresh. */
     private record Instance(AdviceChain chain, boolean isFixed, boolean exposesProxy,
-            Map<Method, AdvisedOperation> operations) {}
+            Map<Method, AdvisedOperation> operations, UnaryOperator<Gate> limit) {}
 
     private final ParticipantDefinition definition;
     private final Object bean;
@@ -133,7 +134,8 @@ final class AdvisedParticipant implements ParticipantAdvice {
             decidingReads = DecidingReads.of(definition, chain.target());
             sagaStarters = SagaStarters.of(definition, chain.target());
         }
-        Instance created = new Instance(chain, chain.hasFixedTarget(), chain.exposesProxy(), operations);
+        Instance created = new Instance(chain, chain.hasFixedTarget(), chain.exposesProxy(), operations,
+                SecondConnections.limitFor(definition, chain.target()));
         instance = created;
         return created;
     }
@@ -141,14 +143,14 @@ final class AdvisedParticipant implements ParticipantAdvice {
     @Override
     public @Nullable Object invoke(Object participant, Method method, @Nullable Object[] arguments, Gate fence)
             throws Exception {
-        Gate gate = fence;
+        Instance current = current();
+        Gate gate = current.limit().apply(fence);
         for (OperationWatch<?> watch : watches) {
             gate = watch.within(gate);
         }
         if (withEntityPayload.contains(method)) {
             gate = GeneratedIdCheck.within(gate, Arguments.asInput(arguments));
         }
-        Instance current = current();
         gate = decidingReads.within(gate);
         AdvisedOperation operation = Objects.requireNonNull(current.operations().get(method));
         if (!current.exposesProxy()) {

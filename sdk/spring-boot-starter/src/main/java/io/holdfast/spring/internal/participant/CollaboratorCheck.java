@@ -7,6 +7,7 @@ import io.holdfast.spring.internal.analysis.IndependentCode;
 import io.holdfast.spring.internal.analysis.MethodSecurity;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.ReachableCode.Call;
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.check.AwaitedTaskCheck;
 import io.holdfast.spring.internal.check.NonTransactionalClientCheck;
 import io.holdfast.spring.internal.check.OwnConnectionCheck;
@@ -17,7 +18,6 @@ import io.holdfast.spring.internal.settings.HoldfastSettings;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
-import io.holdfast.spring.internal.transaction.DeclaredTransaction;
 import io.holdfast.spring.internal.transaction.SecondTransaction;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -114,7 +114,7 @@ final class CollaboratorCheck {
     private static void requireSameTransaction(ParticipantDefinition definition, Call call, Method method) {
         TransactionAttribute attribute = new AnnotationTransactionAttributeSource(false).getTransactionAttribute(method,
                 call.type());
-        if (attribute != null && !attribute.isReadOnly() && DeclaredTransaction.leavesTransaction(attribute)) {
+        if (attribute != null && !attribute.isReadOnly() && TransactionalMethods.leavesTransaction(attribute)) {
             throw new WrongSetupException(describe(definition, call) + ", which uses propagation REQUIRES_NEW or"
                     + " NOT_SUPPORTED. Its writes would remain if the operation fails, and a retry would repeat"
                     + " them.",

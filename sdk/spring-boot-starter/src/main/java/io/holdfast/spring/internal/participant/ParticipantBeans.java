@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.participant;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.fence.Fence;
+import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.RemoteClients;
 import io.holdfast.spring.internal.disabled.DisabledClient;
@@ -156,7 +157,7 @@ public final class ParticipantBeans
             exposeTargetClass(factory, bean, name);
             Fence none = Fence.none();
             return ParticipantProxy.of(
-                    new ParticipantDefinition(contract, FenceStyle.of(none), none.kind(), true, factory),
+                    new ParticipantDefinition(contract, FenceStyle.of(none), none.kind(), true, null, factory),
                     bean, DisabledClient.refusing(contract));
         }
         String branch = ClientRuntime.nameOf(contract);
@@ -172,7 +173,7 @@ public final class ParticipantBeans
         }
         Fence fence = fences.getObject().of(branch, ClientRuntime.isXa(contract));
         ParticipantDefinition definition = new ParticipantDefinition(contract, FenceStyle.of(fence), fence.kind(),
-                fences.getObject().isConfigured(branch), factory);
+                fences.getObject().isConfigured(branch), CallerConnection.databaseOf(fence), factory);
         ClientRuntime holdfast = ClientBean.resolve(client);
         Object proxy = ParticipantProxy.of(definition, bean, holdfast.branch(contract));
         AdvisedParticipant advice = new AdvisedParticipant(definition, bean, proxy);

@@ -8,6 +8,8 @@ import java.lang.reflect.Modifier;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.BridgeMethodResolver;
 import org.springframework.util.ClassUtils;
@@ -16,9 +18,10 @@ import org.springframework.util.ClassUtils;
  * A participant as the application configures it.
  *
  * @param isFenceNamed whether a property names the fence, which accepts effects that its transaction cannot roll back
+ * @param database     that of the fence; null if it has none, or is an XA or custom fence
  */
 public record ParticipantDefinition(Class<?> contract, FenceStyle style, String fenceKind, boolean isFenceNamed,
-        ConfigurableListableBeanFactory beans) {
+        @Nullable DataSource database, ConfigurableListableBeanFactory beans) {
 
     public String branch() {
         return ClientRuntime.nameOf(contract);

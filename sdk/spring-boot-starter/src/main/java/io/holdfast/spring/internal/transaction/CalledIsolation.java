@@ -4,6 +4,7 @@ import io.holdfast.spring.internal.analysis.CodeRegion;
 import io.holdfast.spring.internal.analysis.IsolationConstants;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.ReachableCode.Call;
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.analysis.WritingCalls;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import java.lang.reflect.Method;
@@ -86,7 +87,7 @@ final class CalledIsolation {
     }
 
     private static Stream<Integer> joining(TransactionDefinition declared) {
-        return DeclaredTransaction.leavesTransaction(declared)
+        return TransactionalMethods.leavesTransaction(declared)
                 ? Stream.empty()
                 : Stream.of(declared.getIsolationLevel());
     }

@@ -5,6 +5,7 @@ import io.holdfast.api.Try;
 import io.holdfast.client.internal.participant.ParticipantAdvice.Gate;
 import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.AdviceKind;
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.check.NonTransactionalClientCheck;
 import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
@@ -117,7 +118,7 @@ public record DeclaredTransaction(TransactionDefinition attributes, boolean isRe
 
     private static void verify(ParticipantDefinition definition, AdviceChain chain, Method operation,
             TransactionAttribute attribute) {
-        if (leavesTransaction(attribute)
+        if (TransactionalMethods.leavesTransaction(attribute)
                 || attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NEVER) {
             throw definition.refusal(chain.targetClass(), operation,
                     "uses propagation REQUIRES_NEW, NOT_SUPPORTED or NEVER, so it would commit separately from the"
@@ -150,12 +151,6 @@ public record DeclaredTransaction(TransactionDefinition attributes, boolean isRe
     boolean isTransactional() {
         return attributes instanceof TransactionAttribute
                 && attributes.getPropagationBehavior() != TransactionDefinition.PROPAGATION_SUPPORTS;
-    }
-
-    /** Whether a method suspends the transaction of its caller. */
-    public static boolean leavesTransaction(TransactionDefinition attributes) {
-        return attributes.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
-                || attributes.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
     }
 
     /** The order of the application's {@code @Transactional} advice. */

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.settings.Library;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -39,7 +40,7 @@ public record JoiningIsolationCheck(TransactionAttributeSource source) implement
         TransactionAttribute declared = source.getTransactionAttribute(method, type);
         if (declared != null && declared.getIsolationLevel() > TransactionDefinition.ISOLATION_READ_COMMITTED
                 && Library.JDBC.isPresent() && VerifiedTransactions.isRunning()
-                && !DeclaredTransaction.leavesTransaction(declared)
+                && !TransactionalMethods.leavesTransaction(declared)
                 // A query may use the manager of another database.
                 && !(declared.isReadOnly() && StringUtils.hasText(declared.getQualifier()))
                 && isAboveOpenTransaction(declared.getIsolationLevel())) {
@@ -49,7 +50,7 @@ public record JoiningIsolationCheck(TransactionAttributeSource source) implement
                     + " workflow");
         }
         if (declared != null && declared.getIsolationLevel() == TransactionDefinition.ISOLATION_READ_COMMITTED
-                && Library.JDBC.isPresent() && !DeclaredTransaction.leavesTransaction(declared)) {
+                && Library.JDBC.isPresent() && !TransactionalMethods.leavesTransaction(declared)) {
             CalledTransactions.beforeReadCommitted();
         }
         return declared;
