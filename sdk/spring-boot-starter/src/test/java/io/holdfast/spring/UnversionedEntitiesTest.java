@@ -17,17 +17,23 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.h2.api.Trigger;
+import org.hibernate.Hibernate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +73,11 @@ class UnversionedEntitiesTest extends JpaApplication {
         public String note = "";
         @ElementCollection
         public Set<String> tags = new HashSet<>(Set.of("held"));
+        @ElementCollection
+        public Map<String, Integer> shares = new HashMap<>(Map.of("shop", 1, "carrier", 1));
+        @ElementCollection
+        public List<String> history = new ArrayList<>(List.of("new"));
+        public LocalDate soldOn;
     }
 
     @Entity(name = "Tally")
@@ -409,6 +420,51 @@ class UnversionedEntitiesTest extends JpaApplication {
             })).hasStackTraceContaining("could erase the write of a branch"));
 
             assertThat(other().queryForList("select tags from Crate_tags", String.class)).containsExactly("sold");
+        });
+    }
+
+    @Test
+    void aGuardedSessionChangesOnlyTheKeysOfAMapThatAreCurrent() {
+        run(context -> {
+            TransactionTemplate own = transaction(context);
+            own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            Consumer<String> increment = key -> own.executeWithoutResult(status -> {
+                entities(context).find(Crate.class, 1L).shares.merge(key, 1, Integer::sum);
+                other().update("update Crate_shares set shares = shares + 10 where shares_key = 'shop'");
+            });
+            orderAndListen(context, () -> {
+                increment.accept("carrier");
+                assertThatThrownBy(() -> increment.accept("shop"))
+                        .hasStackTraceContaining("could erase the write of a branch");
+            });
+
+            assertThat(other().queryForList("select shares from Crate_shares", Integer.class)).containsOnly(2, 21);
+        });
+    }
+
+    @Test
+    void savingADetachedEntityKeepsTheTimesAndElementsOfAConfirm() {
+        run(context -> {
+            AtomicReference<Crate> returned = new AtomicReference<>();
+            context.getBean(Shop.class).order(() -> {
+                returned.set(entities(context).find(Crate.class, 1L));
+                Hibernate.initialize(returned.get().history);
+                context.getBean(Banks.Money.class).hold(0);
+            });
+            other().update("update Crate set soldOn = current_date");
+            other().update("insert into Crate_history (Crate_id, history) values (1, 'sold')");
+            Crate crate = returned.get();
+            Runnable save = () -> transaction(context).executeWithoutResult(status -> entities(context).merge(crate));
+
+            crate.note = "mailed";
+            save.run();
+            crate.history.add("mailed");
+            assertThatThrownBy(save::run).hasStackTraceContaining("could erase the write of a branch");
+
+            assertThat(other().queryForList("select note from Crate where soldOn is not null", String.class))
+                    .containsExactly("mailed");
+            assertThat(other().queryForList("select history from Crate_history", String.class)).containsOnly("new",
+                    "sold");
         });
     }
 

@@ -114,12 +114,14 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
             synchronized (known.changed()) {
                 keepNewerValues(known, managed, entry, session);
             }
+            // It checks the collections, and a Confirm that commits before the flush.
+            RacingEntities.guard(session);
         }
     }
 
     /**
      * A listener keeps the stored values that it has not changed, because its exception would only be logged. Other code is refused: it may
-     * intend to restore the old value.
+     * intend to restore the old value. A value that the database may have generated, such as a time, is kept for all code.
      *
      * @param managed has the values of the merged entity
      */
@@ -136,10 +138,11 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
             Object stored = entry.getLoadedState()[i];
             Object inRow = AttributeContent.of(types[i], stored, session);
             Object merged = AttributeContent.of(types[i], persister.getValue(managed, i), session);
-            if (merged.equals(before) && !inRow.equals(before) && PendingConfirms.arePossible()) {
+            boolean mayBeGenerated = EntityState.mayBeGenerated(AttributeContent.basicValue(before), stored);
+            if (merged.equals(before) && !inRow.equals(before) && (mayBeGenerated || PendingConfirms.arePossible())) {
                 persister.setValue(managed, i, types[i].deepCopy(stored, session.getFactory()));
             } else if (!inRow.equals(before) && !inRow.equals(merged) && persister.getPropertyInsertability()[i]
-                    && !EntityState.mayBeGenerated(AttributeContent.basicValue(before), stored)) {
+                    && !mayBeGenerated) {
                 hasConflict = true;
                 // The application may catch the exception, and flush.
                 persister.setValue(managed, i, types[i].deepCopy(stored, session.getFactory()));

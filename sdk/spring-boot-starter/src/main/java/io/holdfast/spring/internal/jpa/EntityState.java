@@ -48,7 +48,7 @@ public final class EntityState {
     }
 
     /** A change to an element in place does not mark its collection. */
-    private static boolean isChanged(PersistentCollection<?> collection, Type type,
+    static boolean isChanged(PersistentCollection<?> collection, Type type,
             SharedSessionContractImplementor session) {
         if (collection.isDirty()) {
             return true;

@@ -101,14 +101,18 @@ public final class RacingEntities {
 
     /** @param resources what Spring has bound to the thread. Their sessions are guarded until they close */
     public static void guard(Collection<Object> resources) {
-        sessions(resources).forEach(session -> GUARDS.computeIfAbsent(session, Guard::new));
+        sessions(resources).forEach(RacingEntities::guard);
+    }
+
+    static void guard(SharedSessionContractImplementor session) {
+        GUARDS.computeIfAbsent(session, Guard::new);
     }
 
     /** A Try writes in the transaction of its caller, and can reach any table through a trigger or a view. */
     public static void beforeWriteOfTry() {
         OpenSessions.ofThread().stream()
                 .filter(session -> session.getPersistenceContextInternal().getNumberOfManagedEntities() > 0)
-                .forEach(session -> GUARDS.computeIfAbsent(session, Guard::new));
+                .forEach(RacingEntities::guard);
     }
 
     public static boolean guardsAny(Collection<Object> resources) {

@@ -2,21 +2,26 @@ package io.holdfast.spring.internal.jpa;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a change to a collection that a branch has changed too. Hibernate writes a list or a replaced collection as a whole, from the elements that it has loaded,
- * and deletes only those as the orphans of a cleared collection.
+ * and deletes only those as the orphans of a cleared collection. It writes a map by key.
  */
 final class StaleLists {
 
@@ -34,7 +39,9 @@ final class StaleLists {
             SharedSessionContractImplementor session) {
         List<BooleanSupplier> conflicts = new ArrayList<>(0);
         find(entity, entry, stored, session,
-                i -> isReplaced(entity, entry, i) || ((PersistentCollection<?>) entry.getLoadedState()[i]).isDirty(),
+                i -> isReplaced(entity, entry, i)
+                        || EntityState.isChanged((PersistentCollection<?>) entry.getLoadedState()[i],
+                                entry.getPersister().getPropertyTypes()[i], session),
                 (role, conflict) -> conflicts.add(conflict));
         return conflicts.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
@@ -53,11 +60,20 @@ final class StaleLists {
             IntPredicate isOfInterest, BiConsumer<String, BooleanSupplier> stale) {
         Type[] types = entry.getPersister().getPropertyTypes();
         for (int i = 0; i < types.length; i++) {
-            if (types[i] instanceof CollectionType type && stored[i] instanceof Collection<?> now
+            if (types[i] instanceof CollectionType type && stored[i] instanceof Map<?, ?> now
+                    && entry.getLoadedState()[i] instanceof PersistentCollection<?> loaded && loaded.wasInitialized()
+                    && isOfInterest.test(i)) {
+                Set<Object> byOthers = changedKeys(type, loaded.getStoredSnapshot(), now, session);
+                int attribute = i;
+                if (!byOthers.isEmpty() && !persisterOf(type, session).isInverse()) {
+                    stale.accept(type.getRole(), () -> isReplaced(entity, entry, attribute)
+                            || !Collections.disjoint(byOthers,
+                                    changedKeys(type, loaded.getStoredSnapshot(), loaded, session)));
+                }
+            } else if (types[i] instanceof CollectionType type && stored[i] instanceof Collection<?> now
                     && entry.getLoadedState()[i] instanceof PersistentCollection<?> loaded && loaded.wasInitialized()
                     && loaded instanceof Collection<?> present && isOfInterest.test(i)) {
-                CollectionPersister persister = session.getFactory().getMappingMetamodel()
-                        .getCollectionDescriptor(type.getRole());
+                CollectionPersister persister = persisterOf(type, session);
                 Collection<?> before = snapshotOf(loaded);
                 int attribute = i;
                 if (!persister.isInverse()
@@ -72,6 +88,22 @@ final class StaleLists {
                 }
             }
         }
+    }
+
+    private static CollectionPersister persisterOf(CollectionType type, SharedSessionContractImplementor session) {
+        return session.getFactory().getMappingMetamodel().getCollectionDescriptor(type.getRole());
+    }
+
+    /** The keys whose entries differ between two maps. */
+    private static Set<Object> changedKeys(CollectionType type, @Nullable Object before, Object after,
+            SharedSessionContractImplementor session) {
+        Type element = type.getElementType(session.getFactory());
+        Map<?, ?> one = before instanceof Map<?, ?> map ? map : Map.of();
+        Map<?, ?> other = (Map<?, ?>) after;
+        return Stream.<Object>concat(one.keySet().stream(), other.keySet().stream())
+                .filter(key -> !AttributeContent.of(element, one.get(key), session)
+                        .equals(AttributeContent.of(element, other.get(key), session)))
+                .collect(Collectors.toSet());
     }
 
     private static Collection<?> snapshotOf(PersistentCollection<?> loaded) {
