@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.Holdfast;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import io.holdfast.spring.internal.jdbc.WritingFunctions;
@@ -27,6 +28,40 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 /** Routines write and commit although the SQL of their caller does not show it. */
 class StoredRoutinesIT {
 
+    abstract static class Unobserved {
+        private final DataSource database;
+
+        Unobserved(DataSource database) {
+            this.database = database;
+        }
+
+        Integer query(String sql) {
+            return new JdbcTemplate(database).queryForObject(sql, Integer.class);
+        }
+    }
+
+    static class Bumping extends Unobserved {
+        Bumping(DataSource database) {
+            super(database);
+        }
+
+        @GlobalTransaction
+        public Integer order() {
+            return query("select bump()");
+        }
+    }
+
+    static class Peeking extends Unobserved {
+        Peeking(DataSource database) {
+            super(database);
+        }
+
+        @GlobalTransaction
+        public Integer order() {
+            return query("select peek()");
+        }
+    }
+
     @Test
     void postgresFunctionsAreClassifiedWithoutTheirComments() throws Exception {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.start()) {
@@ -50,6 +85,10 @@ class StoredRoutinesIT {
                     "create schema other",
                     "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
                     .forEach(new JdbcTemplate(database)::execute);
+            Banks.on(database, Bumping.class).withConfiguration(AutoConfigurations.of(JoiningAutoConfiguration.class))
+                    .run(context -> assertThat(context).getFailure().hasStackTraceContaining("T13"));
+            Banks.on(database, Peeking.class).withConfiguration(AutoConfigurations.of(JoiningAutoConfiguration.class))
+                    .run(context -> assertThat(context.getBean(Peeking.class).order()).isOne());
             Banks.on(database, Shop.class, Banks.Bank.class).withPropertyValues("holdfast.fence.create=always")
                     .withBean(JdbcTemplate.class, () -> new JdbcTemplate(database))
                     .run(context -> {

@@ -98,10 +98,10 @@ public final class FilterCheck {
         return method.getName().matches("doFilter.*|(before|after)Request");
     }
 
-    private static Optional<Call> dependentWrite(ReachableCode code, Method method, boolean hasJoined) {
+    private Optional<Call> dependentWrite(ReachableCode code, Method method, boolean hasJoined) {
         CodeRegion region = code.regionOf(method);
         return (hasJoined
-                ? UnobservedWriteCheck.unobservedWrite(region)
+                ? UnobservedWriteCheck.unobservedWrite(beans, region)
                 : region.calls().stream().filter(WritingCalls::includes).findFirst())
                 .filter(write -> !new IndependentCode(code, method).isUnknown());
     }

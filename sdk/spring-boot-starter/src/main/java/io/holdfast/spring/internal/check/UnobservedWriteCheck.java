@@ -11,6 +11,7 @@ import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.analysis.WritingCalls;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jdbc.GuardedTemplates;
+import io.holdfast.spring.internal.jdbc.WritingFunctions;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.WrongSetupException;
@@ -21,11 +22,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.NativeDetector;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Check T13 for the writes that nothing observes at run time: those of plain JDBC and its utilities, and of templates that the code creates or that no field shows. */
 final class UnobservedWriteCheck {
@@ -38,6 +42,7 @@ final class UnobservedWriteCheck {
     private static final Pattern WRITE = Pattern.compile(
             "(?is)\\b(?:(?:insert|replace|merge)\\s++(?:ignore\\s++)?into|delete\\s++from|update\\s.*\\sset)\\s");
     private static final Pattern WRITING_QUERY = Pattern.compile(WRITE.pattern() + ".*\\breturning\\b");
+    private static final Pattern QUERY = Pattern.compile("(?i)\\bselect\\s");
     private static final Pattern DRIVER_WRITE = Pattern.compile("java\\.sql\\.ResultSet\\.(insert|update|delete)Row"
             + "|org\\.postgresql\\..*\\.(copyIn|writeToCopy|createLO|unlink|delete|truncate(64)?)|org\\.postgresql\\..*(CopyOutputStream|LargeObject)\\.write");
     /** A session of the application writes only in a transaction of its own. */
@@ -63,7 +68,7 @@ final class UnobservedWriteCheck {
                         ? body.calls().stream().filter(TransactionalMethods::suspends).map(code::regionOf).toList()
                         : List.of(body);
         unobserved.forEach(region -> region.calls().stream().filter(WritingCalls::isPlainJdbc).findFirst()
-                .or(() -> unobservedWrite(region)).ifPresent(write -> refuse(write, code, method)));
+                .or(() -> unobservedWrite(beans, region)).ifPresent(write -> refuse(write, code, method)));
         // At run time, the statements of such a session cannot be told from those of the transaction.
         if (isTransactional && body.calls().stream().anyMatch(SecondConnectionCheck::opensSession)) {
             body.calls().stream()
@@ -89,7 +94,7 @@ final class UnobservedWriteCheck {
                 ReachableCode code = IndependentCode.excludedFrom(beans, entry.bean());
                 CodeRegion region = code.regionOf(method);
                 if (!isTransactional || region.calls().stream().anyMatch(OwnConnectionCheck::mayOpenConnection)) {
-                    unobservedWrite(region).ifPresent(write -> refuse(write, code, method));
+                    unobservedWrite(beans, region).ifPresent(write -> refuse(write, code, method));
                 }
                 verifyIndirect(beans, IndirectCode.of(beans, region), isTransactional, verified);
             }
@@ -111,7 +116,7 @@ final class UnobservedWriteCheck {
         }
     }
 
-    static Optional<Call> unobservedWrite(CodeRegion region) {
+    static Optional<Call> unobservedWrite(ConfigurableListableBeanFactory beans, CodeRegion region) {
         boolean takesConnection = region.calls().stream()
                 .anyMatch(call -> LENDS_CONNECTION.contains(call.methodName()));
         boolean readsResults = region.calls().stream().anyMatch(call -> isOfStatement(call, "getResultSet"))
@@ -119,7 +124,9 @@ final class UnobservedWriteCheck {
         boolean createsTemplate = region.created().anyMatch(TEMPLATE.asMatchPredicate())
                 || region.calls().stream().anyMatch(
                         call -> call.type().getName().equals(JDBC_CLIENT) && call.methodName().equals("create"));
-        boolean hasWritingQuery = hasText(region, WRITING_QUERY);
+        // It may need the catalog of the database.
+        Supplier<Boolean> hasWritingQuery = SingletonSupplier
+                .of(() -> hasText(region, WRITING_QUERY) || callsWritingFunction(beans, region));
         // A write without a known receiver explains the refusal better than one through a bean.
         return region.calls().stream().sorted(Comparator.comparing(call -> call.receiver() != null))
                 .filter(call -> WritingCalls.isOfJdbcHelper(call) || isDriverWrite(call) || takesConnection
@@ -128,15 +135,26 @@ final class UnobservedWriteCheck {
                         || (createsTemplate || call.receiver() == null) && isOfTemplate(call, TEMPLATE_WRITE)
                         || createsTemplate && call.type().getName().startsWith(JDBC_CLIENT)
                                 && WritingCalls.includes(call)
-                        || hasWritingQuery && (takesConnection && isOfStatement(call, "executeQuery")
+                        || (takesConnection && (isOfStatement(call, "executeQuery") || isOfStatement(call, "execute"))
                                 || (createsTemplate || call.receiver() == null) && isOfTemplate(call, TEMPLATE_QUERY)
                                 || createsTemplate && call.type().getName().startsWith(JDBC_CLIENT)
-                                        && call.methodName().equals("query")))
+                                        && call.methodName().equals("query"))
+                                && hasWritingQuery.get())
                 .findFirst();
     }
 
+    private static boolean callsWritingFunction(ConfigurableListableBeanFactory beans, CodeRegion region) {
+        List<String> queries = texts(region).filter(QUERY.asPredicate()).toList();
+        return Library.JDBC.isPresent() && !queries.isEmpty() && beans.getBeanProvider(DataSource.class).stream()
+                .anyMatch(database -> WritingFunctions.areCalledByAny(queries, database));
+    }
+
+    private static Stream<String> texts(CodeRegion region) {
+        return region.bodies().stream().flatMap(body -> body.texts().stream());
+    }
+
     private static boolean hasText(CodeRegion region, Pattern sql) {
-        return region.bodies().stream().flatMap(body -> body.texts().stream()).anyMatch(sql.asPredicate());
+        return texts(region).anyMatch(sql.asPredicate());
     }
 
     private static boolean isDriverWrite(Call call) {

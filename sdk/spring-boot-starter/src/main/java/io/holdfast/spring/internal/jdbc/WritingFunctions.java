@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +76,18 @@ public final class WritingFunctions {
                     && callsAny(sql, SqlText.mayFollowOwnQuery(sql) ? namesOf(connection) : lastNamesOf(connection));
         } catch (SQLException e) {
             throw new IllegalStateException("cannot determine whether a statement writes: " + e.getMessage(), e);
+        }
+    }
+
+    /** As {@link #areCalledBy}, before they run. False if the database is unavailable. */
+    public static boolean areCalledByAny(List<String> queries, DataSource database) {
+        try (Connection connection = database.getConnection()) {
+            Names names = namesOf(connection);
+            return queries.stream().anyMatch(sql -> callsAny(sql, names));
+        } catch (SQLException | RuntimeException e) {
+            LOG.warn("Queries on direct connections are not checked for stored functions that write, because the"
+                    + " database is unavailable: {}", e.toString());
+            return false;
         }
     }
 
