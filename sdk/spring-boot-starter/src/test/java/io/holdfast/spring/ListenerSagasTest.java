@@ -182,6 +182,22 @@ class ListenerSagasTest {
     }
 
     @Test
+    void aSagaThatCannotStartDropsNoOther() {
+        run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            holdfast.tcc().gid("taken").run(() -> {
+            }).get();
+            publish(context,
+                    new Published(() -> template(context, Propagation.REQUIRED).executeWithoutResult(status -> {
+                        holdfast.saga().gid("taken").then(holdfast.branch(Mail.class)::send, "refused").start();
+                        start(context);
+                    })));
+
+            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("shipped");
+        });
+    }
+
+    @Test
     void aRollbackDropsOnlyTheSagasOfItsScope() {
         run(context -> {
             List<String> gids = new ArrayList<>();

@@ -277,7 +277,22 @@ final class ListenerCommits {
             List<Runnable> due = List.copyOf(afterCommit);
             afterCommit.clear();
             commitStatements();
-            due.forEach(Runnable::run);
+            // Each has returned its gid, so one failure must not drop the others.
+            RuntimeException failure = null;
+            for (Runnable start : due) {
+                try {
+                    start.run();
+                } catch (RuntimeException e) {
+                    if (failure == null) {
+                        failure = e;
+                    } else {
+                        failure.addSuppressed(e);
+                    }
+                }
+            }
+            if (failure != null) {
+                throw failure;
+            }
         }
 
         private void commitStatements() {
