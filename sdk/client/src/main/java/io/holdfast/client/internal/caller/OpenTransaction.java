@@ -439,7 +439,11 @@ public final class OpenTransaction {
     /** Registers branches that the body calls. Their Trys may run only after that: no other branch is ever cancelled. */
     void registerInBody(List<Planned> planned) {
         if (!register(planned)) {
-            throw new CancelledException(gid, "another request has already decided transaction " + gid, null);
+            throw new CancelledException(gid,
+                    client.outcome(gid, Duration.ZERO) instanceof Outcome.Cancelled<?> cancelled
+                            ? cancelled.reason()
+                            : "another request has already decided transaction " + gid,
+                    null);
         }
     }
 
