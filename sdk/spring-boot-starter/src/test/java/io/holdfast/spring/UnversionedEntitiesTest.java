@@ -208,14 +208,14 @@ class UnversionedEntitiesTest extends JpaApplication {
     }
 
     @Test
-    void aTryThatLocksAStaleEntityInNativeSqlFails() {
+    void aTryThatLocksAStaleEntityInNativeSqlGetsItsRow() {
         run(context -> {
-            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+            context.getBean(Shop.class).order(() -> {
                 entities(context).find(Crate.class, 1L);
                 other().update("update Crate set free = 90");
                 context.getBean(Banks.Money.class).hold(30);
-            })).hasStackTraceContaining("free has changed since");
-            assertThat(row()).containsExactly(90, 0, "");
+            });
+            assertThat(row()).containsExactly(60, 30, "");
         });
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.check.OwnConnectionCheck;
 import io.holdfast.spring.internal.jpa.BranchVersions;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
+import io.holdfast.spring.internal.jpa.CallerEntities;
 import io.holdfast.spring.internal.jpa.DetachedEntities;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.jpa.EntitiesBetweenSteps;
@@ -67,6 +68,7 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
             EntitiesBesideTransaction.watch(events);
             EntitiesBetweenCalls.watch(events);
             LateLocks.watch(events);
+            CallerEntities.watch(events);
             BypassedEntities.watch(events);
             BranchVersions.watch(events);
             DetachedEntities.watch(events);

@@ -22,7 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Fails an operation that has locked a stale entity. The transaction of a fence gives all calls of an operation one session, and Hibernate
- * answers a locking query with the entity that an earlier query has loaded. It compares only a {@code @Version}.
+ * answers a locking query with the entity that an earlier query has loaded. It compares only a {@code @Version}, which an update query may not increment.
  */
 final class LateLocks implements FlushEntityEventListener {
 
@@ -55,8 +55,7 @@ final class LateLocks implements FlushEntityEventListener {
     }
 
     private static boolean isLocked(@Nullable EntityEntry entry) {
-        return entry != null && !entry.getPersister().isVersioned()
-                && LOCKS.contains(entry.getLockMode())
+        return entry != null && LOCKS.contains(entry.getLockMode())
                 && TransactionSynchronizationManager.isSynchronizationActive();
     }
 
@@ -74,7 +73,7 @@ final class LateLocks implements FlushEntityEventListener {
     private static void requireCurrent(EntityEntry entry, SharedSessionContractImplementor session) {
         try (StoredCopies copies = new StoredCopies(session)) {
             Optional.ofNullable(LocalTry.isJoining() ? copies.latestOf(entry) : copies.of(entry))
-                    .flatMap(copy -> EntityState.staleAttribute(entry, copy, session))
+                    .flatMap(copy -> EntityState.outdatedAttribute(entry, copy, session))
                     .ifPresent(attribute -> {
                         throw new OptimisticLockingFailureException("the operation loaded " + entry.getEntityName()
                                 + " " + entry.getId() + " before locking it, and " + attribute

@@ -6,6 +6,7 @@ import io.holdfast.spring.internal.jdbc.BetweenSteps;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.UncommittedTables;
+import io.holdfast.spring.internal.jpa.CallerEntities;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.transaction.CalledTransactions;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
@@ -46,6 +47,7 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
                 ExpectedTenant.verify();
                 UncommittedTables.check(sql);
                 CalledTransactions.beforeStatementOfHibernate(sql);
+                CallerEntities.beforeStatement(sql);
                 return own == null ? sql : own.inspect(sql);
             });
         }

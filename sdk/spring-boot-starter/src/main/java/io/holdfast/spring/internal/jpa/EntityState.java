@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.Temporal;
+import java.util.BitSet;
 import java.util.Date;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -105,6 +106,38 @@ public final class EntityState {
         return IntStream.range(0, stored.length)
                 .filter(i -> isStale(entry, i, stored, session) && wouldOverwrite(entry, i, stored))
                 .mapToObj(i -> persister.getPropertyNames()[i]).findFirst();
+    }
+
+    /** As {@link #staleAttribute}, for code that reads the entity. It includes formulas and read-only columns, other than times and defaults. */
+    public static Optional<String> outdatedAttribute(EntityEntry entry, Object copy,
+            SharedSessionContractImplementor session) {
+        EntityPersister persister = entry.getPersister();
+        Object[] stored = persister.getValues(copy);
+        return IntStream.range(0, stored.length)
+                .filter(i -> isStale(entry, i, stored, session) && (wouldOverwrite(entry, i, stored)
+                        || !persister.getPropertyUpdateability()[i] && entry.getLoadedState()[i] != null
+                                && !mayBeGenerated(entry.getLoadedState()[i], stored[i])))
+                .mapToObj(i -> persister.getPropertyNames()[i]).findFirst();
+    }
+
+    /** The updatable attributes that another statement has changed since the entity was loaded. */
+    static BitSet changedByOthers(EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
+        Object[] stored = entry.getPersister().getValues(copy);
+        @Nullable
+        Object[] loaded = entry.getLoadedState();
+        BitSet changed = new BitSet();
+        IntStream.range(0, stored.length)
+                .filter(i -> isStale(entry, i, stored, session) && wouldOverwrite(entry, i, stored)
+                        && !mayBeGenerated(loaded[i], stored[i]) && !isOwnValue(entry, loaded[i]))
+                .forEach(changed::set);
+        return changed;
+    }
+
+    /** Copies the attributes without associations. */
+    static void copyPlainValues(Object source, Object target, EntityPersister persister) {
+        Type[] types = persister.getPropertyTypes();
+        IntStream.range(0, types.length).filter(i -> isPlain(types[i]) && !persister.getPropertyLaziness()[i])
+                .forEach(i -> persister.setValue(target, i, persister.getValue(source, i)));
     }
 
     /** As {@link #staleAttribute}, except for a version and what the database may have generated: a time or a default. */

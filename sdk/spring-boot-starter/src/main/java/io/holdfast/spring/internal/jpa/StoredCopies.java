@@ -1,6 +1,8 @@
 package io.holdfast.spring.internal.jpa;
 
 import jakarta.persistence.LockModeType;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.hibernate.CacheMode;
 import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
@@ -19,6 +21,18 @@ public final class StoredCopies implements AutoCloseable {
         copies = ((Session) session).sessionWithOptions().connection().openSession();
         copies.setCacheMode(CacheMode.IGNORE);
         copies.setHibernateFlushMode(FlushMode.MANUAL);
+    }
+
+    /** Loads the copies of many entities with few queries. */
+    void preload(List<EntityEntry> entries) {
+        entries.stream().filter(EntityEntry::isExistsInDatabase)
+                .collect(Collectors.groupingBy(EntityEntry::getEntityName,
+                        Collectors.mapping(EntityEntry::getId, Collectors.toList())))
+                .forEach((entity, ids) -> {
+                    if (ids.size() > 1) {
+                        copies.byMultipleIds(entity).multiLoad(ids);
+                    }
+                });
     }
 
     /** Null if the row is deleted. */

@@ -17,6 +17,7 @@ import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.WritingFunctions;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
+import io.holdfast.spring.internal.jpa.CallerEntities;
 import io.holdfast.spring.internal.jpa.DetachedEntities;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
@@ -135,7 +136,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     @Override
     public void beforeStatement(String sql) {
-        if (!WritingFunctions.mayBeCalledBy(sql)) {
+        if (!WritingFunctions.mayBeCalledBy(sql) || Library.HIBERNATE.isPresent() && CallerEntities.isReloading()) {
             return;
         }
         statements++;
@@ -173,7 +174,10 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     @Override
     public TransactionStatus getTransaction(@Nullable TransactionDefinition definition) {
         statements = 0;
-        readOnly = Library.HIBERNATE.isPresent() ? ReadOnlyEntities.ofThread() : null;
+        if (Library.HIBERNATE.isPresent()) {
+            readOnly = ReadOnlyEntities.ofThread();
+            CallerEntities.beginTry(caller, snapshot != null);
+        }
         ofCaller = TransactionSynchronizationManager.getSynchronizations();
         activate(ofCaller.stream().filter(callback -> !isCheck(callback)).toList());
         TransactionSynchronizationManager.registerSynchronization(new NoSuspension());
@@ -206,6 +210,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     public void commit(TransactionStatus status) {
         caller.runQueued();
         if (readOnly != null) {
+            CallerEntities.requireNoFailure();
             readOnly.requireNoLostChange();
         }
         checks().forEach(check -> check.beforeCommit(false));
@@ -224,6 +229,9 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     private void handOver(TransactionStatus status) {
         ((SimpleTransactionStatus) status).setCompleted();
+        if (Library.HIBERNATE.isPresent()) {
+            CallerEntities.endTry();
+        }
         List<TransactionSynchronization> all = new ArrayList<>(ofCaller);
         try {
             checks().forEach(TransactionSynchronization::beforeCompletion);

@@ -1,0 +1,213 @@
+package io.holdfast.spring.internal.jpa;
+
+import io.holdfast.client.internal.caller.LocalTransaction;
+import io.holdfast.spring.internal.jdbc.SqlText;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.LoadEventListener;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.OptimisticLockingFailureException;
+
+/**
+ * Gives a Try in the transaction of its caller the rows that it would see in a session of its own. An entity of the caller or of an earlier
+ * Try is reloaded when the Try first finds it, or queries its table. Belongs to one transaction.
+ */
+public final class CallerEntities {
+
+    private static final ThreadLocal<@Nullable CallerEntities> OF_THREAD = new ThreadLocal<>();
+
+    /**
+     * @param entry      a refresh by the application replaces it
+     * @param attributes those from whose earlier values the caller may compute new ones
+     */
+    private record Reloaded(EntityEntry entry, BitSet attributes, boolean hidesNewerVersion) {}
+
+    private final Set<Object> unseen = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<Object, Reloaded> reloaded = new IdentityHashMap<>();
+    private final Map<SharedSessionContractImplementor, AfterStatement> afterQueries = new IdentityHashMap<>(1);
+    private boolean hasSnapshot;
+    private boolean isInTry;
+    private boolean isReloading;
+
+    private CallerEntities() {
+    }
+
+    public static void watch(EventListenerRegistry events) {
+        events.appendListeners(EventType.LOAD, (event, type) -> {
+            CallerEntities entities = reloading();
+            Object found = event.getResult();
+            if (entities != null && found != null && Hibernate.isInitialized(found)
+                    && (LoadEventListener.GET.equals(type) || LoadEventListener.LOAD.equals(type))) {
+                entities.reload(EntityGraph.from(List.of(found), event.getSession()).stream()
+                        .map(EntityGraph.Node::entity).toList(), event.getSession());
+            }
+        });
+        events.prependListeners(EventType.FLUSH_ENTITY, event -> {
+            CallerEntities entities = OF_THREAD.get();
+            if (entities != null) {
+                entities.beforeUpdate(event.getEntity(), event.getEntityEntry(), event.getSession());
+            }
+        });
+    }
+
+    /** @param hasSnapshot whether a plain query may return older rows than a locking one */
+    public static void beginTry(LocalTransaction caller, boolean hasSnapshot) {
+        CallerEntities entities = OF_THREAD.get();
+        if (entities == null) {
+            entities = new CallerEntities();
+            OF_THREAD.set(entities);
+            caller.enlist(ending -> OF_THREAD.remove());
+        }
+        entities.hasSnapshot = hasSnapshot;
+        entities.isInTry = true;
+        for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
+            Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries()).map(Map.Entry::getKey)
+                    .forEach(entities.unseen::add);
+        }
+    }
+
+    /** Called before a Try is accepted. */
+    public static void requireNoFailure() {
+        CallerEntities entities = OF_THREAD.get();
+        if (entities != null) {
+            entities.afterQueries.values().forEach(AfterStatement::requireNoFailure);
+        }
+    }
+
+    public static void endTry() {
+        CallerEntities entities = OF_THREAD.get();
+        if (entities != null) {
+            entities.isInTry = false;
+            entities.unseen.clear();
+        }
+    }
+
+    /** Whether the statements of this thread are those of a reload. */
+    public static boolean isReloading() {
+        CallerEntities entities = OF_THREAD.get();
+        return entities != null && entities.isReloading;
+    }
+
+    /** Null unless a Try may still get an entity that needs a reload. */
+    private static @Nullable CallerEntities reloading() {
+        CallerEntities entities = OF_THREAD.get();
+        return entities == null || entities.unseen.isEmpty() || entities.isReloading ? null : entities;
+    }
+
+    /** Hibernate does not report the rows of a query that it has in its session. They are reloaded once the query has its locks. */
+    public static void beforeStatement(String sql) {
+        CallerEntities entities = reloading();
+        if (entities == null || !SqlText.mayReturnRows(sql)) {
+            return;
+        }
+        for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
+            if (!session.getPersistenceContextInternal().isFlushing()) {
+                entities.afterQueries.computeIfAbsent(session, AfterStatement::new)
+                        .run(() -> entities.reloadTables(SqlText.words(sql), session));
+            }
+        }
+    }
+
+    private void reloadTables(Set<String> words, SharedSessionContractImplementor session) {
+        if (!session.getPersistenceContextInternal().isFlushing()) {
+            reload(unseen.stream()
+                    .filter(entity -> Stream.ofNullable(session.getPersistenceContextInternal().getEntry(entity))
+                            .flatMap(entry -> Stream.of(entry.getPersister().getPropertySpaces()))
+                            .map(SqlText::tableName).anyMatch(words::contains))
+                    .toList(), session);
+        }
+    }
+
+    private void reload(Collection<Object> candidates, SharedSessionContractImplementor session) {
+        List<Object> entities = candidates.stream().filter(unseen::remove).toList();
+        if (entities.isEmpty()) {
+            return;
+        }
+        isReloading = true;
+        try (StoredCopies copies = new StoredCopies(session)) {
+            copies.preload(entities.stream()
+                    .flatMap(entity -> Stream.ofNullable(session.getPersistenceContextInternal().getEntry(entity)))
+                    .toList());
+            for (Object entity : entities) {
+                EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
+                Object copy = entry == null || !entry.isExistsInDatabase() ? null : copies.of(entry);
+                if (entry != null && copy != null && !EntityState.isSame(entity, copy, entry.getPersister(), session)) {
+                    reload(entity, entry, copy, session);
+                }
+            }
+        } finally {
+            isReloading = false;
+        }
+    }
+
+    private void reload(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
+        if (!hasSnapshot) {
+            takeOver(entity, entry, copy, session);
+            return;
+        }
+        try (StoredCopies copies = new StoredCopies(session)) {
+            Object latest = copies.latestOf(entry);
+            if (latest != null) {
+                takeOver(entity, entry, latest, session);
+            }
+        }
+    }
+
+    private void takeOver(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
+        if (entry.isReadOnly()) {
+            EntityState.copyPlainValues(copy, entity, entry.getPersister());
+            return;
+        }
+        if (!EntityState.isLoaded(entry)) {
+            return;
+        }
+        BitSet attributes = EntityState.changedByOthers(entry, copy, session);
+        Reloaded earlier = markOf(entity, entry);
+        if (earlier != null) {
+            attributes.or(earlier.attributes());
+        }
+        boolean hasOtherVersion = EntityState.hasOtherVersion(entry, copy);
+        if (hasSnapshot) {
+            // A refresh would read the snapshot.
+            EntityState.merge(entity, entry, copy, session);
+        } else {
+            new EntityReloads().reload(entity, entry, copy, session);
+        }
+        EntityEntry now = session.getPersistenceContextInternal().getEntry(entity);
+        reloaded.put(entity, new Reloaded(now, attributes, earlier != null && earlier.hidesNewerVersion()
+                || hasOtherVersion && !EntityState.hasOtherVersion(now, copy)));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a refresh replaces the entry
+    private @Nullable Reloaded markOf(Object entity, EntityEntry entry) {
+        Reloaded mark = reloaded.get(entity);
+        return mark != null && mark.entry() == entry ? mark : null;
+    }
+
+    private void beforeUpdate(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        Reloaded mark = markOf(entity, entry);
+        if (mark == null || !EntityState.isLoaded(entry) || !EntityState.isChanged(entity, entry, session)) {
+            return;
+        }
+        int[] dirty = entry.getPersister().findDirty(entry.getPersister().getValues(entity), entry.getLoadedState(),
+                entity, session);
+        if (mark.hidesNewerVersion()
+                || !isInTry && dirty != null && IntStream.of(dirty).anyMatch(mark.attributes()::get)) {
+            throw new OptimisticLockingFailureException(entry.getEntityName() + " " + entry.getId()
+                    + " has changed in the database since this transaction loaded it, and a Try has reloaded it. Saving"
+                    + " it could erase that change: refresh the entity before you compute its new values");
+        }
+    }
+}

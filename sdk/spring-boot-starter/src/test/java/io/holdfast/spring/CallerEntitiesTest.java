@@ -1,0 +1,196 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.api.RejectedException;
+import io.holdfast.spring.TransactionalCallerTest.Shop;
+import jakarta.persistence.Column;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.LockModeType;
+import jakarta.persistence.ManyToOne;
+import jakarta.persistence.OneToMany;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import org.hibernate.annotations.DynamicUpdate;
+import org.hibernate.annotations.Formula;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
+import org.springframework.boot.test.context.runner.ContextConsumer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+
+/** A Try sees the stored state of the entities that its caller or an earlier Try has loaded. */
+class CallerEntitiesTest extends JpaApplication {
+
+    @Entity(name = "Hall")
+    @DynamicUpdate
+    static class Hall {
+        @Id
+        public long id = 1;
+        public int free = 5;
+        @Column(updatable = false)
+        public int balance = 5;
+        @Formula("(select coalesce(sum(b.seats), 0) from Booking b where b.hall_id = id)")
+        public int booked;
+        @OneToMany(mappedBy = "hall")
+        public List<Booking> bookings = new ArrayList<>();
+        public String note = "";
+    }
+
+    @Entity(name = "Booking")
+    static class Booking {
+        @Id
+        public long id = System.nanoTime();
+        @ManyToOne
+        public Hall hall;
+        public int seats = 3;
+    }
+
+    /** How a Try finds the number of free seats, and takes three. */
+    @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
+    enum Style {
+        ENTITY(hall -> hall.free, (entities, hall) -> hall.free -= 3),
+        UPDATE_QUERY(hall -> hall.free, (entities, hall) -> update(entities, "free")),
+        READ_ONLY_COLUMN(hall -> hall.balance, (entities, hall) -> update(entities, "balance")),
+        FORMULA(hall -> 5 - hall.booked, Style::book),
+        COLLECTION(hall -> 5 - 3 * hall.bookings.size(), Style::book);
+
+        final ToIntFunction<Hall> free;
+        final BiConsumer<EntityManager, Hall> take;
+
+        Style(ToIntFunction<Hall> free, BiConsumer<EntityManager, Hall> take) {
+            this.free = free;
+            this.take = take;
+        }
+
+        private static void update(EntityManager entities, String column) {
+            entities.createNativeQuery("update Hall set " + column + " = " + column + " - 3 where id = 1")
+                    .executeUpdate();
+        }
+
+        private static void book(EntityManager entities, Hall hall) {
+            Booking booking = new Booking();
+            booking.hall = hall;
+            entities.persist(booking);
+        }
+    }
+
+    private static final List<Function<EntityManager, Hall>> LOCKS = List.of(
+            entities -> entities.find(Hall.class, 1L, LockModeType.PESSIMISTIC_WRITE),
+            entities -> entities.createQuery("from Hall where id = 1", Hall.class)
+                    .setLockMode(LockModeType.PESSIMISTIC_WRITE).getSingleResult());
+
+    static class Seats implements Banks.Money {
+        private static volatile Style style = Style.ENTITY;
+
+        private final EntityManager entities;
+
+        Seats(EntityManagerFactory factory) {
+            entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
+        }
+
+        @Override
+        public void hold(int lock) {
+            Hall hall = LOCKS.get(lock - 1).apply(entities);
+            if (style.free.applyAsInt(hall) < 3) {
+                throw new RejectedException("sold out");
+            }
+            style.take.accept(entities, hall);
+        }
+
+        @Override
+        public void take(int lock) {
+            // The tests look at the Try only.
+        }
+
+        @Override
+        public void release(int lock) {
+            // A rollback reverts the Try.
+        }
+    }
+
+    private void run(Style style, ContextConsumer<ApplicationContext> test) {
+        Seats.style = style;
+        application(Hall.class, Booking.class)
+                .withConfiguration(
+                        AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
+                .withPropertyValues("holdfast.wait=30s").withBean(Seats.class).withBean(Shop.class).run(context -> {
+                    other().update("insert into Hall (id, free, balance, note) values (1, 5, 5, ''), (2, 5, 5, '')");
+                    test.accept(context);
+                });
+    }
+
+    private JdbcTemplate other() {
+        return new JdbcTemplate(pool.getDataSource());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSecondTrySeesTheFirst(Style style) {
+        run(style, context -> {
+            for (int lock : List.of(1, 2)) {
+                List<Integer> reserved = new ArrayList<>();
+                assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                    entities(context).find(Hall.class, 2L);
+                    for (int line = 0; line < 2; line++) {
+                        context.getBean(Banks.Money.class).hold(lock);
+                        reserved.add(line);
+                    }
+                })).isInstanceOf(RejectedException.class);
+                assertThat(reserved).containsExactly(0);
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTrySeesAnOrderThatHasCommittedSinceItsCallerLoadedTheEntity(Style style) {
+        run(style, context -> {
+            for (int lock : List.of(1, 2)) {
+                assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                    Hall hall = entities(context).find(Hall.class, 1L);
+                    assertThat(style.free.applyAsInt(hall)).isEqualTo(5);
+                    hall.note = "seen";
+                    other().update(
+                            "update Hall set free = 2, balance = 2; insert into Booking (id, hall_id, seats) values (1, 1, 3)");
+                    context.getBean(Banks.Money.class).hold(lock);
+                })).isInstanceOf(RejectedException.class);
+                other().update("update Hall set free = 5, balance = 5; delete from Booking");
+            }
+        });
+    }
+
+    @Test
+    void theCallerCannotWriteAValueThatItHasComputedBeforeTheReload() {
+        run(Style.ENTITY, context -> {
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                Hall hall = entities(context).find(Hall.class, 1L);
+                int free = hall.free;
+                other().update("update Hall set free = 4");
+                context.getBean(Banks.Money.class).hold(1);
+                hall.free = free - 3;
+            })).hasStackTraceContaining("a Try has reloaded it");
+
+            context.getBean(Shop.class).order(() -> {
+                Hall hall = entities(context).find(Hall.class, 1L);
+                other().update("update Hall set free = 3");
+                context.getBean(Banks.Money.class).hold(2);
+                hall.note = "ordered";
+            });
+            assertThat(other().queryForMap("select free, note from Hall where id = 1").values()).containsExactly(0,
+                    "ordered");
+        });
+    }
+}
