@@ -84,6 +84,7 @@ public final class ClientRuntime extends Client {
 
     private final Tenants tenants = new Tenants(() -> link().identity());
     private final List<CallerState> callerStates = new CopyOnWriteArrayList<>();
+    private final List<CallerState> statesInTransactions = new CopyOnWriteArrayList<>();
     private final List<DatabaseCheck> databaseChecks = new CopyOnWriteArrayList<>();
     private volatile boolean isTakingCalls;
     /** For branches that are called side by side. */
@@ -269,6 +270,9 @@ public final class ClientRuntime extends Client {
     public void requireRestorableState(Contract contract) {
         if (offer(contract) != null) {
             callerStates.forEach(state -> state.requireRestorable(contract.name(), tenants));
+            if (!statesInTransactions.isEmpty() && surroundings().localTransaction() != null) {
+                statesInTransactions.forEach(state -> state.requireRestorable(contract.name(), tenants));
+            }
         }
     }
 
@@ -524,7 +528,12 @@ public final class ClientRuntime extends Client {
         callerStates.add(state);
     }
 
-    /** Describes all such state of this thread. */
+    /** As {@link #verify}, for callers in a database transaction. */
+    public void verifyInTransactions(CallerState state) {
+        statesInTransactions.add(state);
+    }
+
+    /** Describes the state of this thread that is verified for every caller. */
     public List<String> threadState() {
         return callerStates.stream().map(CallerState::ofThread).toList();
     }

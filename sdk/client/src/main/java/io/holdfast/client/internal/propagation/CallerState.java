@@ -51,8 +51,9 @@ public final class CallerState {
                 throw new IllegalStateException(name
                         + " depends on a thread-local of the caller, which is not set when the coordinator calls"
                         + " branch " + branch + ", so those calls would write different rows. Declare a"
-                        + " TenantSource bean that implements callAs. If the participant sets the value from its"
-                        + " payload, set holdfast.branches." + branch + ".thread-locals=ignore");
+                        + " TenantSource bean that implements callAs, or put the value in the payload. If the participant"
+                        + " sets the value itself or does not need it, set holdfast.branches." + branch
+                        + ".thread-locals=ignore");
             }
         } catch (SQLException e) {
             throw new IllegalStateException(name + " cannot be read", e);

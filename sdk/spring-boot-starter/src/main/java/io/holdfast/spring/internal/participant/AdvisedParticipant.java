@@ -129,6 +129,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
         if (known == null) {
             new SelfCallCheck(definition, chain.targetClass()).verifyAnnotatedMethods();
             CollaboratorCheck.verify(definition, chain.target());
+            CallerThreadLocals.verify(definition, bean);
             threadLocals = WorkflowThreadLocals.of(definition, chain.target());
             undoReads = UndoReads.of(definition, chain.target());
             decidingReads = DecidingReads.of(definition, chain.target());
