@@ -11,11 +11,13 @@ import io.holdfast.spring.internal.caller.GlobalTransactions;
 import io.holdfast.spring.internal.caller.SpringSurroundings;
 import io.holdfast.spring.internal.caller.TenantSurroundings;
 import io.holdfast.spring.internal.check.DeclarationChecks;
+import io.holdfast.spring.internal.check.OwnConnectionCheck;
 import io.holdfast.spring.internal.instrumentation.BodyWritesOfJdbc;
 import io.holdfast.spring.internal.instrumentation.BodyWritesOfJooq;
 import io.holdfast.spring.internal.instrumentation.BodyWritesOfMyBatis;
 import io.holdfast.spring.internal.instrumentation.EntityChecks;
 import io.holdfast.spring.internal.instrumentation.IgnoredKafkaSends;
+import io.holdfast.spring.internal.instrumentation.PoolOfBoot;
 import io.holdfast.spring.internal.instrumentation.StatementsOfHibernate;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.participant.ClientBean;
@@ -178,6 +180,13 @@ public class HoldfastAutoConfiguration {
         }
 
         @Bean
+        @ConditionalOnClass(name = "org.springframework.jdbc.core.JdbcTemplate")
+        static PoolOfBoot holdfastPoolOfBoot(Environment environment, ConfigurableListableBeanFactory beans) {
+            return new PoolOfBoot(beans, ChecksBodyWrites.isOn(environment),
+                    CheckSwitches.isOn(environment, OwnConnectionCheck.CODE));
+        }
+
+        @Bean
         @ConditionalOnClass(name = IgnoredKafkaSends.TEMPLATE)
         static BeanPostProcessor holdfastIgnoredKafkaSends() {
             return new IgnoredKafkaSends();
@@ -266,8 +275,7 @@ public class HoldfastAutoConfiguration {
         }
 
         static boolean isOn(Environment environment) {
-            String off = environment.getProperty(CheckSwitches.SETTING, "").strip();
-            return !off.equals("off") && !off.contains(BodyWrites.CODE);
+            return CheckSwitches.isOn(environment, BodyWrites.CODE);
         }
     }
 

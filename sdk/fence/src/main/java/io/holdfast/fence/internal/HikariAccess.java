@@ -37,7 +37,8 @@ public record HikariAccess(DataSource pool, boolean isDirect) {
         }
         try {
             if (type.isInstance(db)) {
-                return new HikariAccess(db, db.getClass().getMethod("getConnection").getDeclaringClass() == type);
+                return new HikariAccess(db, db instanceof ObservedPool
+                        || db.getClass().getMethod("getConnection").getDeclaringClass() == type);
             }
             return db.isWrapperFor(type) ? new HikariAccess((DataSource) db.unwrap(type), false) : null;
         } catch (SQLException | NoSuchMethodException | RuntimeException e) {

@@ -2,11 +2,13 @@ package io.holdfast.spring.internal.jdbc;
 
 import java.lang.reflect.Field;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SimpleConnectionHandle;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -54,6 +56,27 @@ public final class BoundConnections {
 
     private static boolean isOfJdbcManager(ConnectionHolder holder) {
         return Boolean.TRUE.equals(ReflectionUtils.getField(ACTIVE, holder));
+    }
+
+    /** Whether a connection of a pool is that of a manager on this thread, which may hold it through wrappers. */
+    @SuppressWarnings("ReferenceEquality") // connections are compared by identity
+    public static boolean isOfTransaction(Connection pooled) {
+        try {
+            if (pooled.getAutoCommit()) {
+                return false;
+            }
+            Connection physical = pooled.unwrap(Connection.class);
+            for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
+                Connection held = isOfManager(resource) ? ((ConnectionHolder) resource).getConnection() : null;
+                if (held != null && held.isWrapperFor(physical.getClass())
+                        && held.unwrap(physical.getClass()) == physical) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (SQLException e) {
+            throw new UncategorizedSQLException("Cannot determine the transaction of a connection", null, e);
+        }
     }
 
     /** The connections of this thread's JDBC transaction managers. The statements of listeners continue in a transaction there. */

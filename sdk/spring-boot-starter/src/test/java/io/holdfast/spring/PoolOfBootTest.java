@@ -1,0 +1,126 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.client.TransactionContext;
+import io.holdfast.spring.TransactionalCallerTest.Shop;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
+import org.springframework.boot.autoconfigure.jdbc.DataSourceTransactionManagerAutoConfiguration;
+import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
+import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
+import org.springframework.boot.test.context.runner.ContextConsumer;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+
+/** The pool that Spring Boot creates shows every connection, also to code that no class file leads to. */
+class PoolOfBootTest {
+
+    private static volatile Runnable inTry = () -> {
+    };
+
+    static class Extensible extends Banks.Bank {
+        Extensible(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void hold(int amount) {
+            inTry.run();
+            super.hold(amount);
+        }
+    }
+
+    private static void run(ContextConsumer<ApplicationContext> test) {
+        Applications
+                .with(HoldfastAutoConfiguration.class, AopAutoConfiguration.class, TransactionAutoConfiguration.class,
+                        DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class)
+                .withPropertyValues("holdfast.server=embedded", "holdfast.wait=30s",
+                        "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID())
+                .withUserConfiguration(Shop.class, Extensible.class).run(context -> {
+                    jdbc(context).execute("create table account (free int, held int, spent int);"
+                            + " insert into account values (100, 0, 0); create table note (id int)");
+                    try {
+                        test.accept(context);
+                    } finally {
+                        inTry = () -> {
+                        };
+                    }
+                });
+    }
+
+    private static JdbcTemplate jdbc(ApplicationContext context) {
+        return new JdbcTemplate(context.getBean(DataSource.class));
+    }
+
+    private static void directly(ApplicationContext context, String sql, boolean autoCommit) {
+        try (Connection own = context.getBean(DataSource.class).getConnection();
+                Statement statement = own.createStatement()) {
+            own.setAutoCommit(autoCommit);
+            statement.execute(sql);
+            own.commit();
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBodyCannotWriteOnADirectConnection(boolean autoCommit) {
+        run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            TransactionalCallerTest.Code write = () -> directly(context, "insert into note values (1)", autoCommit);
+
+            assertThatThrownBy(() -> shop.global(write)).hasMessageContaining("T13");
+            assertThatThrownBy(() -> shop.order(write)).hasMessageContaining("T13");
+            shop.order(() -> {
+                directly(context, "select * from note", autoCommit);
+                TransactionContext.independently(() -> directly(context, "insert into note values (2)", autoCommit));
+                jdbc(context).update("insert into note values (3)");
+                context.getBean(Banks.Money.class).hold(30);
+            });
+
+            assertThat(jdbc(context).queryForList("select id from note", Integer.class)).containsExactly(2, 3);
+            assertThat(Banks.account(context.getBean(DataSource.class))).isEqualTo(Banks.PAID);
+        });
+    }
+
+    @Test
+    void aTryCannotTakeASecondConnectionBesideItsCaller() {
+        run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            inTry = () -> directly(context, "select 1", true);
+
+            assertThatThrownBy(() -> shop.order(() -> context.getBean(Banks.Money.class).hold(30)))
+                    .hasStackTraceContaining("PoolOfBootTest.directly takes a connection from the pool");
+            shop.global(() -> context.getBean(Banks.Money.class).hold(30));
+
+            assertThat(Banks.account(context.getBean(DataSource.class))).isEqualTo(Banks.PAID);
+        });
+    }
+
+    @Test
+    void itRemainsAPoolWithMetrics() {
+        run(context -> {
+            HikariDataSource pool = context.getBean(HikariDataSource.class);
+
+            assertThat(new DelegatingDataSource(pool).unwrap(pool.getClass())).isSameAs(pool);
+            try (Connection connection = pool.getConnection()) {
+                assertThat(connection.getClass().getPackageName()).startsWith("com.zaxxer.hikari");
+                assertThat(context.getBean(DataSourcePoolMetadataProvider.class).getDataSourcePoolMetadata(pool)
+                        .getActive()).isPositive();
+            }
+        });
+    }
+}
