@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import java.util.List;
@@ -22,6 +23,9 @@ import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
 /** The queue and the cache of MyBatis must not separate a caller's writes from its branches. */
 class TransactionalMyBatisCallerTest {
 
@@ -37,6 +41,30 @@ class TransactionalMyBatisCallerTest {
 
         @Flush
         List<BatchResult> flush();
+    }
+
+    @Test
+    void aSessionWithoutATransactionCannotWaitForItsOwnConnection() {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setDataSource(Banks.database());
+            pool.setMaximumPoolSize(1);
+            Configuration configuration = new Configuration(
+                    new Environment("test", new SpringManagedTransactionFactory(), pool));
+            configuration.addMapper(Orders.class);
+            Orders mapper = new SqlSessionTemplate(new SqlSessionFactoryBuilder().build(configuration))
+                    .getMapper(Orders.class);
+
+            Banks.on(pool, Banks.Bank.class).run(context -> {
+                TransactionTemplate without = new TransactionTemplate(
+                        context.getBean(PlatformTransactionManager.class));
+                without.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+                without.executeWithoutResult(status -> Banks.hold(context, 30).get());
+
+                assertThatThrownBy(
+                        () -> without.executeWithoutResult(status -> Banks.hold(context, 1 + mapper.held()).get()))
+                        .hasStackTraceContaining("NOT_SUPPORTED, remove @Transactional");
+            });
+        }
     }
 
     @Test

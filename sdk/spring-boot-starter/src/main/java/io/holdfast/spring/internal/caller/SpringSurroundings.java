@@ -107,6 +107,12 @@ public final class SpringSurroundings extends TenantSurroundings {
             return transaction.get();
         }
         clearMapperCaches();
+        return Library.MYBATIS_SPRING.isPresent() && TransactionSynchronizationManager.isSynchronizationActive()
+                ? ListenerConnections.besideOpenSessions(() -> withoutSynchronizations(transaction))
+                : withoutSynchronizations(transaction);
+    }
+
+    private static <T> T withoutSynchronizations(Supplier<T> transaction) {
         List<TransactionSynchronization> synchronizations = ThreadResources.suspendSynchronizations();
         try {
             return transaction.get();
@@ -266,7 +272,7 @@ public final class SpringSurroundings extends TenantSurroundings {
                     + (name == null ? "" : " (" + name + ")") + ": it could still roll back after the decision."
                     + (ClientRuntime.operation() == null
                             ? " Only a TCC that is run in a read-write JDBC or JPA transaction can follow its commit. Send a message instead of a Saga."
-                                    + " Remove @Transactional from that method, or set propagation = NOT_SUPPORTED"
+                                    + " Otherwise call it outside that @Transactional method"
                             : " Send a message, or use the intent fence for this branch. In a workflow, start() a"
                                     + " Saga and query its outcome"));
         }

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -27,6 +28,23 @@ public final class ListenerConnections {
     private static final ThreadLocal<List<DataSource>> SUSPENDED = ThreadLocal.withInitial(List::of);
 
     private ListenerConnections() {
+    }
+
+    /** Runs a global transaction in a scope without a database transaction, in which a MyBatis session keeps its connection. */
+    public static <T> T besideOpenSessions(Supplier<T> transaction) {
+        List<DataSource> outer = SUSPENDED.get();
+        List<DataSource> held = new ArrayList<>(outer);
+        TransactionSynchronizationManager.getResourceMap().forEach((key, resource) -> {
+            if (key instanceof DataSource database && resource instanceof ConnectionHolder holder && holder.isOpen()) {
+                held.add(database);
+            }
+        });
+        SUSPENDED.set(held);
+        try {
+            return transaction.get();
+        } finally {
+            SUSPENDED.set(outer);
+        }
     }
 
     /** As {@link ThreadResources#suspend}, for the global transaction of a listener. */
@@ -57,9 +75,10 @@ public final class ListenerConnections {
             return work.call();
         }
         if (!admit(pool)) {
-            throw new IllegalStateException("this transactional listener needs a second connection, but such listeners"
-                    + " hold all " + pool.size() + " connections of the pool. Send a message before the commit instead,"
-                    + " or make the listener @Async");
+            throw new IllegalStateException("this caller holds a connection and needs a second one, but such callers"
+                    + " hold all " + pool.size()
+                    + " connections of the pool. In a transactional listener, send a message before the commit instead,"
+                    + " or make the listener @Async. In a method with SUPPORTS or NOT_SUPPORTED, remove @Transactional");
         }
         try {
             return work.call();
