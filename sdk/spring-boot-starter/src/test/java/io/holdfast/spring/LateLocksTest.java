@@ -16,6 +16,23 @@ import org.springframework.jdbc.core.JdbcTemplate;
 class LateLocksTest extends JpaApplication {
 
     @ParameterizedTest
+    @CsvSource({"status = 'paid', Done, 30", "cents = 5, could erase the write, 5"})
+    void anOperationWithoutALockKeepsAConcurrentWrite(String concurrent, String response, int cents) {
+        application(Voucher.class).run(context -> {
+            EntityManager entities = entities(context);
+            JdbcTemplate other = new JdbcTemplate(pool.getDataSource());
+            transaction(context).executeWithoutResult(status -> entities.persist(new Voucher()));
+            code = () -> {
+                entities.find(Voucher.class, 1L).amount.cents += 30;
+                other.update("update Voucher set " + concurrent);
+            };
+            assertThat(deliver(context, Operation.ACTION)).asString().contains(response);
+            assertThat(other.queryForList("select cents from Voucher where " + concurrent, Integer.class))
+                    .containsExactly(cents);
+        });
+    }
+
+    @ParameterizedTest
     @CsvSource({"40, 5, has changed in between, 5", "40, 0, Done, 30", "1, 5, Done, 35", "0, 5, Done, 35"})
     void aStaleEntityIsNotWrittenUnderALock(int readFirst, int concurrent, String response, int paid) {
         application(Bill.class).run(context -> {

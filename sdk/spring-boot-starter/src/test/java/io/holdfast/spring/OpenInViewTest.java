@@ -285,6 +285,28 @@ class OpenInViewTest {
         })).hasStackTraceContaining("would overwrite what a branch has written");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEntityWhoseRowIsDeletedCannotBeSaved(boolean isMerged) {
+        assertThatThrownBy(() -> afterRequest((context, shelf) -> {
+            context.getBean(Holdfast.class).tcc().run(() -> {
+                context.getBean(Stock.class).reserve("tea");
+                TransactionContext.independently(() -> new JdbcTemplate(pool).update("update stock set id = 2"));
+            }).get();
+            shelf.visits = 7;
+            EntityManagerFactory factory = (EntityManagerFactory) TransactionSynchronizationManager.getResourceMap()
+                    .keySet().iterator().next();
+            JpaTransactionManager manager = new JpaTransactionManager(factory);
+            new TransactionGuard(true, new DefaultListableBeanFactory()).postProcessAfterInitialization(manager,
+                    "manager");
+            new TransactionTemplate(manager).executeWithoutResult(status -> {
+                if (isMerged) {
+                    SharedEntityManagerCreator.createSharedEntityManager(factory).merge(shelf);
+                }
+            });
+        })).hasStackTraceContaining((isMerged ? "Shelf" : "visits") + " cannot be saved");
+    }
+
     @Test
     void aListThatABranchHasChangedIsNotRewritten() {
         assertThatThrownBy(() -> afterRequest((context, shelf) -> {

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.instrumentation;
 import io.holdfast.client.internal.propagation.StrayWrite;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.check.OwnConnectionCheck;
+import io.holdfast.spring.internal.check.ReleasedLockCheck;
 import io.holdfast.spring.internal.jpa.BranchVersions;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.spring.internal.jpa.CallerEntities;
@@ -13,6 +14,7 @@ import io.holdfast.spring.internal.jpa.EntitiesInBody;
 import io.holdfast.spring.internal.jpa.EntitiesWithoutTransaction;
 import io.holdfast.spring.internal.jpa.EntityLoads;
 import io.holdfast.spring.internal.jpa.EntityWrites;
+import io.holdfast.spring.internal.jpa.HiddenEntities;
 import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.StaleMerges;
 import io.holdfast.spring.internal.transaction.EntitiesBetweenCalls;
@@ -60,7 +62,8 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
         if (factory.getNativeEntityManagerFactory() instanceof SessionFactoryImplementor sessions) {
             EventListenerRegistry events = sessions.getServiceRegistry().requireService(EventListenerRegistry.class);
             // Listeners are prepended, so the other checks see an entity before this one changes it.
-            RacingEntities.watch(events);
+            RacingEntities.watch(events, isOn.test(ReleasedLockCheck.CODE));
+            HiddenEntities.watch(events);
             EntitiesBetweenSteps.watch(events);
             if (isOn.test(DecidingReads.CODE)) {
                 StaleMerges.watch(events);

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.jpa;
 
+import io.holdfast.client.internal.ClientRuntime;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.OptimisticLockException;
 import java.util.Collection;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -18,12 +20,16 @@ import org.hibernate.event.spi.MergeEvent;
 import org.hibernate.event.spi.MergeEventListener;
 
 /**
- * Protects the writes of branches from a session that could not be reloaded after them, for example because their Confirms are still running.
+ * Protects the writes of branches from a session that could not be reloaded after them, for example because their Confirms are still running,
+ * and from the sessions of other operations.
  * Before such a session updates a row, it locks the row and takes over the columns that it has not changed. Thread-safe.
  */
 public final class RacingEntities {
 
     private static final Map<SharedSessionContractImplementor, Guard> GUARDS = new ConcurrentHashMap<>();
+
+    /** Each update costs a query, which would make a bulk operation exceed its timeout. */
+    private static final int MAX_ENTITIES_OF_OPERATION = 500;
 
     /** Belongs to its session, and ends with it. */
     private static final class Guard implements SessionEventListener {
@@ -67,10 +73,13 @@ public final class RacingEntities {
     private RacingEntities() {
     }
 
-    public static void watch(EventListenerRegistry events) {
+    /** @param guardsOperations whether the sessions of operations are guarded too */
+    public static void watch(EventListenerRegistry events, boolean guardsOperations) {
         events.prependListeners(EventType.FLUSH_ENTITY, event -> {
             SharedSessionContractImplementor session = event.getSession();
-            if (GUARDS.containsKey(session) && session.isTransactionInProgress()
+            if ((GUARDS.containsKey(session)
+                    || guardsOperations && isUnprotectedInOperation(event.getEntityEntry(), session))
+                    && session.isTransactionInProgress()
                     && EntityState.isLoaded(event.getEntityEntry())
                     && EntityState.isChanged(event.getEntity(), event.getEntityEntry(), session)) {
                 merge(event.getEntity(), event.getEntityEntry(), session);
@@ -97,6 +106,13 @@ public final class RacingEntities {
                 onMerge(event);
             }
         });
+    }
+
+    /** The operations of one request run in parallel, although their code may always have run in sequence. */
+    private static boolean isUnprotectedInOperation(EntityEntry entry, SharedSessionContractImplementor session) {
+        return ClientRuntime.operation() != null && !entry.getPersister().isVersioned()
+                && entry.getLockMode().lessThan(LockMode.UPGRADE_NOWAIT)
+                && session.getPersistenceContextInternal().getNumberOfManagedEntities() <= MAX_ENTITIES_OF_OPERATION;
     }
 
     /** @param resources what Spring has bound to the thread. Their sessions are guarded until they close */
@@ -151,6 +167,6 @@ public final class RacingEntities {
     static OptimisticLockException conflict(EntityEntry entry) {
         return new OptimisticLockException(entry.getEntityName() + " " + entry.getId()
                 + " differs from its row, because another write has committed or its own was rolled back, and saving it"
-                + " could erase the write of a branch. Load it again, and repeat the change");
+                + " could erase the write of a branch. Load it again, with a lock if there are concurrent writers, and repeat the change");
     }
 }
