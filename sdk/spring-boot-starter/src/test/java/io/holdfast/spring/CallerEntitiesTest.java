@@ -14,6 +14,7 @@ import jakarta.persistence.LockModeType;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -169,6 +170,20 @@ class CallerEntitiesTest extends JpaApplication {
                 })).isInstanceOf(RejectedException.class);
                 other().update("update Hall set free = 5, balance = 5; delete from Booking");
             }
+        });
+    }
+
+    @Test
+    void aReloadKeepsTheOrderOfTheCallersList() {
+        run(Style.ENTITY, context -> {
+            other().update("insert into Booking (id, hall_id, seats) values (1, 1, 0), (2, 1, 0)");
+            context.getBean(Shop.class).order(() -> {
+                Hall hall = entities(context).find(Hall.class, 1L);
+                Collections.reverse(hall.bookings);
+                context.getBean(Banks.Money.class).hold(1);
+
+                assertThat(hall.bookings).extracting(booking -> booking.id).containsExactly(2L, 1L);
+            });
         });
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.jpa;
 import io.holdfast.client.internal.caller.Fingerprint;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import org.hibernate.Hibernate;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.type.BagType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
@@ -58,7 +60,11 @@ final class AttributeContent {
             return Absent.NOT_LOADED;
         }
         if (type instanceof CollectionType collection) {
-            return ofCollection(collection.getElementType(factory), value, session);
+            Object elements = ofCollection(collection.getElementType(factory), value, session);
+            // The order of a bag is not stored.
+            return collection instanceof BagType && elements instanceof List<?> unordered
+                    ? unordered.stream().sorted(Comparator.comparingInt(Object::hashCode)).toList()
+                    : elements;
         }
         if (type instanceof CompositeType embedded) {
             Object[] values = embedded.getPropertyValues(value, session);

@@ -12,8 +12,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.LoadEventListener;
@@ -51,7 +53,7 @@ public final class CallerEntities {
             if (entities != null && found != null && Hibernate.isInitialized(found)
                     && (LoadEventListener.GET.equals(type) || LoadEventListener.LOAD.equals(type))) {
                 entities.reload(EntityGraph.from(List.of(found), event.getSession()).stream()
-                        .map(EntityGraph.Node::entity).toList(), event.getSession());
+                        .map(EntityGraph.Node::entity).toList(), false, event.getSession());
             }
         });
         events.prependListeners(EventType.FLUSH_ENTITY, event -> {
@@ -115,23 +117,28 @@ public final class CallerEntities {
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             if (!session.getPersistenceContextInternal().isFlushing()) {
                 entities.afterQueries.computeIfAbsent(session, AfterStatement::new)
-                        .run(() -> entities.reloadTables(SqlText.words(sql), session));
+                        .run(() -> entities.reloadTables(sql, session));
             }
         }
     }
 
-    private void reloadTables(Set<String> words, SharedSessionContractImplementor session) {
+    private void reloadTables(String sql, SharedSessionContractImplementor session) {
+        Set<String> words = SqlText.words(sql);
         if (!session.getPersistenceContextInternal().isFlushing()) {
             reload(unseen.stream()
                     .filter(entity -> Stream.ofNullable(session.getPersistenceContextInternal().getEntry(entity))
                             .flatMap(entry -> Stream.of(entry.getPersister().getPropertySpaces()))
                             .map(SqlText::tableName).anyMatch(words::contains))
-                    .toList(), session);
+                    .toList(), SqlText.locks(sql), session);
         }
     }
 
-    private void reload(Collection<Object> candidates, SharedSessionContractImplementor session) {
-        List<Object> entities = candidates.stream().filter(unseen::remove).toList();
+    /** Nothing shows what the caller has changed in a read-only entity, so that is reloaded only for a lock. */
+    private void reload(Collection<Object> candidates, boolean isLocking, SharedSessionContractImplementor session) {
+        List<Object> entities = candidates.stream()
+                .filter(entity -> isLocking
+                        || !isReadOnlyWithoutLock(session.getPersistenceContextInternal().getEntry(entity)))
+                .filter(unseen::remove).toList();
         if (entities.isEmpty()) {
             return;
         }
@@ -152,6 +159,11 @@ public final class CallerEntities {
         }
     }
 
+    private static boolean isReadOnlyWithoutLock(@Nullable EntityEntry entry) {
+        return entry != null && entry.getStatus() == Status.READ_ONLY
+                && entry.getLockMode().lessThan(LockMode.UPGRADE_NOWAIT);
+    }
+
     private void reload(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
         if (!hasSnapshot) {
             takeOver(entity, entry, copy, session);
@@ -166,7 +178,7 @@ public final class CallerEntities {
     }
 
     private void takeOver(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
-        if (entry.isReadOnly()) {
+        if (entry.getStatus() == Status.READ_ONLY) {
             EntityState.copyPlainValues(copy, entity, entry.getPersister());
             return;
         }
