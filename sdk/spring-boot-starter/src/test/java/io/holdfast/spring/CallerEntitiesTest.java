@@ -9,6 +9,7 @@ import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.ManyToOne;
@@ -17,12 +18,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Formula;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -48,6 +51,19 @@ class CallerEntitiesTest extends JpaApplication {
         @OneToMany(mappedBy = "hall")
         public List<Booking> bookings = new ArrayList<>();
         public String note = "";
+        @ManyToOne(fetch = FetchType.LAZY)
+        public Quota quota;
+    }
+
+    @Entity(name = "Quota")
+    static class Quota {
+        @Id
+        public long id;
+        public int free;
+
+        public int getFree() {
+            return free;
+        }
     }
 
     @Entity(name = "Booking")
@@ -66,7 +82,9 @@ class CallerEntitiesTest extends JpaApplication {
         UPDATE_QUERY(hall -> hall.free, (entities, hall) -> update(entities, "free")),
         READ_ONLY_COLUMN(hall -> hall.balance, (entities, hall) -> update(entities, "balance")),
         FORMULA(hall -> 5 - hall.booked, Style::book),
-        COLLECTION(hall -> 5 - 3 * hall.bookings.size(), Style::book);
+        COLLECTION(hall -> 5 - 3 * hall.bookings.size(), Style::book),
+        ASSOCIATION(hall -> hall.quota.getFree(), (entities, hall) -> entities
+                .createNativeQuery("update Quota set free = free - 3").executeUpdate());
 
         final ToIntFunction<Hall> free;
         final BiConsumer<EntityManager, Hall> take;
@@ -95,6 +113,7 @@ class CallerEntitiesTest extends JpaApplication {
 
     static class Seats implements Banks.Money {
         private static volatile Style style = Style.ENTITY;
+        private static volatile Consumer<EntityManager> beforeLock = EntityManager::isOpen;
 
         private final EntityManager entities;
 
@@ -104,6 +123,7 @@ class CallerEntitiesTest extends JpaApplication {
 
         @Override
         public void hold(int lock) {
+            beforeLock.accept(entities);
             Hall hall = LOCKS.get(lock - 1).apply(entities);
             if (style.free.applyAsInt(hall) < 3) {
                 throw new RejectedException("sold out");
@@ -124,11 +144,14 @@ class CallerEntitiesTest extends JpaApplication {
 
     private void run(Style style, ContextConsumer<ApplicationContext> test) {
         Seats.style = style;
-        application(Hall.class, Booking.class)
+        Seats.beforeLock = EntityManager::isOpen;
+        application(Hall.class, Booking.class, Quota.class)
                 .withConfiguration(
                         AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
                 .withPropertyValues("holdfast.wait=30s").withBean(Seats.class).withBean(Shop.class).run(context -> {
-                    other().update("insert into Hall (id, free, balance, note) values (1, 5, 5, ''), (2, 5, 5, '')");
+                    other().update(
+                            "insert into Quota (id, free) values (1, 5); insert into Hall (id, free, balance, note, quota_id)"
+                                    + " values (1, 5, 5, '', 1), (2, 5, 5, '', 1)");
                     test.accept(context);
                 });
     }
@@ -165,11 +188,28 @@ class CallerEntitiesTest extends JpaApplication {
                     assertThat(style.free.applyAsInt(hall)).isEqualTo(5);
                     hall.note = "seen";
                     other().update(
-                            "update Hall set free = 2, balance = 2; insert into Booking (id, hall_id, seats) values (1, 1, 3)");
+                            "update Quota set free = 2; update Hall set free = 2, balance = 2; insert into Booking (id, hall_id, seats) values (1, 1, 3)");
                     context.getBean(Banks.Money.class).hold(lock);
                 })).isInstanceOf(RejectedException.class);
-                other().update("update Hall set free = 5, balance = 5; delete from Booking");
+                other().update("update Quota set free = 5; update Hall set free = 5, balance = 5; delete from Booking");
             }
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ASSOCIATION, update Quota set free = 2, sold out",
+            "ENTITY, update Hall set free = 4, free has changed",
+            "COLLECTION, 'insert into Booking (id, hall_id, seats) values (1, 1, 0)', sold out"})
+    void aTryThatQueriesBeforeItsLockMissesNoChange(Style style, String concurrent, String failure) {
+        run(style, context -> {
+            Seats.beforeLock = entities -> {
+                entities.createQuery("select count(*) from Hall").getSingleResult();
+                other().update(concurrent);
+            };
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                assertThat(style.free.applyAsInt(entities(context).find(Hall.class, 1L))).isEqualTo(5);
+                context.getBean(Banks.Money.class).hold(2);
+            })).hasStackTraceContaining(failure);
         });
     }
 

@@ -2,13 +2,14 @@ package io.holdfast.spring.internal.jpa;
 
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.spring.internal.jdbc.SqlText;
+import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
@@ -19,12 +20,14 @@ import org.hibernate.engine.spi.Status;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.LoadEventListener;
+import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.OptimisticLockingFailureException;
 
 /**
  * Gives a Try in the transaction of its caller the rows that it would see in a session of its own. An entity of the caller or of an earlier
- * Try is reloaded when the Try first finds it, or queries its table. Belongs to one transaction.
+ * Try is reloaded when the Try first finds it, or runs a query whose result can lead to it. It is reloaded again after such a query has taken a
+ * lock, because an own session might load it only then. Belongs to one transaction.
  */
 public final class CallerEntities {
 
@@ -36,7 +39,9 @@ public final class CallerEntities {
      */
     private record Reloaded(EntityEntry entry, BitSet attributes, boolean hidesNewerVersion) {}
 
-    private final Set<Object> unseen = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** Those that were in the sessions when the running Try began. */
+    private final Set<Object> earlier = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Object, Reloaded> reloaded = new IdentityHashMap<>();
     private final Map<SharedSessionContractImplementor, AfterStatement> afterQueries = new IdentityHashMap<>(1);
     private boolean hasSnapshot;
@@ -53,7 +58,8 @@ public final class CallerEntities {
             if (entities != null && found != null && Hibernate.isInitialized(found)
                     && (LoadEventListener.GET.equals(type) || LoadEventListener.LOAD.equals(type))) {
                 entities.reload(EntityGraph.from(List.of(found), event.getSession()).stream()
-                        .map(EntityGraph.Node::entity).toList(), false, event.getSession());
+                        .filter(node -> entities.isDue(node.entity(), node.entry())).toList(), node -> true,
+                        event.getSession());
             }
         });
         events.prependListeners(EventType.FLUSH_ENTITY, event -> {
@@ -76,7 +82,7 @@ public final class CallerEntities {
         entities.isInTry = true;
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries()).map(Map.Entry::getKey)
-                    .forEach(entities.unseen::add);
+                    .forEach(entities.earlier::add);
         }
     }
 
@@ -92,7 +98,8 @@ public final class CallerEntities {
         CallerEntities entities = OF_THREAD.get();
         if (entities != null) {
             entities.isInTry = false;
-            entities.unseen.clear();
+            entities.earlier.clear();
+            entities.seen.clear();
         }
     }
 
@@ -105,7 +112,7 @@ public final class CallerEntities {
     /** Null unless a Try may still get an entity that needs a reload. */
     private static @Nullable CallerEntities reloading() {
         CallerEntities entities = OF_THREAD.get();
-        return entities == null || entities.unseen.isEmpty() || entities.isReloading ? null : entities;
+        return entities == null || entities.earlier.isEmpty() || entities.isReloading ? null : entities;
     }
 
     /** Hibernate does not report the rows of a query that it has in its session. They are reloaded once the query has its locks. */
@@ -123,45 +130,57 @@ public final class CallerEntities {
     }
 
     private void reloadTables(String sql, SharedSessionContractImplementor session) {
-        Set<String> words = SqlText.words(sql);
-        if (!session.getPersistenceContextInternal().isFlushing()) {
-            reload(unseen.stream()
-                    .filter(entity -> Stream.ofNullable(session.getPersistenceContextInternal().getEntry(entity))
-                            .flatMap(entry -> Stream.of(entry.getPersister().getPropertySpaces()))
-                            .map(SqlText::tableName).anyMatch(words::contains))
-                    .toList(), SqlText.locks(sql), session);
+        if (session.getPersistenceContextInternal().isFlushing()) {
+            return;
         }
+        Set<String> words = SqlText.words(sql);
+        boolean locks = SqlText.locks(sql);
+        Set<EntityPersister> reachable = ReachableTypes.from(words, session.getFactory());
+        List<EntityGraph.Node> due = new ArrayList<>();
+        Set<Object> lockedLate = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (Object entity : earlier) {
+            EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
+            if (entry != null && entry.isExistsInDatabase() && reachable.contains(entry.getPersister())
+                    && (locks || isDue(entity, entry))) {
+                due.add(new EntityGraph.Node(entity, entry));
+                if (seen.contains(entity) && ReachableTypes.isNamed(entry.getPersister(), words)) {
+                    lockedLate.add(entity);
+                }
+            }
+        }
+        reload(due, entity -> !lockedLate.contains(entity), session);
     }
 
     /** Nothing shows what the caller has changed in a read-only entity, so that is reloaded only for a lock. */
-    private void reload(Collection<Object> candidates, boolean isLocking, SharedSessionContractImplementor session) {
-        List<Object> entities = candidates.stream()
-                .filter(entity -> isLocking
-                        || !isReadOnlyWithoutLock(session.getPersistenceContextInternal().getEntry(entity)))
-                .filter(unseen::remove).toList();
-        if (entities.isEmpty()) {
+    private boolean isDue(Object entity, EntityEntry entry) {
+        return earlier.contains(entity) && !seen.contains(entity)
+                && (entry.getStatus() != Status.READ_ONLY || !entry.getLockMode().lessThan(LockMode.UPGRADE_NOWAIT));
+    }
+
+    /** @param mayBeOutdated false if the Try may have relied on the columns that it locks now. Another check then fails it if they have changed */
+    private void reload(List<EntityGraph.Node> nodes, Predicate<Object> mayBeOutdated,
+            SharedSessionContractImplementor session) {
+        if (nodes.isEmpty()) {
             return;
         }
         isReloading = true;
         try (StoredCopies copies = new StoredCopies(session)) {
-            copies.preload(entities.stream()
-                    .flatMap(entity -> Stream.ofNullable(session.getPersistenceContextInternal().getEntry(entity)))
-                    .toList());
-            for (Object entity : entities) {
+            copies.preload(nodes.stream().map(EntityGraph.Node::entry).toList());
+            for (EntityGraph.Node node : nodes) {
+                Object entity = node.entity();
+                seen.add(entity);
+                // The refresh of another entity may have replaced it.
                 EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
-                Object copy = entry == null || !entry.isExistsInDatabase() ? null : copies.of(entry);
-                if (entry != null && copy != null && !EntityState.isSame(entity, copy, entry.getPersister(), session)) {
+                Object copy = entry == null ? null : copies.of(entry);
+                if (entry != null && copy != null && !EntityState.isSame(entity, copy, entry.getPersister(), session)
+                        && (mayBeOutdated.test(entity) || !EntityState.isLoaded(entry)
+                                || EntityState.outdatedAttribute(entry, copy, session).isEmpty())) {
                     reload(entity, entry, copy, session);
                 }
             }
         } finally {
             isReloading = false;
         }
-    }
-
-    private static boolean isReadOnlyWithoutLock(@Nullable EntityEntry entry) {
-        return entry != null && entry.getStatus() == Status.READ_ONLY
-                && entry.getLockMode().lessThan(LockMode.UPGRADE_NOWAIT);
     }
 
     private void reload(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
@@ -186,19 +205,20 @@ public final class CallerEntities {
             return;
         }
         BitSet attributes = EntityState.changedByOthers(entry, copy, session);
-        Reloaded earlier = markOf(entity, entry);
-        if (earlier != null) {
-            attributes.or(earlier.attributes());
+        Reloaded previous = markOf(entity, entry);
+        if (previous != null) {
+            attributes.or(previous.attributes());
         }
         boolean hasOtherVersion = EntityState.hasOtherVersion(entry, copy);
-        if (hasSnapshot) {
-            // A refresh would read the snapshot.
+        // A refresh would read the snapshot, and is too disruptive for a value that the database has only rounded.
+        if (hasSnapshot || EntityState.outdatedAttribute(entry, copy, session).isEmpty()
+                && EntityState.hasSameAssociations(entity, copy, entry.getPersister(), session)) {
             EntityState.merge(entity, entry, copy, session);
         } else {
             new EntityReloads().reload(entity, entry, copy, session);
         }
         EntityEntry now = session.getPersistenceContextInternal().getEntry(entity);
-        reloaded.put(entity, new Reloaded(now, attributes, earlier != null && earlier.hidesNewerVersion()
+        reloaded.put(entity, new Reloaded(now, attributes, previous != null && previous.hidesNewerVersion()
                 || hasOtherVersion && !EntityState.hasOtherVersion(now, copy)));
     }
 

@@ -1,0 +1,55 @@
+package io.holdfast.spring.internal.jpa;
+
+import io.holdfast.spring.internal.jdbc.SqlText;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.CollectionType;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.Type;
+
+/** Finds the kinds of entity that the result of a statement can lead to, through any association. */
+final class ReachableTypes {
+
+    private ReachableTypes() {
+    }
+
+    /** @param words those of the statement */
+    static Set<EntityPersister> from(Set<String> words, SessionFactoryImplementor factory) {
+        List<EntityPersister> all = new ArrayList<>();
+        factory.getMappingMetamodel().forEachEntityDescriptor(all::add);
+        Set<EntityPersister> reached = new HashSet<>();
+        Deque<EntityPersister> open = new ArrayDeque<>(all.stream().filter(one -> isNamed(one, words)).toList());
+        while (!open.isEmpty()) {
+            EntityPersister next = open.remove();
+            if (reached.add(next)) {
+                Stream.of(next.getPropertyTypes()).flatMap(type -> targetsOf(type, factory)).forEach(
+                        target -> all.stream().filter(one -> target.isAssignableFrom(one.getMappedClass()))
+                                .forEach(open::add));
+            }
+        }
+        return reached;
+    }
+
+    static boolean isNamed(EntityPersister persister, Set<String> words) {
+        return Stream.of(persister.getPropertySpaces()).map(SqlText::tableName).anyMatch(words::contains);
+    }
+
+    private static Stream<Class<?>> targetsOf(Type type, SessionFactoryImplementor factory) {
+        if (type instanceof CollectionType collection) {
+            return targetsOf(collection.getElementType(factory), factory);
+        }
+        if (type.isEntityType() || type.isAnyType()) {
+            return Stream.of(type.getReturnedClass());
+        }
+        return type instanceof CompositeType embedded
+                ? Stream.of(embedded.getSubtypes()).flatMap(part -> targetsOf(part, factory))
+                : Stream.empty();
+    }
+}
