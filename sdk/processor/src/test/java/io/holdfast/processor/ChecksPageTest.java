@@ -64,7 +64,7 @@ class ChecksPageTest {
             | P18 | The fence's database does not flush its log on every commit. |
             | P19 | An XA branch uses a MariaDB database with partitioned tables. |
             | T16 | A global transaction, or its web request before it, changes a JPA entity outside a branch, so the change is not saved. |
-            | T17 | A [transactional listener](../guides/spring.md#after-commit-listeners) calls `run()` of a Saga inside a `@Transactional` method or a `TransactionTemplate`. Publishing its event fails. It does not follow further events. |
+            | T17 | A [transactional listener](../guides/spring.md#after-commit-listeners) calls `run()` of a Saga inside a `@Transactional` method or a `TransactionTemplate`, or writes again after a global transaction has released its locks. Publishing its event fails. It does not follow further events. |
             """;
 
     private enum Group {

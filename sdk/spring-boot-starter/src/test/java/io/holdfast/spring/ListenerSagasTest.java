@@ -11,12 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionStatus;
@@ -44,6 +46,43 @@ class ListenerSagasTest {
 
     enum Suspended {
         EVENT
+    }
+
+    enum WritesAgain {
+        EVENT
+    }
+
+    enum OnlyWrites {
+        EVENT
+    }
+
+    static class Bookkeeping {
+        private final Shipping shipping;
+        private final JdbcTemplate jdbc;
+
+        Bookkeeping(Shipping shipping, DataSource database) {
+            this.shipping = shipping;
+            jdbc = new JdbcTemplate(database);
+        }
+
+        @TransactionalEventListener
+        public void on(WritesAgain event) {
+            add(1);
+            int spent = jdbc.queryForList("select spent from account", Integer.class).get(0);
+            shipping.await();
+            add(spent);
+        }
+
+        @TransactionalEventListener
+        public void on(OnlyWrites event) {
+            add(1);
+            shipping.await();
+            add(2);
+        }
+
+        private void add(int amount) {
+            jdbc.update("update account set spent = spent + ?", amount);
+        }
     }
 
     static class Shipping {
@@ -118,7 +157,8 @@ class ListenerSagasTest {
     private final Post post = new Post();
 
     private void run(ContextConsumer<ApplicationContext> test) {
-        Banks.with(Shipping.class, Audit.class, Listeners.class).withBean(Post.class, () -> post).run(test);
+        Banks.with(Shipping.class, Audit.class, Listeners.class, Bookkeeping.class).withBean(Post.class, () -> post)
+                .run(test);
     }
 
     private static void publish(ApplicationContext context, Object event) {
@@ -141,10 +181,19 @@ class ListenerSagasTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {OwnTransaction.class, ThroughService.class, InTemplate.class})
+    @ValueSource(classes = {OwnTransaction.class, ThroughService.class, InTemplate.class, WritesAgain.class})
     void waitingInATransactionFailsThePublisher(Class<?> event) {
         run(context -> assertThatThrownBy(() -> publish(context, event.getEnumConstants()[0]))
                 .hasMessageContaining("[holdfast T17]"));
+    }
+
+    @Test
+    void aListenerThatHasReadNothingCanWriteAfterItsSaga() {
+        run(context -> {
+            publish(context, OnlyWrites.EVENT);
+            assertThat(post.sent).containsExactly("shipped");
+            assertThat(Banks.account(context)).isEqualTo("100/0/3");
+        });
     }
 
     @Test

@@ -164,7 +164,7 @@ class ListenerStatementsTest {
     @CsvSource(delimiter = '|', textBlock = """
             # before the Saga                                          | after it                       | last write | refused
             select * from audit for update; insert into audit values 1 | select * from audit for update | insert     | true
-            update audit set what = 1                                  |                                | update     | true
+            update audit set what = 1                                  |                                | update     | false
             update audit set what = 1                                  |                                | insert     | false
             update audit set what = 1                                  | select * from audit            | insert     | true
             insert into audit values 1                                 |                                | update     | false

@@ -49,12 +49,13 @@ public final class ClassCode {
      * @param guarded  the calls whose exceptions it may catch
      * @param locked   the calls that it makes while it holds a monitor or lock
      * @param texts    its string constants
+     * @param sequence its calls in the order of the code, with repetitions and without lambdas
      */
     public record Body(String name, Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained,
-            List<Task> tasks, Set<Member> guarded, Set<Member> locked, Set<String> texts) {
+            List<Task> tasks, Set<Member> guarded, Set<Member> locked, Set<String> texts, List<Member> sequence) {
 
         Body with(Set<String> references) {
-            return new Body(name, calls, fields, created, references, tasks, guarded, locked, texts);
+            return new Body(name, calls, fields, created, references, tasks, guarded, locked, texts, sequence);
         }
 
         /** A static method may get whatever its caller has. */
@@ -67,7 +68,8 @@ public final class ClassCode {
         static Body empty(String name) {
             return new Body(name, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
                     new LinkedHashSet<>(),
-                    new ArrayList<>(), new LinkedHashSet<>(), new LinkedHashSet<>(), new HashSet<>());
+                    new ArrayList<>(), new LinkedHashSet<>(), new LinkedHashSet<>(), new HashSet<>(),
+                    new ArrayList<>());
         }
 
         /** The calls that it makes itself, not in the lambdas that it passes. */
@@ -391,6 +393,7 @@ public final class ClassCode {
             if (!name.equals("<init>")) {
                 Member callee = new Member(className(owner), name + descriptor, opcode == Opcodes.INVOKESTATIC);
                 body.calls().add(callee);
+                body.sequence().add(callee);
                 section.onCall(callee);
                 IsolationConstants.inlinedConstant(callee, number, label).ifPresent(body.fields()::add);
                 if (openHandlers > 0) {

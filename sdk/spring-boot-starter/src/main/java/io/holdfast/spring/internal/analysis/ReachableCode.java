@@ -166,6 +166,30 @@ public final class ReachableCode {
         return found;
     }
 
+    /** As {@link #from}, in the order of the code and with repetitions. It follows neither lambdas nor the calls that are opaque. */
+    public List<Call> inOrder(Method operation, Predicate<Call> isOpaque) {
+        List<Call> found = new ArrayList<>();
+        addInOrder(entry(operation), isOpaque, new HashSet<>(), found);
+        return found;
+    }
+
+    private void addInOrder(Call caller, Predicate<Call> isOpaque, Set<String> entered, List<Call> found) {
+        List<ClassCode.Body> bodies = code.closure(caller.type(), List.of(caller.signature()));
+        String method = caller.type().getName() + "." + caller.signature();
+        if (bodies.isEmpty() || found.size() >= MAX_METHODS || !entered.add(method)) {
+            return;
+        }
+        for (ClassCode.Member member : bodies.get(0).sequence()) {
+            List<Call> calls = callsIn(List.of(bodies.get(0).only(member)), bodies, caller);
+            found.addAll(calls);
+            Stream<Call> next = calls.isEmpty() && code.isOwn(member, caller.type())
+                    ? Stream.of(new Call(caller.path(), caller.type(), caller.receiver(), member.signature()))
+                    : calls.stream().filter(call -> isApplicationCode(call) && !isOpaque.test(call));
+            next.forEach(call -> addInOrder(call, isOpaque, entered, found));
+        }
+        entered.remove(method);
+    }
+
     public ReturnedFutures futuresOf(Method operation) {
         Map<String, List<ClassCode.Body>> entered = new HashMap<>();
         applicationCodeOf(operation)

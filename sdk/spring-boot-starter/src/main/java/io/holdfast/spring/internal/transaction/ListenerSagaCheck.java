@@ -28,7 +28,7 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class ListenerSagaCheck {
 
-    private static final String CODE = "T17";
+    static final String CODE = "T17";
     private static final Set<String> TEMPLATES = Set.of(TransactionTemplate.class.getName(),
             TransactionOperations.class.getName());
 

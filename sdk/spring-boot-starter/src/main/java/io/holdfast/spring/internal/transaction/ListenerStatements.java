@@ -125,8 +125,8 @@ final class ListenerStatements {
         Optional<String> inserted = writes && SqlText.isPlainInsert(sql)
                 ? SqlText.writtenTables(sql).findFirst()
                 : Optional.empty();
-        // Such an insert neither overwrites a row nor depends on an outdated one.
-        boolean isHarmless = inserted.isPresent() && !running.hasQueried;
+        // A listener that reads nothing cannot write an outdated value.
+        boolean isHarmless = !running.hasQueried && !SqlText.mayReturnRows(sql);
         if (running.hasLostLocks && (writes && !isHarmless || WritingFunctions.areCalledBy(sql, connection))) {
             throw new IllegalStateException("this listener has begun a global transaction, which has committed its"
                     + " writes and released its locks, so another write could overwrite a newer change. Write before"

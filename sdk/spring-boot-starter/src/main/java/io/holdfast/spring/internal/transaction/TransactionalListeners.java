@@ -97,6 +97,7 @@ public final class TransactionalListeners implements BeanDefinitionRegistryPostP
         private final boolean hasFallback;
         private final @Nullable DeferredListenerCheck deferral;
         private final @Nullable ListenerSagaCheck sagas;
+        private final @Nullable ListenerWriteCheck writes;
 
         Adapter(String beanName, Class<?> type, Method method, @Nullable BeanFactory beans) {
             super(beanName, type, method);
@@ -105,6 +106,9 @@ public final class TransactionalListeners implements BeanDefinitionRegistryPostP
                     : null;
             deferral = all == null ? null : new DeferredListenerCheck(all, beanName, method);
             sagas = all == null ? null : new ListenerSagaCheck(all, beanName, method);
+            writes = all == null || getTransactionPhase() == TransactionPhase.BEFORE_COMMIT
+                    ? null
+                    : new ListenerWriteCheck(all, beanName, method);
             TransactionalEventListener declared = AnnotatedElementUtils.findMergedAnnotation(method,
                     TransactionalEventListener.class);
             hasFallback = declared != null && declared.fallbackExecution();
@@ -129,6 +133,9 @@ public final class TransactionalListeners implements BeanDefinitionRegistryPostP
             if (!TransactionalEvents.defer(this, event)) {
                 if (resolveArguments(event) != null) {
                     TransactionalEvents.refuseSkipped(event, hasFallback);
+                    if (writes != null) {
+                        writes.onEvent();
+                    }
                     if (deferral != null) {
                         deferral.onEvent();
                     }
