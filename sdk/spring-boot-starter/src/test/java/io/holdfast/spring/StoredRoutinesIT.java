@@ -133,6 +133,10 @@ class StoredRoutinesIT {
                     "create view listed as select id from orders", "create table claims (id int)",
                     "create trigger claiming before insert on claims for each row set new.id = claim()",
                     "create function indirectly() returns int return save()",
+                    "create function terse() returns int begin insert low_priority orders values (1, ''); return 1; end",
+                    "create function purging() returns int begin delete o.* from orders o; return 1; end",
+                    "create procedure replacing() replace orders set id = 1",
+                    "create function bare() returns int begin call replacing; return 1; end",
                     "create view saving as select save() as id",
                     "create function twice(n int) returns int begin # never insert into orders\n return 2 * n; end",
                     "create procedure committing() begin if true then # it's time\n commit; end if; end",
@@ -161,7 +165,8 @@ class StoredRoutinesIT {
                                 .hasMessageContaining("T13");
                         assertThatThrownBy(() -> shop.order(() -> jdbc.execute("{call bank.indirect()}")))
                                 .hasMessageContaining("in procedure committing");
-                        for (String write : List.of("select save()", "select `Indirectly` ()", "select * from saving",
+                        for (String write : List.of("select save()", "select terse()", "select purging()",
+                                "select bare()", "select `Indirectly` ()", "select * from saving",
                                 "set statement max_statement_time=5 for insert into orders values (4, '')")) {
                             assertThatThrownBy(() -> shop.global(() -> observed.execute(write)))
                                     .hasMessageContaining("T13");
@@ -170,10 +175,16 @@ class StoredRoutinesIT {
                                 .isEqualTo(4));
                         for (String commit : List.of("set statement max_statement_time=5 for truncate orders",
                                 "set foreign_key_checks=1, autocommit=1", "/*!40000 alter table orders disable keys */",
-                                "create temporary sequence ids")) {
+                                "create temporary sequence ids", "analyze local table orders")) {
                             assertThatThrownBy(() -> shop.order(() -> jdbc.execute(commit)))
                                     .hasMessageContaining("would commit");
                         }
+                        jdbc.execute("create table account as select 100 as free, 0 as held, 0 as spent");
+                        assertThatThrownBy(() -> shop.order(() -> {
+                            jdbc.queryForList("select sql_calc_found_rows id from orders limit 1");
+                            context.getBean(Banks.Money.class).hold(1);
+                            jdbc.queryForList("select found_rows()");
+                        })).hasMessageContaining("directly after its query");
                         shop.order(() -> jdbc.execute("call plain()"));
 
                         assertThat(jdbc.queryForList("select id from orders", Integer.class)).containsExactly(3);
@@ -214,6 +225,7 @@ class StoredRoutinesIT {
                         jdbc.execute(before);
                         context.getBean(Holdfast.class).tcc().run(() -> {
                         });
+                        jdbc.queryForList("select id from orders");
                         jdbc.update("update orders set id = 9");
                     }
                 }));

@@ -26,7 +26,7 @@ public final class GuardedConnection implements InvocationHandler {
     /** MariaDB, MySQL and H2 also commit before these. */
     private static final Pattern COMMITS_IMPLICITLY = Pattern.compile(PREFIX + "(?>set\\s+statement\\b.*?\\bfor\\s+)?"
             + "(commit|alter|rename|truncate|grant|revoke|flush|optimize|repair|start\\s+transaction|lock\\s+tables?"
-            + "|(?:analyze|check)\\s+table|begin(?!\\s+not\\s+atomic)"
+            + "|(?:analyze|check)\\s+(?:local\\s+|no_write_to_binlog\\s+)?(?:tables?|view)|reset\\s+(?:query|master|slave|replica)|begin(?!\\s+not\\s+atomic)"
             + "|set\\s+(?:(?:'[^']*+'|[^;'])*?,\\s*)?(?:(?:session|local)\\s+|@@(?:session\\.|local\\.)?)?autocommit(?=\\s*+:?=|\\s++\\w)"
             + "|(?:create|drop)(?!\\s+(?:or\\s+replace\\s+|local\\s+)?temporary(?!\\s+sequence)|\\s+prepare))\\b");
 

@@ -53,6 +53,8 @@ public final class SqlText {
     private static final Pattern READS_PREVIOUS = Pattern
             .compile("(?i)\\b(?:found_rows|row_count)\\s*+\\(|@@(?:session\\.)?(?:warning|error)_count");
 
+    private static final Pattern FOUND_ROWS = Pattern.compile("(?i)\\bfound_rows\\s*+\\(");
+
     private SqlText() {
     }
 
@@ -62,6 +64,11 @@ public final class SqlText {
      */
     static boolean mayFollowOwnQuery(String sql) {
         return EVALUATES.matcher(sql).lookingAt() && !READS_PREVIOUS.matcher(sql).find();
+    }
+
+    /** Whether it reads the number of rows of the previous query. */
+    public static boolean readsFoundRows(String sql) {
+        return FOUND_ROWS.matcher(sql).find();
     }
 
     static boolean onlyReads(String sql) {

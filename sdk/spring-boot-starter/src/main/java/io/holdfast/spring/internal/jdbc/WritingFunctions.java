@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +28,13 @@ public final class WritingFunctions {
 
     private static final Logger LOG = LoggerFactory.getLogger(WritingFunctions.class);
     private static final Pattern CALL = Pattern.compile("(?<![\\p{L}\\w$])([\\p{L}\\w$]++)[`\"]?+\\s*+\\(");
-    private static final Pattern WRITE = Pattern.compile("(?i)\\b(?:(?:insert|replace|merge)(?:\\s++ignore)?\\s++into"
-            + "|delete(?:\\s++[\\w.`]++)?\\s++from|truncate\\s++\"?\\w++|update\\s[^;]*?\\sset)\\b");
+    /** MariaDB needs no parentheses there. */
+    private static final Pattern PROCEDURE_CALL = Pattern
+            .compile("(?i)\\bcall\\b\\s*+(?:[\\p{L}\\w$`\"]++\\.)?[`\"]?([\\p{L}\\w$]++)");
+    /** The keyword of a write, unless it is a quoted or qualified name, or a function. */
+    private static final Pattern WRITE = Pattern
+            .compile("(?i)(?<![.`\"@$])\\b(?:(?:insert|replace|merge|truncate|delete)\\b(?!\\s*+\\(|\\s++rows\\b)"
+                    + "|update\\b[^;]*?\\bset\\b|lo_(?:from_bytea|create?|import|put|unlink)\\s*+\\()");
     /** A function can execute its literals. */
     private static final Pattern DYNAMIC = Pattern.compile("(?i)\\b(?:execute|dblink\\w*+|plpy|spi_\\w++)\\b");
     /** The keyword of a write, or computed SQL whose result is not used. */
@@ -43,7 +49,8 @@ public final class WritingFunctions {
     private static final String POSTGRESQL = "select proname, case when prosrc = '' then pg_get_functiondef(oid) else prosrc end,"
             + " provolatile = 'v'"
             + " from pg_proc where oid >= 16384";
-    private static final String MARIADB = "select routine_name, routine_definition, true from information_schema.routines"
+    private static final String MARIADB = "select routine_name, coalesce(nullif(routine_definition, ''),"
+            + " if(sql_data_access = 'MODIFIES SQL DATA', 'insert', '')), true from information_schema.routines"
             + " where routine_schema <> 'sys' and routine_schema <> 'mysql'";
     private static final Map<String, String> CATALOGS = Map.of("PostgreSQL", POSTGRESQL, "MariaDB", MARIADB, "MySQL",
             MARIADB);
@@ -170,9 +177,10 @@ public final class WritingFunctions {
         return new Names(writing, calls.keySet(), views, nowNanos);
     }
 
-    /** The names that are followed by a parenthesis, in lower case. */
+    /** The names that are followed by a parenthesis or follow {@code call}, in lower case. */
     public static Set<String> callsIn(String sql) {
-        return CALL.matcher(sql).results().map(call -> call.group(1).toLowerCase(Locale.ROOT))
+        return Stream.concat(CALL.matcher(sql).results(), PROCEDURE_CALL.matcher(sql).results())
+                .map(call -> call.group(1).toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
     }
 }

@@ -68,6 +68,8 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
     private final OrmState orm = new OrmState();
     private volatile boolean hasReturnedToSavepoint;
     private boolean hasLateStatement;
+    /** Whether the last query on the connection may be one with which a fence has checked it. */
+    private boolean followsBranch;
     /** Gives Hibernate its own connection back. */
     private Runnable restoreSession = () -> {
     };
@@ -180,6 +182,12 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         if (writes != null) {
             writes.startCounting();
         }
+        if (followsBranch && SqlText.readsFoundRows(sql)) {
+            throw new IllegalStateException(
+                    "FOUND_ROWS() follows the call of a local branch, which runs queries on the same"
+                            + " connection. Read it directly after its query");
+        }
+        followsBranch &= !SqlText.mayReturnRows(sql) || SqlText.mayChangeData(sql);
         try {
             if (deciding != null && phase == Phase.OPEN) {
                 used();
@@ -258,6 +266,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
             return writes == null ? branch.call() : writes.excluding(branch);
         } finally {
             clearMapperCaches();
+            followsBranch = true;
             if (suspended != null) {
                 suspended.resume();
             }

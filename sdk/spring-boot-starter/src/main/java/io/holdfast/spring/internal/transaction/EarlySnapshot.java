@@ -21,7 +21,11 @@ public final class EarlySnapshot implements CallObserver {
     /** A procedure, or a function other than the usual ones of the database. */
     private static final Pattern CALLS_ROUTINE = Pattern
             .compile("(?i)^[\\s{?=]*+call\\b|\\b(?!(?:select|database|now|sysdate|cur\\w++"
-                    + "|\\w*timestamp|uuid\\w*+|nextval|lastval|last_insert_id|row_count|found_rows|\\w+_lock|version)\\b)\\w++\\(");
+                    + "|\\w*timestamp|uuid\\w*+|nextval|lastval|last_insert_id|row_count|found_rows|\\w+_lock|version"
+                    + "|replace|concat\\w*+|date_format|[lr]pad|substr(?:ing)?|upper|lower|md5|hex|rand|floor|round|cast|ifnull|coalesce)\\b)\\w++\\(");
+    /** The lock of a query does not extend to its subqueries. */
+    private static final Pattern PLAIN_SUBQUERY = Pattern
+            .compile("(?is)\\(\\s*+select\\b(?!.*\\b(?:update|share|mode)\\s*+\\)).*\\bfrom\\b");
     private static final Pattern DELETES = Pattern.compile("(?i)\\s*delete\\b");
 
     /** Ends the attempt, which is then repeated at a stricter level. */
@@ -109,6 +113,9 @@ public final class EarlySnapshot implements CallObserver {
         lastStatement = sql;
         boolean wasTaken = isTaken;
         boolean locks = SqlText.mayChangeData(sql) || SqlText.locks(sql);
+        if (isOfCaller && locks && !SqlText.mayChangeData(sql) && PLAIN_SUBQUERY.matcher(sql).find()) {
+            startOver();
+        }
         boolean readsTable = !locks && READS_TABLE.matcher(sql).find();
         if (readsTable || CALLS_ROUTINE.matcher(sql).find() && (!locks || isProcedure(sql))) {
             beforeRead(sql);
