@@ -4,9 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import java.time.LocalDate;
+import java.util.List;
 import javax.sql.DataSource;
+import org.apache.ibatis.annotations.Update;
+import org.apache.ibatis.annotations.UpdateProvider;
+import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.plugin.Interceptor;
+import org.apache.ibatis.plugin.Intercepts;
+import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.plugin.Signature;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.SqlSessionFactoryBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
 
 /** The coordinator calls a Confirm without the thread-locals of the caller. */
@@ -41,8 +59,103 @@ class CallerThreadLocalsTest {
         }
     }
 
+    static class Logging extends Banks.Bank {
+        Logging(DataSource db) {
+            super(db);
+        }
+
+        private static String site() {
+            return String.valueOf(SITE.get());
+        }
+
+        @Override
+        public void take(int amount) {
+            LoggerFactory.getLogger(Logging.class).info("Confirm for {}", site());
+            super.take(amount);
+        }
+    }
+
+    public static final class BusinessDay {
+        private static final ThreadLocal<LocalDate> CURRENT = new ThreadLocal<>();
+
+        public static String condition() {
+            return CURRENT.get() == null ? "false" : "true";
+        }
+
+        public static String update() {
+            return "update account set spent = 1 where " + condition();
+        }
+    }
+
+    interface Accounts {
+        @UpdateProvider(type = BusinessDay.class, method = "update")
+        void byProvider();
+
+        @Update("update account set spent = 1 where ${@io.holdfast.spring.CallerThreadLocalsTest$BusinessDay@condition()}")
+        void byExpression();
+
+        @Update("update account set spent = 1")
+        void plainly();
+    }
+
+    @Intercepts(@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}))
+    static class Filtering implements Interceptor {
+        @Override
+        public Object intercept(Invocation invocation) throws Throwable {
+            return BusinessDay.condition().equals("true") ? invocation.proceed() : 0;
+        }
+    }
+
+    abstract static class Mapping extends Banks.Bank {
+        final Accounts accounts;
+
+        Mapping(DataSource db, Interceptor... plugins) {
+            super(db);
+            Configuration configuration = new Configuration(
+                    new Environment("test", new SpringManagedTransactionFactory(), db));
+            configuration.addMapper(Accounts.class);
+            List.of(plugins).forEach(configuration::addInterceptor);
+            accounts = new SqlSessionTemplate(new SqlSessionFactoryBuilder().build(configuration))
+                    .getMapper(Accounts.class);
+        }
+    }
+
+    static class ByProvider extends Mapping {
+        ByProvider(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            accounts.byProvider();
+        }
+    }
+
+    static class ByExpression extends Mapping {
+        ByExpression(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void release(int amount) {
+            accounts.byExpression();
+        }
+    }
+
+    static class ByPlugin extends Mapping {
+        ByPlugin(DataSource db) {
+            super(db, new Filtering());
+        }
+
+        @Override
+        public void take(int amount) {
+            accounts.plainly();
+        }
+    }
+
     @AfterEach
     void clear() {
+        BusinessDay.CURRENT.remove();
         SITE.remove();
     }
 
@@ -56,6 +169,28 @@ class CallerThreadLocalsTest {
         Banks.with(Shop.class, Reading.class).run(context -> {
             assertThatThrownBy(() -> order(context)).hasMessageContaining("CallerThreadLocalsTest.SITE");
             assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Reading.class, ByProvider.class, ByExpression.class, ByPlugin.class})
+    void soIsItForACallerWithoutATransaction(Class<?> participant) {
+        Banks.with(Shop.class, participant).run(context -> {
+            SITE.set("eu");
+            BusinessDay.CURRENT.set(LocalDate.EPOCH);
+            assertThatThrownBy(
+                    () -> context.getBean(Shop.class).global(() -> context.getBean(Banks.Money.class).hold(30)))
+                    .hasMessageContaining("depends on a thread-local");
+            assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+        });
+    }
+
+    @Test
+    void suchACallerCanHaveAValueThatIsOnlyLogged() {
+        Banks.with(Logging.class).run(context -> {
+            SITE.set("eu");
+            Banks.hold(context, 30).get();
+            assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
         });
     }
 

@@ -84,7 +84,7 @@ public final class ClientRuntime extends Client {
 
     private final Tenants tenants = new Tenants(() -> link().identity());
     private final List<CallerState> callerStates = new CopyOnWriteArrayList<>();
-    private final List<CallerState> statesInTransactions = new CopyOnWriteArrayList<>();
+    private final List<CallerState> statesOfCalls = new CopyOnWriteArrayList<>();
     private final List<DatabaseCheck> databaseChecks = new CopyOnWriteArrayList<>();
     private volatile boolean isTakingCalls;
     /** For branches that are called side by side. */
@@ -270,9 +270,7 @@ public final class ClientRuntime extends Client {
     public void requireRestorableState(Contract contract) {
         if (offer(contract) != null) {
             callerStates.forEach(state -> state.requireRestorable(contract.name(), tenants));
-            if (!statesInTransactions.isEmpty() && surroundings().localTransaction() != null) {
-                statesInTransactions.forEach(state -> state.requireRestorable(contract.name(), tenants));
-            }
+            statesOfCalls.forEach(state -> state.requireRestorable(contract.name(), tenants));
         }
     }
 
@@ -528,12 +526,12 @@ public final class ClientRuntime extends Client {
         callerStates.add(state);
     }
 
-    /** As {@link #verify}, for callers in a database transaction. */
-    public void verifyInTransactions(CallerState state) {
-        statesInTransactions.add(state);
+    /** As {@link #verify}, without including it in {@link #threadState}. */
+    public void verifyForCalls(CallerState state) {
+        statesOfCalls.add(state);
     }
 
-    /** Describes the state of this thread that is verified for every caller. */
+    /** Describes the state of this thread that is verified for all branches. */
     public List<String> threadState() {
         return callerStates.stream().map(CallerState::ofThread).toList();
     }

@@ -2,18 +2,31 @@ package io.holdfast.spring.internal.analysis;
 
 import io.holdfast.spring.internal.analysis.ReachableCode.Call;
 import io.holdfast.spring.internal.jdbc.SqlText;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.mapping.SqlCommandType;
+import org.apache.ibatis.mapping.SqlSource;
+import org.apache.ibatis.scripting.xmltags.SqlNode;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSession;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.util.ReflectionUtils;
 
 /** Looks up the statement of a mapper's method, which may be in an XML file. Loaded only if MyBatis is present. */
 final class MapperStatements {
+
+    private static final Pattern STATIC_REFERENCE = Pattern.compile("@([\\w.$]++)@");
+    private static final int MAX_DEPTH = 40;
 
     private MapperStatements() {
     }
@@ -21,6 +34,32 @@ final class MapperStatements {
     static boolean writes(Call call) {
         return statementsOf(call).anyMatch(
                 statement -> statement.getSqlCommandType() != SqlCommandType.SELECT || returnsChangedRows(statement));
+    }
+
+    /** The classes whose code builds the SQL of a call: its provider, and those that its expressions name. */
+    static Stream<String> classesOf(Call call) {
+        return statementsOf(call).flatMap(statement -> classesIn(statement.getSqlSource(), MAX_DEPTH));
+    }
+
+    private static Stream<String> classesIn(@Nullable Object node, int depth) {
+        if (node instanceof String text) {
+            return STATIC_REFERENCE.matcher(text).results().map(found -> found.group(1));
+        }
+        if (node instanceof Method provider) {
+            return Stream.of(provider.getDeclaringClass().getName());
+        }
+        List<@Nullable Object> parts = new ArrayList<>();
+        if (node instanceof Collection<?> nodes) {
+            parts.addAll(nodes);
+        } else if (node instanceof SqlSource || node instanceof SqlNode) {
+            ReflectionUtils.doWithFields(node.getClass(), field -> parts.add(field.get(node)), Field::trySetAccessible);
+        }
+        return depth == 0 ? Stream.empty() : parts.stream().flatMap(part -> classesIn(part, depth - 1));
+    }
+
+    /** The plugins through which the statement of a call passes. */
+    static Stream<Object> pluginsOf(Call call) {
+        return statementsOf(call).flatMap(statement -> statement.getConfiguration().getInterceptors().stream());
     }
 
     /** As {@code update ... returning} does. */

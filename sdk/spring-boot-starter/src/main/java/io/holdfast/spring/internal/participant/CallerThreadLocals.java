@@ -2,26 +2,25 @@ package io.holdfast.spring.internal.participant;
 
 import io.holdfast.api.Try;
 import io.holdfast.client.Holdfast;
-import io.holdfast.client.TenantSource;
 import io.holdfast.client.internal.propagation.CallerState;
 import io.holdfast.spring.internal.analysis.AdviceChain;
-import io.holdfast.spring.internal.analysis.ClassCode;
-import io.holdfast.spring.internal.analysis.IndirectCode;
-import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.ReachableCode.UsedField;
+import io.holdfast.spring.internal.analysis.ThreadLocalReads;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
+import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
-import java.lang.reflect.Field;
+import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.lang.reflect.Method;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -32,60 +31,42 @@ final class CallerThreadLocals {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallerThreadLocals.class);
 
+    private static final Pattern VALUE = Pattern
+            .compile("java\\.(lang\\.(String|Boolean|Character|Byte|Short|Integer|Long|Float|Double)"
+                    + "|math\\..*|time\\.\\w+|sql\\.(Date|Timestamp)|util\\.(UUID|Date|Locale|Currency)|net\\.URI)");
+
     private CallerThreadLocals() {
     }
 
-    /** Refuses a transactional caller that has set one. Other callers may rely on it only for logging, and get a warning at startup. */
+    /** Refuses a caller that has set one. If the value appears to be only logged, it refuses only a transactional caller. */
     static void verify(ParticipantDefinition definition, Object bean) {
         if (!definition.beans().getBean(HoldfastSettings.class).verifiesThreadLocals(definition.branch())
                 || definition.operations().stream().noneMatch(operation -> operation.isAnnotationPresent(Try.class))) {
             return;
         }
-        for (UsedField variable : readInPhaseTwo(definition, bean)) {
-            String name = variable.field().getDeclaringClass().getSimpleName() + "." + variable.field().getName();
-            if (definition.beans().getBeanNamesForType(TenantSource.class, true, false).length == 0) {
-                LOG.warn("The Confirm or Cancel of branch {} reads the thread-local {}, which is not set when the"
-                        + " coordinator calls it. Put that value in the payload, or set"
-                        + " holdfast.branches.{}.thread-locals=ignore", definition.branch(), name, definition.branch());
-            }
-            ClientBean.resolve(definition.beans().getBeanProvider(Holdfast.class)).verifyInTransactions(new CallerState(
-                    "the Confirm or Cancel that reads " + name, () -> describe(variable), definition.branch()::equals));
-        }
-    }
-
-    private static List<UsedField> readInPhaseTwo(ParticipantDefinition definition, Object bean) {
-        Object participant = AdviceChain.singletonTarget(bean);
-        ReachableCode code = new ReachableCode(definition.beans(), participant);
         try {
-            return definition.operations().stream().filter(ParticipantDefinition::isPhaseTwo).flatMap(operation -> {
-                List<Field> assigned = assignedBy(definition, bean, operation);
-                return code.fieldsOf(operation, ThreadLocal.class).stream()
-                        .filter(used -> !assigned.contains(used.field()) && used.field().trySetAccessible());
-            }).distinct().toList();
+            for (Method operation : definition.operations()) {
+                if (ParticipantDefinition.isPhaseTwo(operation)) {
+                    ThreadLocalReads reads = new ThreadLocalReads(definition.beans(), bean,
+                            ParticipantDefinition.implementation(operation,
+                                    ClassUtils.getUserClass(AdviceChain.singletonTarget(bean))));
+                    reads.all().forEach(
+                            variable -> verify(definition, operation, variable, reads.isOnlyLogged(variable.field())));
+                }
+            }
         } catch (LinkageError | TypeNotPresentException e) {
             LOG.debug("The thread-locals of branch {} cannot be checked", definition.branch(), e);
-            return List.of();
         }
     }
 
-    /** By the operation, its advice, or the advice of the beans that it calls. */
-    private static List<Field> assignedBy(ParticipantDefinition definition, Object bean, Method operation) {
-        Object participant = AdviceChain.singletonTarget(bean);
-        ReachableCode code = new ReachableCode(definition.beans(), participant);
-        return Stream.of(Stream.of(new IndirectCode(participant, operation)),
-                IndirectCode.adviceOf(bean, ParticipantDefinition.implementation(operation, participant.getClass())),
-                IndirectCode.of(definition.beans(), code.regionOf(operation))).flatMap(entries -> entries)
-                .flatMap(entry -> new ReachableCode(definition.beans(), entry.bean()).regionOf(entry.method()).bodies()
-                        .stream())
-                .filter(CallerThreadLocals::assigns).flatMap(body -> body.fields().stream())
-                .flatMap(member -> code.field(member).stream()).toList();
-    }
-
-    /** A thread-local may also hold a container. */
-    private static boolean assigns(ClassCode.Body body) {
-        return body.calls().stream().anyMatch(call -> call.owner().endsWith("ThreadLocal")
-                ? call.name().equals("set")
-                : call.owner().startsWith("java.util.") && call.name().matches("put|push|add(First|Last)?"));
+    private static void verify(ParticipantDefinition definition, Method operation, UsedField variable,
+            boolean isOnlyLogged) {
+        ClientBean.resolve(definition.beans().getBeanProvider(Holdfast.class)).verifyForCalls(new CallerState(
+                operation.getName() + ", which reads " + variable.field().getDeclaringClass().getSimpleName() + "."
+                        + variable.field().getName() + ",",
+                () -> describe(variable),
+                branch -> branch.equals(definition.branch())
+                        && (!isOnlyLogged || Library.JDBC.isPresent() && DatabaseTransaction.current() != null)));
     }
 
     private static String describe(UsedField variable) {
@@ -103,8 +84,10 @@ final class CallerThreadLocals {
             return items.stream().map(item -> item == null ? "" : item.getClass().getName()).sorted().distinct()
                     .collect(Collectors.joining(" "));
         }
-        if (value instanceof String || value instanceof Number || value instanceof Enum || value instanceof Boolean
-                || value instanceof UUID) {
+        if (value instanceof Optional<?> optional) {
+            return describe(optional.orElse(null));
+        }
+        if (value instanceof Enum || value != null && VALUE.matcher(value.getClass().getName()).matches()) {
             return value.toString();
         }
         return value == null || value.getClass().getName().startsWith("java.") ? "" : value.getClass().getName();

@@ -1,0 +1,124 @@
+package io.holdfast.spring.internal.analysis;
+
+import io.holdfast.spring.internal.analysis.ClassCode.Body;
+import io.holdfast.spring.internal.analysis.ClassCode.Member;
+import io.holdfast.spring.internal.analysis.ReachableCode.Call;
+import io.holdfast.spring.internal.analysis.ReachableCode.UsedField;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/**
+ * The thread-locals of the application that an operation reads and does not set. It covers its advice, its listeners, and the code that MyBatis
+ * runs for its statements. For one thread.
+ */
+public final class ThreadLocalReads {
+
+    private static final Pattern LOGGER = Pattern
+            .compile("org\\.slf4j\\..*|.*\\.(logging|log4j)\\..*|java\\.io\\.PrintStream|io\\.micrometer\\..*");
+
+    private final ConfigurableListableBeanFactory beans;
+    private final ReachableCode code;
+    private final List<Body> bodies = new ArrayList<>();
+    private final Set<Field> inSql = new HashSet<>();
+    private final List<UsedField> variables = new ArrayList<>();
+
+    /** @param bean the participant with its advice */
+    public ThreadLocalReads(ConfigurableListableBeanFactory beans, Object bean, Method operation) {
+        this.beans = beans;
+        Object participant = AdviceChain.singletonTarget(bean);
+        code = new ReachableCode(beans, participant);
+        CodeRegion region = code.regionOf(operation);
+        add(new IndirectCode(participant, operation));
+        IndirectCode.adviceOf(bean, operation).forEach(this::add);
+        IndirectCode.of(beans, region).forEach(this::add);
+        List<Call> statements = region.calls().stream().filter(WritingCalls::isMapper).toList();
+        statements.stream().flatMap(call -> MapperStatements.pluginsOf(call)).distinct()
+                .filter(plugin -> !plugin.getClass().getName().startsWith("io.holdfast.spring.internal."))
+                .flatMap(IndirectCode::methodsOf).filter(entry -> entry.method().getName().equals("intercept"))
+                .forEach(this::add);
+        ClassCode classes = new ClassCode(participant.getClass().getClassLoader());
+        statements.stream().flatMap(call -> MapperStatements.classesOf(call)).distinct()
+                .filter(name -> !ReachableCode.isLibrary(name))
+                .flatMap(name -> Stream.<Class<?>>ofNullable(classes.load(name))).forEach(this::addBuilder);
+    }
+
+    private void add(IndirectCode entry) {
+        ReachableCode own = new ReachableCode(beans, entry.bean());
+        bodies.addAll(own.regionOf(entry.method()).bodies());
+        variables.addAll(own.fieldsOf(entry.method(), ThreadLocal.class));
+    }
+
+    /** MyBatis calls some getter of the class. Whatever it returns becomes SQL. */
+    private void addBuilder(Class<?> type) {
+        CodeRegion region = code.regionOf(type, signature -> !signature.endsWith(")V"));
+        List<Field> found = region.fields().flatMap(member -> code.field(member).stream())
+                .filter(field -> Modifier.isStatic(field.getModifiers())
+                        && ThreadLocal.class.isAssignableFrom(field.getType()))
+                .toList();
+        found.forEach(field -> variables.add(new UsedField(field, null)));
+        inSql.addAll(found);
+    }
+
+    public List<UsedField> all() {
+        return variables.stream().distinct().filter(used -> used.field().trySetAccessible()
+                && usersOf(used.field()).noneMatch(ThreadLocalReads::assigns)).toList();
+    }
+
+    private Stream<Body> usersOf(Field variable) {
+        return bodies.stream().filter(body -> body.fields().stream()
+                .anyMatch(member -> code.field(member).equals(Optional.of(variable))));
+    }
+
+    /** A thread-local may also hold a container. */
+    private static boolean assigns(Body body) {
+        return body.calls().stream().anyMatch(call -> call.owner().endsWith("ThreadLocal")
+                ? call.name().equals("set")
+                : call.owner().startsWith("java.util.") && call.name().matches("put|push|add(First|Last)?"));
+    }
+
+    /** Whether a logger is the next to be called after each read, other than getters and the JDK. */
+    public boolean isOnlyLogged(Field variable) {
+        if (inSql.contains(variable)) {
+            return false;
+        }
+        List<Body> direct = usersOf(variable).toList();
+        Set<String> accessors = new HashSet<>();
+        boolean isLogged = false;
+        for (int known = -1; known < accessors.size();) {
+            known = accessors.size();
+            for (Body body : bodies) {
+                for (int i = 0; i < body.sequence().size(); i++) {
+                    Member call = body.sequence().get(i);
+                    if (ReachableCode.isLibrary(call.owner())
+                            ? call.owner().endsWith("ThreadLocal") && call.name().equals("get") && direct.contains(body)
+                            : accessors.contains(call.name())) {
+                        Optional<Member> next = body.sequence().stream().skip(i + 1L).filter(ThreadLocalReads::consumes)
+                                .findFirst();
+                        if (next.isEmpty()) {
+                            accessors.add(body.name());
+                        } else if (LOGGER.matcher(next.get().owner()).matches()) {
+                            isLogged = true;
+                        } else {
+                            return false;
+                        }
+                    }
+                }
+            }
+        }
+        return isLogged;
+    }
+
+    private static boolean consumes(Member call) {
+        return LOGGER.matcher(call.owner()).matches() || !call.owner().matches("(java\\.(lang|util|time)|kotlin)\\..*")
+                && !(call.signature().contains("()") && !call.signature().endsWith(")V"));
+    }
+}
