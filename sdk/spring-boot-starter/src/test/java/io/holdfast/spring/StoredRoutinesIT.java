@@ -82,6 +82,9 @@ class StoredRoutinesIT {
                     "create function tenant() returns text language sql as $$select setting()$$",
                     "create policy by_tenant on audit using (id::text = tenant())",
                     "create policy by_shop on claims using (id::text = current_setting('app.shop', true))",
+                    "create function \"Post-Entry\"() returns int language sql as $$select bump()$$",
+                    "create function site() returns text language sql as $$select current_setting('app.site', true)$$",
+                    "create table visits (clerk text default current_setting('app.clerk', true), n int, twice int generated always as (2 * n) stored)",
                     "create schema other",
                     "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
                     .forEach(new JdbcTemplate(database)::execute);
@@ -96,15 +99,18 @@ class StoredRoutinesIT {
                         JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
 
                         for (String write : List.of("select bump()", "select built()", "select * from nested",
-                                "select escaped()", "select quoted()")) {
+                                "select escaped()", "select quoted()", "select bump /* again */ ()",
+                                "select \"Post-Entry\"()")) {
                             assertThatThrownBy(() -> shop.global(() -> jdbc.execute(write)), write)
                                     .hasMessageContaining("T13");
                         }
-                        for (String read : List.of("select peek()", "select counted()", "select warns()")) {
+                        for (String read : List.of("select peek()", "select counted()", "select warns()",
+                                "select 1 -- replaces bump()")) {
                             shop.global(() -> assertThat(jdbc.queryForObject(read, Integer.class)).isEqualTo(1));
                         }
                         Map.of("search_path = other, public", "search path other, public", "app.tenant = 'a'",
-                                "a value of app.tenant", "app.shop = 'a'", "a value of app.shop")
+                                "a value of app.tenant", "app.shop = 'a'", "a value of app.shop", "app.site = 'a'",
+                                "a value of app.site", "app.clerk = 'a'", "a value of app.clerk")
                                 .forEach((setting, named) -> assertThatThrownBy(() -> shop.local(() -> {
                                     jdbc.execute("set local " + setting);
                                     context.getBean(Holdfast.class).tcc()

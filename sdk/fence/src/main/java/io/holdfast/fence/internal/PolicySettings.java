@@ -12,22 +12,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The settings of a PostgreSQL session that select the rows of row-level security policies and views. Thread-safe. */
+/** The settings of a PostgreSQL session that row-level security policies, views, functions and column defaults read. Thread-safe. */
 final class PolicySettings {
 
     /** Custom settings are not listed in pg_settings. Objects of users have OIDs from 16384 on. */
     private static final String NAMES = """
-            with recursive functions (id) as (
-                select refobjid from pg_depend where refclassid = 'pg_proc'::regclass and refobjid >= 16384
-                    and classid in ('pg_policy'::regclass, 'pg_rewrite'::regclass)
-                union select called.oid from functions join pg_proc caller on caller.oid = id
-                    join pg_proc called on called.oid >= 16384 and strpos(caller.prosrc, called.proname || '(') > 0
-            )
             select distinct found[1] from (
                 select concat(pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid)) from pg_policy
                 union all select pg_get_ruledef(oid) from pg_rewrite where oid >= 16384
                 union all select case when prosrc = '' then pg_get_functiondef(oid) else prosrc end
-                from pg_proc join functions on oid = id
+                from pg_proc where oid >= 16384
+                union all select pg_get_expr(adbin, 0) from pg_attrdef where strpos(adbin::text, 'VAR ') = 0
             ) as objects (definition),
             regexp_matches(definition, 'current_setting\\s*\\(\\s*''(\\w+\\.[\\w.]+)''', 'gi') as found""";
     private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -28,6 +28,7 @@ public final class WritingFunctions {
 
     private static final Logger LOG = LoggerFactory.getLogger(WritingFunctions.class);
     private static final Pattern CALL = Pattern.compile("(?<![\\p{L}\\w$])([\\p{L}\\w$]++)[`\"]?+\\s*+\\(");
+    private static final Pattern QUOTED_CALL = Pattern.compile("(?=[`\"]([^`\"]++)[`\"]\\s*+\\()");
     /** MariaDB needs no parentheses there. */
     private static final Pattern PROCEDURE_CALL = Pattern
             .compile("(?i)\\bcall\\b\\s*+(?:[\\p{L}\\w$`\"]++\\.)?[`\"]?([\\p{L}\\w$]++)");
@@ -60,8 +61,8 @@ public final class WritingFunctions {
     /** By JDBC URL, because a router has several databases. */
     private static final Map<String, Names> KNOWN = new ConcurrentHashMap<>();
 
-    private record Names(Set<String> writing, Set<String> all, Views views, long readNanos) {
-        static final Names NONE = new Names(Set.of(), Set.of(), Views.NONE, 0);
+    private record Names(Set<String> writing, Set<String> all, Views views, boolean isMariaDb, long readNanos) {
+        static final Names NONE = new Names(Set.of(), Set.of(), Views.NONE, false, 0);
     }
 
     private WritingFunctions() {
@@ -105,8 +106,15 @@ public final class WritingFunctions {
 
     private static boolean callsAny(String sql, Names names) {
         Predicate<String> callsOne = text -> !Collections.disjoint(names.writing(), callsIn(text));
-        return !names.writing().isEmpty() && (callsOne.test(sql)
+        return !names.writing().isEmpty() && (callsOne.test(codeOf(sql, names.isMariaDb()))
                 || !names.views().definitions().isEmpty() && names.views().reach(SqlText.words(sql), callsOne));
+    }
+
+    /** Without literals and comments. */
+    private static String codeOf(String sql, boolean isMariaDb) {
+        return isMariaDb
+                ? SqlText.withoutLiterals(sql)
+                : LITERAL_OR_COMMENT.matcher(sql).replaceAll(part -> part.group(1) == null ? " " : "$0");
     }
 
     /** Whether any stored routine has one of these names. Even one that does not write may take locks. */
@@ -148,9 +156,7 @@ public final class WritingFunctions {
             while (routines.next()) {
                 String name = routines.getString(1).toLowerCase(Locale.ROOT);
                 String text = String.valueOf(routines.getString(2));
-                String code = catalog.equals(MARIADB)
-                        ? SqlText.withoutLiterals(text)
-                        : LITERAL_OR_COMMENT.matcher(text).replaceAll(part -> part.group(1) == null ? " " : "$0");
+                String code = codeOf(text, catalog.equals(MARIADB));
                 boolean isDynamic = catalog.equals(POSTGRESQL) && DYNAMIC.matcher(code).find();
                 calls.computeIfAbsent(name, overloaded -> new HashSet<>()).addAll(callsIn(isDynamic ? text : code));
                 // PostgreSQL itself refuses the writes of a function that is not volatile.
@@ -174,12 +180,12 @@ public final class WritingFunctions {
                 }
             });
         }
-        return new Names(writing, calls.keySet(), views, nowNanos);
+        return new Names(writing, calls.keySet(), views, catalog.equals(MARIADB), nowNanos);
     }
 
     /** The names that are followed by a parenthesis or follow {@code call}, in lower case. */
     public static Set<String> callsIn(String sql) {
-        return Stream.concat(CALL.matcher(sql).results(), PROCEDURE_CALL.matcher(sql).results())
+        return Stream.of(CALL, QUOTED_CALL, PROCEDURE_CALL).flatMap(call -> call.matcher(sql).results())
                 .map(call -> call.group(1).toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
     }
