@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.RejectedException;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import jakarta.persistence.CascadeType;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -23,17 +24,22 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Formula;
+import org.hibernate.annotations.Immutable;
+import org.hibernate.annotations.Subselect;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** A Try sees the stored state of the entities that its caller or an earlier Try has loaded. */
 class CallerEntitiesTest extends JpaApplication {
@@ -48,7 +54,7 @@ class CallerEntitiesTest extends JpaApplication {
         public int balance = 5;
         @Formula("(select coalesce(sum(b.seats), 0) from Booking b where b.hall_id = id)")
         public int booked;
-        @OneToMany(mappedBy = "hall")
+        @OneToMany(mappedBy = "hall", cascade = CascadeType.ALL, orphanRemoval = true)
         public List<Booking> bookings = new ArrayList<>();
         public String note = "";
         @ManyToOne(fetch = FetchType.LAZY)
@@ -60,6 +66,8 @@ class CallerEntitiesTest extends JpaApplication {
         @Id
         public long id;
         public int free;
+        @OneToMany(mappedBy = "quota")
+        public List<Hall> halls = new ArrayList<>();
 
         public int getFree() {
             return free;
@@ -73,6 +81,15 @@ class CallerEntitiesTest extends JpaApplication {
         @ManyToOne
         public Hall hall;
         public int seats = 3;
+    }
+
+    @Entity(name = "Attendance")
+    @Immutable
+    @Subselect("select 1 as id, coalesce(sum(seats), 0) as seats from Booking")
+    static class Attendance {
+        @Id
+        public long id;
+        public int seats;
     }
 
     /** How a Try finds the number of free seats, and takes three. */
@@ -115,7 +132,7 @@ class CallerEntitiesTest extends JpaApplication {
         private static volatile Style style = Style.ENTITY;
         private static volatile Consumer<EntityManager> beforeLock = EntityManager::isOpen;
 
-        private final EntityManager entities;
+        final EntityManager entities;
 
         Seats(EntityManagerFactory factory) {
             entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
@@ -142,13 +159,32 @@ class CallerEntitiesTest extends JpaApplication {
         }
     }
 
+    static class Following extends Seats {
+        Following(EntityManagerFactory factory) {
+            super(factory);
+        }
+
+        @Override
+        public void hold(int lock) {
+            int taken = lock == 1
+                    ? entities.find(Quota.class, 1L, LockModeType.PESSIMISTIC_WRITE).halls.size()
+                    : entities.createQuery("from Booking", Booking.class).setLockMode(LockModeType.PESSIMISTIC_WRITE)
+                            .getSingleResult().hall.free;
+            assertThat(taken).isPositive();
+        }
+    }
+
     private void run(Style style, ContextConsumer<ApplicationContext> test) {
+        run(style, Seats.class, test);
+    }
+
+    private void run(Style style, Class<?> participant, ContextConsumer<ApplicationContext> test) {
         Seats.style = style;
         Seats.beforeLock = EntityManager::isOpen;
-        application(Hall.class, Booking.class, Quota.class)
+        application(Hall.class, Booking.class, Quota.class, Attendance.class)
                 .withConfiguration(
                         AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
-                .withPropertyValues("holdfast.wait=30s").withBean(Seats.class).withBean(Shop.class).run(context -> {
+                .withPropertyValues("holdfast.wait=30s").withBean(participant).withBean(Shop.class).run(context -> {
                     other().update(
                             "insert into Quota (id, free) values (1, 5); insert into Hall (id, free, balance, note, quota_id)"
                                     + " values (1, 5, 5, '', 1), (2, 5, 5, '', 1)");
@@ -210,6 +246,56 @@ class CallerEntitiesTest extends JpaApplication {
                 assertThat(style.free.applyAsInt(entities(context).find(Hall.class, 1L))).isEqualTo(5);
                 context.getBean(Banks.Money.class).hold(2);
             })).hasStackTraceContaining(failure);
+        });
+    }
+
+    @Test
+    void aSecondTrySeesTheFirstInAView() {
+        run(Style.FORMULA, context -> {
+            List<Integer> seats = new ArrayList<>();
+            Seats.beforeLock = entities -> seats.add(entities.find(Attendance.class, 1L).seats);
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                context.getBean(Banks.Money.class).hold(1);
+                context.getBean(Banks.Money.class).hold(1);
+            })).isInstanceOf(RejectedException.class);
+            assertThat(seats).containsExactly(0, 3);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void atRepeatableReadATryCannotFollowALoadedAssociation(int lock) {
+        pool.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
+        run(Style.ENTITY, Following.class, context -> {
+            other().update("insert into Booking (id, hall_id, seats) values (1, 1, 0)");
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                assertThat(lock == 1
+                        ? entities(context).find(Quota.class, 1L).halls
+                        : List.of(entities(context).find(Hall.class, 1L))).isNotEmpty();
+                context.getBean(Banks.Money.class).hold(lock);
+            })).hasStackTraceContaining("cannot be reloaded at REPEATABLE READ");
+        });
+    }
+
+    @Test
+    void anOpenSessionCanAddToACollectionWhoseElementHasBeenDeleted() {
+        run(Style.ENTITY, context -> {
+            other().update("insert into Booking (id, hall_id, seats) values (1, 1, 0)");
+            EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+            try (EntityManager inView = factory.createEntityManager()) {
+                TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(inView));
+                Hall hall = inView.find(Hall.class, 1L);
+                assertThat(hall.bookings).hasSize(1);
+                other().update("delete from Booking");
+                context.getBean(Shop.class).global(() -> context.getBean(Banks.Money.class).hold(1));
+
+                context.getBean(Shop.class).local(() -> {
+                    Booking added = new Booking();
+                    added.hall = hall;
+                    hall.bookings.add(added);
+                });
+            }
+            assertThat(other().queryForList("select seats from Booking", Integer.class)).containsExactly(3);
         });
     }
 

@@ -78,7 +78,10 @@ final class LateLocks implements FlushEntityEventListener {
                         throw new OptimisticLockingFailureException("the operation loaded " + entry.getEntityName()
                                 + " " + entry.getId() + " before locking it, and " + attribute
                                 + " has changed in between. A locking query does not reload an entity: take the lock"
-                                + " in the first query, or refresh the entity with the lock");
+                                + " in the first query, or refresh the entity with the lock"
+                                + (LocalTry.isJoining()
+                                        ? ". If its caller has loaded it, use READ_COMMITTED on the caller"
+                                        : ""));
                     });
         }
     }

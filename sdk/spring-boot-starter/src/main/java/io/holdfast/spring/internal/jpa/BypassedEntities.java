@@ -102,7 +102,8 @@ public final class BypassedEntities {
                                 + " was loaded before rows of its table were updated or locked without it, and "
                                 + attribute
                                 + " has changed since."
-                                + " Refresh the entity first. A Try in the transaction of its caller can also change the entity instead of using an update query");
+                                + " Refresh the entity first. A Try in the transaction of its caller can also change the entity instead of using an update query."
+                                + " If it locks the row, use @Transactional(isolation = Isolation.READ_COMMITTED) on the caller");
                     });
         }
     }

@@ -5,6 +5,7 @@ import io.holdfast.spring.internal.jdbc.SqlText;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,10 @@ public final class CallerEntities {
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Object, Reloaded> reloaded = new IdentityHashMap<>();
     private final Map<SharedSessionContractImplementor, AfterStatement> afterQueries = new IdentityHashMap<>(1);
-    private boolean hasSnapshot;
+    /** The words of the statements with which the Trys have written. */
+    private final Set<String> written = new HashSet<>();
+    /** Null unless a plain query may return older rows than a locking one. */
+    private @Nullable SnapshotAssociations snapshot;
     private boolean isInTry;
     private boolean isReloading;
 
@@ -70,19 +74,26 @@ public final class CallerEntities {
         });
     }
 
-    /** @param hasSnapshot whether a plain query may return older rows than a locking one */
-    public static void beginTry(LocalTransaction caller, boolean hasSnapshot) {
+    /** @param snapshot null unless the transaction is at REPEATABLE READ */
+    public static void beginTry(LocalTransaction caller, @Nullable SnapshotAssociations snapshot) {
         CallerEntities entities = OF_THREAD.get();
         if (entities == null) {
             entities = new CallerEntities();
             OF_THREAD.set(entities);
             caller.enlist(ending -> OF_THREAD.remove());
         }
-        entities.hasSnapshot = hasSnapshot;
+        entities.snapshot = snapshot;
         entities.isInTry = true;
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries()).map(Map.Entry::getKey)
                     .forEach(entities.earlier::add);
+        }
+    }
+
+    public static void beforeWriteOfTry(String sql) {
+        CallerEntities entities = OF_THREAD.get();
+        if (entities != null) {
+            entities.written.addAll(SqlText.words(sql));
         }
     }
 
@@ -135,7 +146,8 @@ public final class CallerEntities {
         }
         Set<String> words = SqlText.words(sql);
         boolean locks = SqlText.locks(sql);
-        Set<EntityPersister> reachable = ReachableTypes.from(words, session.getFactory());
+        Set<EntityPersister> reachable = ReachableTypes.from(words, session.getFactory(),
+                (persister, attribute) -> true);
         List<EntityGraph.Node> due = new ArrayList<>();
         Set<Object> lockedLate = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Object entity : earlier) {
@@ -148,13 +160,18 @@ public final class CallerEntities {
                 }
             }
         }
+        if (locks && snapshot != null && !due.isEmpty()) {
+            snapshot.requireNoneLoaded(words, due, session);
+        }
         reload(due, entity -> !lockedLate.contains(entity), session);
     }
 
-    /** Nothing shows what the caller has changed in a read-only entity, so that is reloaded only for a lock. */
+    /** Nothing shows what the caller has changed in a read-only entity, so that is reloaded only for a lock, or after a Try has written its table. */
     private boolean isDue(Object entity, EntityEntry entry) {
         return earlier.contains(entity) && !seen.contains(entity)
-                && (entry.getStatus() != Status.READ_ONLY || !entry.getLockMode().lessThan(LockMode.UPGRADE_NOWAIT));
+                && (entry.getStatus() != Status.READ_ONLY || !entry.getPersister().isMutable()
+                        || ReachableTypes.isNamed(entry.getPersister(), written)
+                        || !entry.getLockMode().lessThan(LockMode.UPGRADE_NOWAIT));
     }
 
     /** @param mayBeOutdated false if the Try may have relied on the columns that it locks now. Another check then fails it if they have changed */
@@ -184,7 +201,11 @@ public final class CallerEntities {
     }
 
     private void reload(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
-        if (!hasSnapshot) {
+        if (snapshot != null) {
+            snapshot.requireCurrent(entity, entry, copy, session);
+        }
+        // A view may not support a lock.
+        if (snapshot == null || !entry.getPersister().isMutable()) {
             takeOver(entity, entry, copy, session);
             return;
         }
@@ -211,7 +232,7 @@ public final class CallerEntities {
         }
         boolean hasOtherVersion = EntityState.hasOtherVersion(entry, copy);
         // A refresh would read the snapshot, and is too disruptive for a value that the database has only rounded.
-        if (hasSnapshot || EntityState.outdatedAttribute(entry, copy, session).isEmpty()
+        if (snapshot != null || EntityState.outdatedAttribute(entry, copy, session).isEmpty()
                 && EntityState.hasSameAssociations(entity, copy, entry.getPersister(), session)) {
             EntityState.merge(entity, entry, copy, session);
         } else {

@@ -75,21 +75,24 @@ public final class EntityState {
 
     private static boolean isSame(Object entity, Object copy, EntityPersister persister,
             SharedSessionContractImplementor session, Predicate<Type> isCompared) {
-        Object[] values = persister.getValues(entity);
-        Object[] stored = persister.getValues(copy);
         Type[] types = persister.getPropertyTypes();
-        for (int i = 0; i < types.length; i++) {
-            if (types[i].isCollectionType()) {
-                if (!Hibernate.isInitialized(values[i])) {
-                    continue;
-                }
-                Hibernate.initialize(stored[i]);
+        return IntStream.range(0, types.length)
+                .allMatch(i -> !isCompared.test(types[i]) || hasSameAttribute(entity, copy, persister, i, session));
+    }
+
+    /** A collection that is not loaded counts as the same. */
+    static boolean hasSameAttribute(Object entity, Object copy, EntityPersister persister, int attribute,
+            SharedSessionContractImplementor session) {
+        Type type = persister.getPropertyTypes()[attribute];
+        Object value = persister.getValue(entity, attribute);
+        Object stored = persister.getValue(copy, attribute);
+        if (type.isCollectionType()) {
+            if (!Hibernate.isInitialized(value)) {
+                return true;
             }
-            if (isCompared.test(types[i]) && !hasSameContent(types[i], values[i], stored[i], session)) {
-                return false;
-            }
+            Hibernate.initialize(stored);
         }
-        return true;
+        return hasSameContent(type, value, stored, session);
     }
 
     static boolean hasOtherVersion(EntityEntry entry, Object copy) {

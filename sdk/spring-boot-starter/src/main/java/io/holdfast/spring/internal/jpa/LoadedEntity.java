@@ -122,9 +122,11 @@ public final class LoadedEntity {
         }
     }
 
-    /** The name of an attribute other than a collection that has changed. */
+    /** The name of an attribute that has changed. */
     Optional<String> changedAttribute() {
-        return attribute(i -> !content(entity, i).equals(original.get(i)));
+        return attribute(i -> collections.containsKey(i)
+                ? collections.get(i).isLost(persister.getValue(entity, i), List::of)
+                : !content(entity, i).equals(original.get(i)));
     }
 
     /** Whether it has one of these attributes. */

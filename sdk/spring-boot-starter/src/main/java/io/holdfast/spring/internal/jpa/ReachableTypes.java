@@ -7,6 +7,8 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.persister.entity.EntityPersister;
@@ -14,14 +16,18 @@ import org.hibernate.type.CollectionType;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 
-/** Finds the kinds of entity that the result of a statement can lead to, through any association. */
+/** Finds the kinds of entity that the result of a statement can lead to, through associations. */
 final class ReachableTypes {
 
     private ReachableTypes() {
     }
 
-    /** @param words those of the statement */
-    static Set<EntityPersister> from(Set<String> words, SessionFactoryImplementor factory) {
+    /**
+     * @param words      those of the statement
+     * @param isFollowed selects the attributes by their numbers
+     */
+    static Set<EntityPersister> from(Set<String> words, SessionFactoryImplementor factory,
+            BiPredicate<EntityPersister, Integer> isFollowed) {
         List<EntityPersister> all = new ArrayList<>();
         factory.getMappingMetamodel().forEachEntityDescriptor(all::add);
         Set<EntityPersister> reached = new HashSet<>();
@@ -29,9 +35,10 @@ final class ReachableTypes {
         while (!open.isEmpty()) {
             EntityPersister next = open.remove();
             if (reached.add(next)) {
-                Stream.of(next.getPropertyTypes()).flatMap(type -> targetsOf(type, factory)).forEach(
-                        target -> all.stream().filter(one -> target.isAssignableFrom(one.getMappedClass()))
-                                .forEach(open::add));
+                IntStream.range(0, next.getPropertyTypes().length).filter(i -> isFollowed.test(next, i))
+                        .mapToObj(i -> next.getPropertyTypes()[i]).flatMap(type -> targetsOf(type, factory)).forEach(
+                                target -> all.stream().filter(one -> target.isAssignableFrom(one.getMappedClass()))
+                                        .forEach(open::add));
             }
         }
         return reached;

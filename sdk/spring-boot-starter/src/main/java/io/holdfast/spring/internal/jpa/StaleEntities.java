@@ -5,10 +5,14 @@ import jakarta.persistence.EntityNotFoundException;
 import jakarta.persistence.PersistenceException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -123,6 +127,7 @@ public final class StaleEntities {
             StoredCopies other, @Nullable UnsavedChanges changes) {
         ReplacedAttributes replaced = new ReplacedAttributes(session, "a global transaction");
         List<Object> stale = new ArrayList<>();
+        Set<Object> deleted = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Loaded one : loaded) {
             EntityPersister persister = one.entry().getPersister();
             Object copy = other.of(one.entry());
@@ -131,6 +136,9 @@ public final class StaleEntities {
                 if (copy == null || !EntityState.isSame(one.entity(), copy, persister, session)) {
                     stale.add(one.entity());
                 }
+                if (copy == null) {
+                    deleted.add(one.entity());
+                }
             } else if (copy == null || !merge(one.entity(), one.entry(), copy, session, changes)) {
                 changes.refuseFlushIf(one.entry().getEntityName(),
                         () -> manager.contains(one.entity())
@@ -138,9 +146,29 @@ public final class StaleEntities {
             }
         }
         if (!stale.isEmpty()) {
+            if (changes == null && !deleted.isEmpty()) {
+                loaded.stream().filter(one -> !deleted.contains(one.entity()) && stale.contains(one.entity()))
+                        .forEach(one -> unlink(one, deleted));
+            }
             loaded.forEach(one -> replaced.note(one.entity(), one.entry().getPersister()));
             stale.forEach(entity -> refresh(entity, manager, session));
             replaced.watch();
+        }
+    }
+
+    /** The refresh of an entity would fail if it cascaded to one that is deleted. */
+    private static void unlink(Loaded owner, Set<Object> deleted) {
+        EntityPersister persister = owner.entry().getPersister();
+        Predicate<@Nullable Object> isDeleted = value -> value != null && Hibernate.isInitialized(value)
+                && deleted.contains(Hibernate.unproxy(value));
+        for (int i = 0; persister.hasCascades() && i < persister.getPropertyTypes().length; i++) {
+            Object value = persister.getValue(owner.entity(), i);
+            if (isDeleted.test(value)) {
+                persister.setValue(owner.entity(), i, null);
+            } else if (persister.getPropertyTypes()[i].isCollectionType() && Hibernate.isInitialized(value)
+                    && EntityGraph.elementsOf(value).stream().anyMatch(isDeleted)) {
+                EntityGraph.elementsOf(value).removeIf(isDeleted);
+            }
         }
     }
 

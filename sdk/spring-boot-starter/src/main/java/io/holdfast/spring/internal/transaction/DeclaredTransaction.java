@@ -5,17 +5,22 @@ import io.holdfast.api.Try;
 import io.holdfast.client.internal.participant.ParticipantAdvice.Gate;
 import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.AdviceKind;
+import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.check.NonTransactionalClientCheck;
 import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -34,6 +39,7 @@ import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.util.StringUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The {@code @Transactional} attributes of an operation, for the transaction that its fence opens. Spring's interceptor only joins that
@@ -46,14 +52,15 @@ import org.springframework.util.StringUtils;
  * @param hasExternalCancel whether its Cancel reverts more than a rollback would
  * @param hasAspects whether it has advice that may select a database
  * @param selectsSchema whether the application ensures that later operations use the schema of the caller
+ * @param usedFields those of the application that its code reads or writes
  */
 public record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
         @Nullable PlatformTransactionManager manager, Map<String, PlatformTransactionManager> namedManagers,
         boolean requiresAtomicity, CalledIsolation calledIsolation, boolean hasExternalCancel, boolean hasAspects,
-        boolean selectsSchema) {
+        boolean selectsSchema, Supplier<Set<Field>> usedFields) {
 
     private static final DeclaredTransaction NONE = new DeclaredTransaction(TransactionDefinition.withDefaults(),
-            false, null, Map.of(), false, CalledIsolation.NONE, false, false, false);
+            false, null, Map.of(), false, CalledIsolation.NONE, false, false, false, Set::of);
     private static final ThreadLocal<DeclaredTransaction> OPENING = new ThreadLocal<>();
 
     /** @throws WrongSetupException if the attributes would separate the operation's writes from the fence row */
@@ -73,23 +80,35 @@ public record DeclaredTransaction(TransactionDefinition attributes, boolean isRe
                 && NonTransactionalClientCheck.isUsedByCancel(definition, chain.target());
         boolean selectsSchema = !definition.beans().getBean(HoldfastSettings.class)
                 .verifiesThreadLocals(definition.branch());
+        Supplier<Set<Field>> usedFields = SingletonSupplier.of(() -> fieldsOf(definition, chain, operation));
         TransactionAttribute attribute = attribute(chain, operation);
         if (attribute == null) {
             return new DeclaredTransaction(NONE.attributes, false, null, managers, definition.requiresAtomicity(),
-                    called, hasExternalCancel, hasAspects, selectsSchema);
+                    called, hasExternalCancel, hasAspects, selectsSchema, usedFields);
         }
         verify(definition, chain, operation, attribute);
         boolean isOneCall = attribute.getPropagationBehavior() != TransactionDefinition.PROPAGATION_SUPPORTS;
         return new DeclaredTransaction(attribute,
                 attribute.isReadOnly() && !ParticipantDefinition.isPhaseTwo(operation),
                 managers.get(attribute.getQualifier()), managers, definition.requiresAtomicity(),
-                isOneCall ? called.withinTransaction() : called, hasExternalCancel, hasAspects, selectsSchema);
+                isOneCall ? called.withinTransaction() : called, hasExternalCancel, hasAspects, selectsSchema,
+                usedFields);
+    }
+
+    private static Set<Field> fieldsOf(ParticipantDefinition definition, AdviceChain chain, Method operation) {
+        ReachableCode code = new ReachableCode(definition.beans(), chain.target());
+        try {
+            return code.regionOf(operation).fields().flatMap(member -> code.field(member).stream())
+                    .collect(Collectors.toSet());
+        } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
+            return Set.of();
+        }
     }
 
     /** For each transaction of a workflow. Its Compensate also runs steps and undos, so all operations count. */
     public static DeclaredTransaction ofSteps(ParticipantDefinition definition, AdviceChain chain) {
         return new DeclaredTransaction(NONE.attributes, false, null, Map.of(), false,
-                CalledIsolation.of(definition, chain.target(), definition.operations()), false, false, false);
+                CalledIsolation.of(definition, chain.target(), definition.operations()), false, false, false, Set::of);
     }
 
     private static @Nullable TransactionAttribute attribute(AdviceChain chain, Method operation) {

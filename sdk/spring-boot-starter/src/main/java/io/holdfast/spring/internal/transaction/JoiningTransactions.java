@@ -22,11 +22,14 @@ import io.holdfast.spring.internal.jpa.DetachedEntities;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.ReadOnlyEntities;
+import io.holdfast.spring.internal.jpa.SnapshotAssociations;
 import io.holdfast.spring.internal.settings.Library;
+import java.lang.reflect.Field;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +55,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     private @Nullable Throwable failure;
     private List<TransactionSynchronization> ofCaller = List.of();
     private int statements;
+    private Supplier<Set<Field>> usedFields = Set::of;
     private @Nullable ReadOnlyEntities readOnly;
 
     /** The messages of a Try query it. */
@@ -85,6 +89,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         if (!operation.selectsSchema() && BranchTenant.ofGid(TransactionContext.current().gid()) == null) {
             fence.requireSessionOfPool(caller.holder().getConnection());
         }
+        usedFields = operation.usedFields();
         int level = isolation.ofOpenTransaction(caller.holder().getConnection());
         int declared = operation.attributes().getIsolationLevel();
         int needed = declared == TransactionDefinition.ISOLATION_DEFAULT
@@ -161,6 +166,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         }
         if (callsWriter || SqlText.mayChangeData(sql)) {
             RacingEntities.beforeWriteOfTry();
+            CallerEntities.beforeWriteOfTry(sql);
         }
     }
 
@@ -176,7 +182,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         statements = 0;
         if (Library.HIBERNATE.isPresent()) {
             readOnly = ReadOnlyEntities.ofThread();
-            CallerEntities.beginTry(caller, snapshot != null);
+            CallerEntities.beginTry(caller, snapshot == null ? null : new SnapshotAssociations(usedFields));
         }
         ofCaller = TransactionSynchronizationManager.getSynchronizations();
         activate(ofCaller.stream().filter(callback -> !isCheck(callback)).toList());
