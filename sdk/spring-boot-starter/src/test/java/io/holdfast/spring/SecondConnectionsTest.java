@@ -32,6 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -121,6 +123,12 @@ class SecondConnectionsTest extends JpaApplication {
             return CompletableFuture.completedFuture(jdbc.queryForList("select 1").size());
         }
 
+        @Async
+        @EventListener
+        public void on(Asked event) {
+            event.response().complete(jdbc.queryForList("select 1").size());
+        }
+
         @Transactional(propagation = Propagation.NOT_SUPPORTED, readOnly = true)
         public int count() {
             return jdbc.queryForList("select 1").size();
@@ -138,6 +146,24 @@ class SecondConnectionsTest extends JpaApplication {
         @Override
         public void authorize(int amount) {
             jdbc.update("insert into holds values (?)", prices.countLater().join());
+        }
+    }
+
+    record Asked(CompletableFuture<Integer> response) {}
+
+    static class AwaitedListener extends Holds {
+        private final ApplicationEventPublisher events;
+
+        AwaitedListener(DataSource database, ApplicationEventPublisher events) {
+            super(database);
+            this.events = events;
+        }
+
+        @Override
+        public void authorize(int amount) {
+            CompletableFuture<Integer> response = new CompletableFuture<>();
+            events.publishEvent(new Asked(response));
+            jdbc.update("insert into holds values (?)", response.join());
         }
     }
 
@@ -291,6 +317,7 @@ class SecondConnectionsTest extends JpaApplication {
                 Arguments.of(AwaitedQuery.class, "that uses the database"),
                 Arguments.of(Suspending.class, "suspends the caller's transaction"),
                 Arguments.of(AwaitedAsync.class, "waits for the @Async method"),
+                Arguments.of(AwaitedListener.class, "wait for the @Async listener"),
                 Arguments.of(ThroughGetter.class, "calls DataSource.getConnection"),
                 Arguments.of(Incrementing.class, "useNewConnection"));
     }

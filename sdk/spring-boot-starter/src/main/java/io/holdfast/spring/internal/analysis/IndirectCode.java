@@ -23,9 +23,17 @@ public record IndirectCode(Object bean, Method method) {
     /** The advice of the beans that a region calls, and the synchronous listeners of the events that it creates. */
     public static Stream<IndirectCode> of(ConfigurableListableBeanFactory beans, CodeRegion region) {
         return Stream.concat(region.calls().stream().flatMap(IndirectCode::adviceOf),
-                region.calls().stream().anyMatch(call -> call.methodName().equals("publishEvent"))
-                        ? listenersOf(beans, region)
-                        : Stream.empty());
+                listenersOf(beans, region).filter(listener -> !listener.isAsync()));
+    }
+
+    /** The listeners of the events that a region creates, which run on other threads. */
+    public static Stream<IndirectCode> asyncListenersOf(ConfigurableListableBeanFactory beans, CodeRegion region) {
+        return listenersOf(beans, region).filter(IndirectCode::isAsync);
+    }
+
+    private boolean isAsync() {
+        return AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                || AnnotatedElementUtils.hasAnnotation(ClassUtils.getUserClass(bean), Async.class);
     }
 
     private static Stream<IndirectCode> adviceOf(Call call) {
@@ -50,6 +58,9 @@ public record IndirectCode(Object bean, Method method) {
     }
 
     private static Stream<IndirectCode> listenersOf(ConfigurableListableBeanFactory beans, CodeRegion region) {
+        if (region.calls().stream().noneMatch(call -> call.methodName().equals("publishEvent"))) {
+            return Stream.empty();
+        }
         List<String> created = region.created().toList();
         return Stream.of(beans.getSingletonNames()).flatMap(name -> Stream.ofNullable(beans.getSingleton(name)))
                 .map(AdviceChain::singletonTarget)
@@ -57,9 +68,7 @@ public record IndirectCode(Object bean, Method method) {
                 .flatMap(bean -> methodsOf(bean)
                         .filter(listener -> listener.method().getParameterCount() == 1
                                 && created.contains(listener.method().getParameterTypes()[0].getName())
-                                && listener.method().isAnnotationPresent(EventListener.class)
-                                && !AnnotatedElementUtils.hasAnnotation(listener.method(), Async.class)
-                                && !AnnotatedElementUtils.hasAnnotation(ClassUtils.getUserClass(bean), Async.class)));
+                                && listener.method().isAnnotationPresent(EventListener.class)));
     }
 
     /** All that the application has written for an object. */

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.check;
 
 import io.holdfast.spring.internal.analysis.CodeRegion;
 import io.holdfast.spring.internal.analysis.Handoff;
+import io.holdfast.spring.internal.analysis.IndirectCode;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.ReachableCode.Call;
 import io.holdfast.spring.internal.analysis.Supertypes;
@@ -65,13 +66,25 @@ public final class SecondConnectionCheck {
         try {
             CodeRegion region = code.regionOf(operation);
             boolean waits = Handoff.waits(region.bodies());
-            return Stream.concat(region.calls().stream().flatMap(call -> usesOf(call, waits)),
-                    AwaitedTask.of(code, operation).stream().flatMap(task -> queries(task.calls(),
-                            task.path() + " waits for " + task.handoff().description() + " that uses the database")))
+            return Stream
+                    .concat(Stream.concat(
+                            region.calls().stream().flatMap(call -> usesOf(call, waits)),
+                            waits ? usesOfListeners(region) : Stream.empty()),
+                            AwaitedTask.of(code, operation).stream().flatMap(task -> queries(task.calls(),
+                                    task.path() + " waits for " + task.handoff().description()
+                                            + " that uses the database")))
                     .toList();
         } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
             return List.of();
         }
+    }
+
+    /** An event can carry the future that its publisher waits for. */
+    private Stream<Use> usesOfListeners(CodeRegion region) {
+        return IndirectCode.asyncListenersOf(definition.beans(), region).flatMap(listener -> queries(
+                new ReachableCode(definition.beans(), listener.bean()).from(listener.method()),
+                "it may wait for the @Async listener " + listener.method().getDeclaringClass().getSimpleName() + "."
+                        + listener.method().getName()));
     }
 
     /** @param waits whether the Try waits for any future */
