@@ -250,10 +250,33 @@ class CallerEntitiesTest extends JpaApplication {
     }
 
     @Test
-    void aSecondTrySeesTheFirstInAView() {
+    void aTrySeesADeletionAndTheRowsOfAView() {
+        run(Style.ENTITY, context -> {
+            other().execute("create view venues as select * from Quota");
+            List<Object> seen = new ArrayList<>();
+            Seats.beforeLock = entities -> {
+                seen.add(((Quota) entities.createNativeQuery("select * from venues", Quota.class).getSingleResult())
+                        .getFree());
+                seen.add(entities.find(Hall.class, 2L));
+            };
+            context.getBean(Shop.class).order(() -> {
+                entities(context).find(Quota.class, 1L);
+                entities(context).find(Hall.class, 2L);
+                other().update("update Quota set free = 1; delete from Hall where id = 2");
+                context.getBean(Banks.Money.class).hold(1);
+            });
+            assertThat(seen).containsExactly(1, null);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSecondTrySeesTheFirstInASubselect(boolean isQueried) {
         run(Style.FORMULA, context -> {
             List<Integer> seats = new ArrayList<>();
-            Seats.beforeLock = entities -> seats.add(entities.find(Attendance.class, 1L).seats);
+            Seats.beforeLock = entities -> seats.add((isQueried
+                    ? entities.createQuery("from Attendance", Attendance.class).getSingleResult()
+                    : entities.find(Attendance.class, 1L)).seats);
             assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
                 context.getBean(Banks.Money.class).hold(1);
                 context.getBean(Banks.Money.class).hold(1);

@@ -20,6 +20,7 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.spi.Status;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.LoadEvent;
 import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,8 @@ public final class CallerEntities {
     /** Those that were in the sessions when the running Try began. */
     private final Set<Object> earlier = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** Those without a row at their last reload. They stay in the session of the caller. */
+    private final Set<Object> deleted = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Map<Object, Reloaded> reloaded = new IdentityHashMap<>();
     private final Map<SharedSessionContractImplementor, AfterStatement> afterQueries = new IdentityHashMap<>(1);
     /** The words of the statements with which the Trys have written. */
@@ -50,6 +53,7 @@ public final class CallerEntities {
     /** Null unless a plain query may return older rows than a locking one. */
     private @Nullable SnapshotAssociations snapshot;
     private boolean isInTry;
+    private boolean hasLocked;
     private boolean isReloading;
 
     private CallerEntities() {
@@ -61,9 +65,7 @@ public final class CallerEntities {
             Object found = event.getResult();
             if (entities != null && found != null && Hibernate.isInitialized(found)
                     && (LoadEventListener.GET.equals(type) || LoadEventListener.LOAD.equals(type))) {
-                entities.reload(EntityGraph.from(List.of(found), event.getSession()).stream()
-                        .filter(node -> entities.isDue(node.entity(), node.entry())).toList(), node -> true,
-                        event.getSession());
+                entities.onFind(event, Hibernate.unproxy(found), LoadEventListener.GET.equals(type));
             }
         });
         events.prependListeners(EventType.FLUSH_ENTITY, event -> {
@@ -111,6 +113,8 @@ public final class CallerEntities {
             entities.isInTry = false;
             entities.earlier.clear();
             entities.seen.clear();
+            entities.deleted.clear();
+            entities.hasLocked = false;
         }
     }
 
@@ -140,13 +144,30 @@ public final class CallerEntities {
         }
     }
 
+    /** @param mayBeMissing whether the result can be null, unlike a reference */
+    private void onFind(LoadEvent event, Object found, boolean mayBeMissing) {
+        SharedSessionContractImplementor session = event.getSession();
+        EntityEntry entry = session.getPersistenceContextInternal().getEntry(found);
+        if (snapshot != null && hasLocked && mayBeMissing && entry != null && earlier.contains(found)) {
+            snapshot.requireLocked(entry);
+        }
+        reload(EntityGraph.from(List.of(found), session).stream().filter(node -> isDue(node.entity(), node.entry()))
+                .toList(),
+                entity -> true, session);
+        if (mayBeMissing && deleted.contains(found)) {
+            event.setResult(null);
+        }
+    }
+
     private void reloadTables(String sql, SharedSessionContractImplementor session) {
         if (session.getPersistenceContextInternal().isFlushing()) {
             return;
         }
         Set<String> words = SqlText.words(sql);
         boolean locks = SqlText.locks(sql);
-        Set<EntityPersister> reachable = ReachableTypes.from(words, session.getFactory(),
+        hasLocked |= locks;
+        Set<EntityPersister> reachable = ReachableTypes.from(ReachableTypes.returnedBy(words, session.getFactory()),
+                session.getFactory(),
                 (persister, attribute) -> true);
         List<EntityGraph.Node> due = new ArrayList<>();
         Set<Object> lockedLate = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -189,6 +210,11 @@ public final class CallerEntities {
                 // The refresh of another entity may have replaced it.
                 EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
                 Object copy = entry == null ? null : copies.of(entry);
+                if (entry != null && copy == null) {
+                    deleted.add(entity);
+                } else {
+                    deleted.remove(entity);
+                }
                 if (entry != null && copy != null && !EntityState.isSame(entity, copy, entry.getPersister(), session)
                         && (mayBeOutdated.test(entity) || !EntityState.isLoaded(entry)
                                 || EntityState.outdatedAttribute(entry, copy, session).isEmpty())) {

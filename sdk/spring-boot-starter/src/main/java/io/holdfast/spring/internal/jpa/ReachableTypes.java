@@ -10,11 +10,13 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.hibernate.annotations.Subselect;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /** Finds the kinds of entity that the result of a statement can lead to, through associations. */
 final class ReachableTypes {
@@ -22,16 +24,30 @@ final class ReachableTypes {
     private ReachableTypes() {
     }
 
-    /**
-     * @param words      those of the statement
-     * @param isFollowed selects the attributes by their numbers
-     */
-    static Set<EntityPersister> from(Set<String> words, SessionFactoryImplementor factory,
-            BiPredicate<EntityPersister, Integer> isFollowed) {
+    /** @param words those of a statement */
+    static List<EntityPersister> namedIn(Set<String> words, SessionFactoryImplementor factory) {
+        return all(factory).stream().filter(one -> isNamed(one, words)).toList();
+    }
+
+    /** Those that a statement may return. One that names no mapped table reads a view or function, and a subselect has no name. */
+    static List<EntityPersister> returnedBy(Set<String> words, SessionFactoryImplementor factory) {
+        List<EntityPersister> named = namedIn(words, factory);
+        return all(factory).stream().filter(one -> named.isEmpty() && words.contains("from") || named.contains(one)
+                || AnnotatedElementUtils.hasAnnotation(one.getMappedClass(), Subselect.class)).toList();
+    }
+
+    private static List<EntityPersister> all(SessionFactoryImplementor factory) {
         List<EntityPersister> all = new ArrayList<>();
         factory.getMappingMetamodel().forEachEntityDescriptor(all::add);
+        return all;
+    }
+
+    /** @param isFollowed selects the attributes by their numbers */
+    static Set<EntityPersister> from(List<EntityPersister> roots, SessionFactoryImplementor factory,
+            BiPredicate<EntityPersister, Integer> isFollowed) {
+        List<EntityPersister> all = all(factory);
         Set<EntityPersister> reached = new HashSet<>();
-        Deque<EntityPersister> open = new ArrayDeque<>(all.stream().filter(one -> isNamed(one, words)).toList());
+        Deque<EntityPersister> open = new ArrayDeque<>(roots);
         while (!open.isEmpty()) {
             EntityPersister next = open.remove();
             if (reached.add(next)) {

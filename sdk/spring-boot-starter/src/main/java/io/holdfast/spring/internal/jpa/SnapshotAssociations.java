@@ -27,7 +27,8 @@ public record SnapshotAssociations(Supplier<Set<Field>> usedFields) {
      */
     void requireNoneLoaded(Set<String> words, Collection<EntityGraph.Node> earlier,
             SharedSessionContractImplementor session) {
-        Set<EntityPersister> followed = ReachableTypes.from(words, session.getFactory(), this::isFollowed);
+        Set<EntityPersister> followed = ReachableTypes.from(ReachableTypes.namedIn(words, session.getFactory()),
+                session.getFactory(), this::isFollowed);
         for (EntityGraph.Node node : earlier) {
             EntityPersister persister = node.entry().getPersister();
             if (!followed.contains(persister)) {
@@ -44,6 +45,13 @@ public record SnapshotAssociations(Supplier<Set<Field>> usedFields) {
                     throw refusal(nameOf(persister, i));
                 }
             }
+        }
+    }
+
+    /** Called when the Try finds an entity of its caller after a lock. */
+    void requireLocked(EntityEntry entry) {
+        if (entry.getLockMode().lessThan(LockMode.UPGRADE_NOWAIT)) {
+            throw refusal(entry.getEntityName());
         }
     }
 
