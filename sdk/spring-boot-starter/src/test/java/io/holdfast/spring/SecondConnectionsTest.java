@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -93,6 +94,42 @@ class SecondConnectionsTest extends JpaApplication {
         public void release(int amount) {
             onOwnConnection("delete from holds");
             jdbc.update("delete from holds");
+        }
+    }
+
+    static class OwnPool extends Holds {
+        private final JdbcTemplate legacy = new JdbcTemplate(Banks.database());
+
+        OwnPool(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public void authorize(int amount) {
+            legacy.update("update account set held = 1");
+        }
+
+        @Override
+        public void release(int amount) {
+            legacy.update("update account set held = 0");
+        }
+    }
+
+    static class InMemory extends Holds {
+        private final AtomicInteger quota = new AtomicInteger(100);
+
+        InMemory(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public void authorize(int amount) {
+            quota.decrementAndGet();
+        }
+
+        @Override
+        public void release(int amount) {
+            quota.incrementAndGet();
         }
     }
 
@@ -318,6 +355,8 @@ class SecondConnectionsTest extends JpaApplication {
                 Arguments.of(Suspending.class, "suspends the caller's transaction"),
                 Arguments.of(AwaitedAsync.class, "waits for the @Async method"),
                 Arguments.of(AwaitedListener.class, "wait for the @Async listener"),
+                Arguments.of(OwnPool.class, "but would be skipped"),
+                Arguments.of(InMemory.class, "but would be skipped"),
                 Arguments.of(ThroughGetter.class, "calls DataSource.getConnection"),
                 Arguments.of(Incrementing.class, "useNewConnection"));
     }

@@ -4,7 +4,6 @@ import io.holdfast.api.Cancel;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.RemoteClients;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
-import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
 import java.lang.reflect.Field;
 
@@ -32,19 +31,6 @@ public final class NonTransactionalClientCheck {
         String client = RemoteClients.clientOf(call);
         if (client != null) {
             throw refusal(branch, fence, call.type(), call.path() + " uses a " + client);
-        }
-    }
-
-    /** A connection that the Cancel opens itself counts as a client. */
-    public static boolean isUsedByCancel(ParticipantDefinition definition, Object participant) {
-        ReachableCode code = new ReachableCode(definition.beans(), participant);
-        try {
-            return definition.operations().stream().filter(operation -> operation.isAnnotationPresent(Cancel.class))
-                    .flatMap(cancel -> code.from(cancel).stream())
-                    .anyMatch(
-                            call -> RemoteClients.clientOf(call) != null || OwnConnectionCheck.mayOpenConnection(call));
-        } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
-            return false;
         }
     }
 

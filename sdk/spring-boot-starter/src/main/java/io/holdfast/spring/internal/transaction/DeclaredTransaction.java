@@ -7,7 +7,7 @@ import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.AdviceKind;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.TransactionalMethods;
-import io.holdfast.spring.internal.check.NonTransactionalClientCheck;
+import io.holdfast.spring.internal.check.CancelEffects;
 import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
@@ -77,7 +77,7 @@ public record DeclaredTransaction(TransactionDefinition attributes, boolean isRe
         boolean hasAspects = chain.links(chain.advisedMethod(operation)).stream()
                 .anyMatch(link -> link.kind() == AdviceKind.OTHER || link.kind() == AdviceKind.DATA_SOURCE);
         boolean hasExternalCancel = operation.isAnnotationPresent(Try.class)
-                && NonTransactionalClientCheck.isUsedByCancel(definition, chain.target());
+                && CancelEffects.exceedRollback(definition, chain.target(), operation);
         boolean selectsSchema = !definition.beans().getBean(HoldfastSettings.class)
                 .verifiesThreadLocals(definition.branch());
         Supplier<Set<Field>> usedFields = SingletonSupplier.of(() -> fieldsOf(definition, chain, operation));
