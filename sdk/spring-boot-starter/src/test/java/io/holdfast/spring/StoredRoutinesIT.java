@@ -143,6 +143,8 @@ class StoredRoutinesIT {
                     "create function purging() returns int begin delete o.* from orders o; return 1; end",
                     "create procedure replacing() replace orders set id = 1",
                     "create function bare() returns int begin call replacing; return 1; end",
+                    "create function used() returns int return (select count(*) from orders)",
+                    "create view usage_of as select id, (select count(*) from claims) as used from orders",
                     "create view saving as select save() as id",
                     "create function twice(n int) returns int begin # never insert into orders\n return 2 * n; end",
                     "create procedure committing() begin if true then # it's time\n commit; end if; end",
@@ -150,6 +152,13 @@ class StoredRoutinesIT {
                     "create procedure plain() begin insert into orders values (case when true then truncate(3.1, 0) end, '; commit'); end")
                     .forEach(new JdbcTemplate(database)::execute);
             assertThePreviousResultSurvivesTheCheck(server.url("mysql"));
+            try (Connection connection = database.getConnection()) {
+                assertThat(List.of("select used() from orders for update", "select used from usage_of for update",
+                        "update orders set id = 1 where used() < 1", "select claim() from listed for update",
+                        "update orders set id = twice(1)"))
+                        .map(sql -> WritingFunctions.readSnapshotIn(sql, connection))
+                        .containsExactly(true, true, true, false, false);
+            }
             AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
                 @Override
                 protected Object determineCurrentLookupKey() {

@@ -23,7 +23,7 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the stored functions of PostgreSQL, MariaDB and MySQL that change data, by their definitions in the catalog. Thread-safe. */
+/** Finds the stored functions of PostgreSQL, MariaDB and MySQL that change data or query tables, by their definitions in the catalog. Thread-safe. */
 public final class WritingFunctions {
 
     private static final Logger LOG = LoggerFactory.getLogger(WritingFunctions.class);
@@ -36,6 +36,10 @@ public final class WritingFunctions {
     private static final Pattern WRITE = Pattern
             .compile("(?i)(?<![.`\"@$])\\b(?:(?:insert|replace|merge|truncate|delete)\\b(?!\\s*+\\(|\\s++rows\\b)"
                     + "|update\\b[^;]*?\\bset\\b|lo_(?:from_bytea|create?|import|put|unlink)\\s*+\\()");
+    private static final Pattern READS_TABLE = Pattern.compile("(?is)\\bselect\\b.*\\bfrom\\b");
+    /** The lock of a query reaches neither a subquery nor a view that is materialized first. */
+    private static final Pattern UNLOCKED_IN_VIEW = Pattern
+            .compile("(?i)\\(select\\b|\\b(?:group by|distinct|union|limit)\\b|\\b(?:sum|count|min|max|avg)\\(");
     /** A function can execute its literals. */
     private static final Pattern DYNAMIC = Pattern.compile("(?i)\\b(?:execute|dblink\\w*+|plpy|spi_\\w++)\\b");
     /** The keyword of a write, or computed SQL whose result is not used. */
@@ -61,8 +65,9 @@ public final class WritingFunctions {
     /** By JDBC URL, because a router has several databases. */
     private static final Map<String, Names> KNOWN = new ConcurrentHashMap<>();
 
-    private record Names(Set<String> writing, Set<String> all, Views views, boolean isMariaDb, long readNanos) {
-        static final Names NONE = new Names(Set.of(), Set.of(), Views.NONE, false, 0);
+    private record Names(Set<String> writing, Set<String> querying, Set<String> all, Views views, boolean isMariaDb,
+            long readNanos) {
+        static final Names NONE = new Names(Set.of(), Set.of(), Set.of(), Views.NONE, false, 0);
     }
 
     private WritingFunctions() {
@@ -96,6 +101,22 @@ public final class WritingFunctions {
             LOG.warn("Queries on direct connections are not checked for stored functions that write, because the"
                     + " database is unavailable: {}", e.toString());
             return false;
+        }
+    }
+
+    /**
+     * Whether a statement on MariaDB or MySQL reads the snapshot through a stored function or a view, even if it locks or writes itself.
+     *
+     * @throws IllegalStateException if the connection fails
+     */
+    public static boolean readSnapshotIn(String sql, Connection connection) {
+        try {
+            Names names = SqlText.mayFollowOwnQuery(sql) ? namesOf(connection) : lastNamesOf(connection);
+            Predicate<String> callsOne = text -> !Collections.disjoint(names.querying(), callsIn(text));
+            return names.isMariaDb() && (callsOne.test(codeOf(sql, true))
+                    || names.views().reach(SqlText.words(sql), callsOne.or(UNLOCKED_IN_VIEW.asPredicate())));
+        } catch (SQLException e) {
+            throw new IllegalStateException("cannot determine what a statement reads: " + e.getMessage(), e);
         }
     }
 
@@ -151,6 +172,7 @@ public final class WritingFunctions {
     private static Names read(String catalog, Connection connection, long nowNanos) {
         Map<String, Set<String>> calls = new HashMap<>();
         Set<String> writing = new HashSet<>();
+        Set<String> querying = new HashSet<>();
         Views views = Views.NONE;
         try (Statement statement = connection.createStatement(); ResultSet routines = statement.executeQuery(catalog)) {
             while (routines.next()) {
@@ -159,28 +181,39 @@ public final class WritingFunctions {
                 String code = codeOf(text, catalog.equals(MARIADB));
                 boolean isDynamic = catalog.equals(POSTGRESQL) && DYNAMIC.matcher(code).find();
                 calls.computeIfAbsent(name, overloaded -> new HashSet<>()).addAll(callsIn(isDynamic ? text : code));
+                if (Stream.of(code.split(";"))
+                        .anyMatch(one -> READS_TABLE.matcher(one).find() && !SqlText.locks(one))) {
+                    querying.add(name);
+                }
                 // PostgreSQL itself refuses the writes of a function that is not volatile.
                 if (routines.getBoolean(3)
                         && (WRITE.matcher(code).find() || isDynamic && DYNAMIC_WRITE.matcher(text).find())) {
                     writing.add(name);
                 }
             }
-            if (!writing.isEmpty()) {
+            if (!writing.isEmpty() || catalog.equals(MARIADB)) {
                 views = Views.read(catalog.equals(MARIADB) ? Views.MARIADB : Views.POSTGRESQL, connection);
             }
         } catch (SQLException | RuntimeException e) {
             LOG.debug("Stored functions cannot be checked, because the catalog is not readable through this connection",
                     e);
         }
-        for (int known = 0; known < writing.size();) {
-            known = writing.size();
+        return new Names(withCallers(writing, calls), withCallers(querying, calls), calls.keySet(), views,
+                catalog.equals(MARIADB), nowNanos);
+    }
+
+    /** @param calls the names that each routine calls */
+    private static Set<String> withCallers(Set<String> routines, Map<String, Set<String>> calls) {
+        Set<String> found = new HashSet<>(routines);
+        for (int known = 0; known < found.size();) {
+            known = found.size();
             calls.forEach((name, called) -> {
-                if (!Collections.disjoint(writing, called)) {
-                    writing.add(name);
+                if (!Collections.disjoint(found, called)) {
+                    found.add(name);
                 }
             });
         }
-        return new Names(writing, calls.keySet(), views, catalog.equals(MARIADB), nowNanos);
+        return found;
     }
 
     /** The names that are followed by a parenthesis or follow {@code call}, in lower case. */

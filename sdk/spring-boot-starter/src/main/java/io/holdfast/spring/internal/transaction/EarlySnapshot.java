@@ -17,12 +17,13 @@ import org.springframework.dao.ConcurrencyFailureException;
  */
 public final class EarlySnapshot implements CallObserver {
 
-    private static final Pattern READS_TABLE = Pattern.compile("(?i)\\bfrom\\b(?!\\s*+dual\\b)");
+    private static final Pattern READS_TABLE = Pattern
+            .compile("(?i)\\bfrom\\b(?!\\s*+(?:dual\\b|now\\(|cur(?:date\\(|rent_(?:date|timestamp)\\b)))");
     /** A procedure, or a function other than the usual ones of the database. */
     private static final Pattern CALLS_ROUTINE = Pattern
             .compile("(?i)^[\\s{?=]*+call\\b|\\b(?!(?:select|database|now|sysdate|cur\\w++"
                     + "|\\w*timestamp|uuid\\w*+|nextval|lastval|last_insert_id|row_count|found_rows|\\w+_lock|version"
-                    + "|replace|concat\\w*+|date_format|[lr]pad|substr(?:ing)?|upper|lower|md5|hex|rand|floor|round|cast|ifnull|coalesce)\\b)\\w++\\(");
+                    + "|replace|concat\\w*+|date_format|[lr]pad|substr(?:ing)?|upper|lower|md5|hex|rand|floor|round|cast|ifnull|coalesce|date(?:_add|_sub|diff)?|extract|year|month|day)\\b)\\w++\\(");
     /** The lock of a query does not extend to its subqueries. */
     private static final Pattern PLAIN_SUBQUERY = Pattern
             .compile("(?is)\\(\\s*+select\\b(?!.*\\b(?:update|share|mode)\\s*+\\)).*\\bfrom\\b");
@@ -142,7 +143,7 @@ public final class EarlySnapshot implements CallObserver {
         isTaken = true;
     }
 
-    private void startOver() {
+    void startOver() {
         finding = onFound.get();
         throw finding;
     }

@@ -75,7 +75,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         }
         if (operation.hasExternalCancel()) {
             throw new IllegalStateException(
-                    "the Cancel of this branch uses an external system or its own connection, but would be skipped if the"
+                    "the Cancel of this branch uses an external system, state in memory or its own connection, but would be skipped if the"
                             + " caller's transaction rolled the Try back. Use the intent fence, or remove @Transactional from the caller");
         }
         DataSource database = fence.database.source();
@@ -111,7 +111,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     private static RuntimeException staleSnapshot() {
         return new IllegalStateException(
-                "this Try runs a query after a lock or write, and would read the older snapshot of its"
+                "this Try runs a query after or within a lock or write, and would read the older snapshot of its"
                         + " caller's transaction. Use @Transactional(isolation = Isolation.READ_COMMITTED) on the caller");
     }
 
@@ -153,6 +153,10 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         }
         if (snapshot != null && !sql.contains("information_schema.")) {
             snapshot.beforeStatement(sql);
+            if ((SqlText.locks(sql) || SqlText.mayChangeData(sql))
+                    && WritingFunctions.readSnapshotIn(sql, caller.holder().getConnection())) {
+                snapshot.startOver();
+            }
         }
     }
 
