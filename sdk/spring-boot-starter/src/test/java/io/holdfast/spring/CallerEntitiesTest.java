@@ -159,6 +159,17 @@ class CallerEntitiesTest extends JpaApplication {
         }
     }
 
+    static class Noting extends Seats {
+        Noting(EntityManagerFactory factory) {
+            super(factory);
+        }
+
+        @Override
+        public void hold(int amount) {
+            entities.find(Voucher.class, 1L).history.add("held");
+        }
+    }
+
     static class Following extends Seats {
         Following(EntityManagerFactory factory) {
             super(factory);
@@ -298,6 +309,21 @@ class CallerEntitiesTest extends JpaApplication {
                 context.getBean(Banks.Money.class).hold(lock);
             })).hasStackTraceContaining("cannot be reloaded at REPEATABLE READ");
         });
+    }
+
+    @Test
+    void theQueriesOfAGuardDoNotCountAsThoseOfTheTry() {
+        pool.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
+        application(Voucher.class)
+                .withConfiguration(
+                        AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
+                .withBean(Noting.class).withBean(Shop.class).run(context -> {
+                    context.getBean(Shop.class).local(() -> entities(context).persist(new Voucher()));
+                    context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(1));
+
+                    assertThat(other().queryForList("select history from Voucher_history", String.class))
+                            .containsExactly("held");
+                });
     }
 
     @Test

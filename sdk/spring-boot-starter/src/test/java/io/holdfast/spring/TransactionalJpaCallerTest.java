@@ -125,6 +125,27 @@ class TransactionalJpaCallerTest extends JpaApplication {
     }
 
     @Test
+    void aVersionDoesNotLetADetachedEntityEraseAnUpdateQuery() {
+        application(Article.class)
+                .withConfiguration(
+                        AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
+                .withPropertyValues("holdfast.wait=30s").withBean(Articles.class)
+                .withBean(TransactionalCallerTest.Shop.class).run(context -> {
+                    TransactionalCallerTest.Shop shop = context.getBean(TransactionalCallerTest.Shop.class);
+                    Article article = new Article();
+                    shop.order(() -> {
+                        entities(context).persist(article);
+                        context.getBean(Banks.Money.class).hold(0);
+                    });
+                    new JdbcTemplate(pool).update("update Article set sold = 5");
+                    article.note = "mailed";
+
+                    assertThatThrownBy(() -> shop.local(() -> entities(context).merge(article)))
+                            .hasStackTraceContaining("could erase the write of a branch");
+                });
+    }
+
+    @Test
     void neitherOverwritesNewerValues() {
         application(Article.class)
                 .withConfiguration(

@@ -469,6 +469,23 @@ class UnversionedEntitiesTest extends JpaApplication {
     }
 
     @Test
+    void savingADetachedEntityCannotEraseABusinessDate() {
+        run(context -> {
+            AtomicReference<Crate> returned = new AtomicReference<>();
+            context.getBean(Shop.class).order(() -> {
+                returned.set(entities(context).find(Crate.class, 1L));
+                context.getBean(Banks.Money.class).hold(0);
+            });
+            other().update("update Crate set soldOn = date '2100-01-01'");
+            returned.get().soldOn = LocalDate.EPOCH;
+
+            assertThatThrownBy(
+                    () -> transaction(context).executeWithoutResult(status -> entities(context).merge(returned.get())))
+                    .hasStackTraceContaining("could erase the write of a branch");
+        });
+    }
+
+    @Test
     void theJdbcWriteOfABranchListenerCommitsBeforeItsSagaInAPoolWithoutAutoCommit() {
         pool.setAutoCommit(false);
         application(Crate.class).withPropertyValues("holdfast.wait=30s")

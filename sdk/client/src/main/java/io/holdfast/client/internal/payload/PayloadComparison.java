@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -153,6 +154,14 @@ public final class PayloadComparison {
         if (left instanceof Collection<?> items && right instanceof Collection<?> other) {
             Difference found = compareCollections(items, other);
             return found == null ? compareOwnFields(items, other) : found;
+        }
+        if (left instanceof Map.Entry<?, ?> entry && right instanceof Map.Entry<?, ?> other
+                && isPlatformClass(left.getClass())) {
+            Difference found = compare(entry.getKey(), other.getKey());
+            return found == null ? compare(entry.getValue(), other.getValue()) : found;
+        }
+        if (left instanceof AtomicReference<?> reference && right instanceof AtomicReference<?> other) {
+            return compare(reference.get(), other.get());
         }
         if (left instanceof Date date && right instanceof Date other) {
             return millis(date) == millis(other)

@@ -62,6 +62,12 @@ class PayloadSnapshotTest {
     record Supported(BigDecimal price, BigDecimal round, Set<Ignored> set, Map<String, List<Long>> map,
             Optional<String> note, Instant at, ZonedDateTime utc, Duration time, double ratio) {}
 
+    @Test
+    void theValueOfAnEntryIsComparedByItsType() {
+        assertThat(PayloadComparison.isExact(Map.entry("price", new BigDecimal("0.1")), Map.entry("price", 0.1)))
+                .isFalse();
+    }
+
     static class Payment {
         public int amount = 1;
     }

@@ -8,6 +8,7 @@ import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.UncommittedTables;
 import io.holdfast.spring.internal.jpa.CallerEntities;
 import io.holdfast.spring.internal.jpa.OpenSessions;
+import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.transaction.CalledTransactions;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.sql.Connection;
@@ -46,8 +47,10 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
                 DatabaseTransaction.beforeEntityStatement(factory.getDataSource(), sql);
                 ExpectedTenant.verify();
                 UncommittedTables.check(sql);
-                CalledTransactions.beforeStatementOfHibernate(sql);
-                CallerEntities.beforeStatement(sql);
+                if (!RacingEntities.isMerging()) {
+                    CalledTransactions.beforeStatementOfHibernate(sql);
+                    CallerEntities.beforeStatement(sql);
+                }
                 return own == null ? sql : own.inspect(sql);
             });
         }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the entities that a Confirm may outdate after their session has ended: those of a transactional caller, and those that a
- * {@link RacingEntities guarded} session loads. A merge copies every attribute, and would erase that Confirm. Hibernate itself refuses to merge
- * a stale entity that has a version. Thread-safe.
+ * {@link RacingEntities guarded} session loads. A merge copies every attribute, and would erase that Confirm. A version does not
+ * prevent that, because an update query need not increment it. Thread-safe.
  */
 public final class DetachedEntities implements MergeEventListener, PostUpdateEventListener {
 
@@ -63,7 +63,7 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
 
     private static void remember(Object entity, EntityPersister persister, IntFunction<@Nullable Object> values,
             SharedSessionContractImplementor session) {
-        if (persister.isVersioned() || !persister.isMutable()) {
+        if (!persister.isMutable()) {
             return;
         }
         Type[] types = persister.getPropertyTypes();
@@ -77,7 +77,8 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
     private static boolean isCompared(EntityPersister persister, int attribute) {
         return !persister.getPropertyTypes()[attribute].isCollectionType()
                 && !persister.getPropertyLaziness()[attribute]
-                && persister.getPropertyUpdateability()[attribute];
+                && persister.getPropertyUpdateability()[attribute]
+                && !(persister.isVersioned() && attribute == EntityState.versionIndex(persister));
     }
 
     /** Its own session has written it since, so what is known of it is outdated. */

@@ -143,12 +143,12 @@ public final class EntityState {
                 .forEach(i -> persister.setValue(target, i, persister.getValue(source, i)));
     }
 
-    /** As {@link #staleAttribute}, except for a version and what the database may have generated: a time or a default. */
+    /** As {@link #staleAttribute}, except for a version and what the database may have generated: the current time or a default. */
     static boolean wouldRestoreValue(EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
         Object[] stored = persister.getValues(copy);
         return IntStream.range(0, stored.length)
-                .filter(i -> !(stored[i] instanceof Temporal || stored[i] instanceof Date)
+                .filter(i -> !Timestamps.isTouched(entry.getLoadedState()[i], stored[i])
                         && persister.getPropertyInsertability()[i]
                         && !(persister.isVersioned() && i == versionIndex(persister)))
                 .anyMatch(i -> isStale(entry, i, stored, session) && wouldOverwrite(entry, i, stored));
@@ -212,9 +212,9 @@ public final class EntityState {
                 && !isRounded(entry.getLoadedState()[staleAttribute], stored[staleAttribute]);
     }
 
-    /** Whether the stored value may differ without another writer having changed the data. Any writer may set a time. */
+    /** Whether the stored value may differ without another writer having changed the data. Any writer may set the current time. */
     static boolean mayBeGenerated(@Nullable Object before, @Nullable Object stored) {
-        return stored instanceof Temporal || stored instanceof Date || isRounded(before, stored)
+        return Timestamps.isTouched(before, stored) || isRounded(before, stored)
                 || isPadded(before, stored);
     }
 

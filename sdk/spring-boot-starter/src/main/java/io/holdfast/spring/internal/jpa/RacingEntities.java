@@ -28,6 +28,7 @@ public final class RacingEntities {
 
     private static final Map<SharedSessionContractImplementor, Guard> GUARDS = new ConcurrentHashMap<>();
 
+    private static final ThreadLocal<Boolean> IS_MERGING = ThreadLocal.withInitial(() -> false);
     /** Each update costs a query, which would make a bulk operation exceed its timeout. */
     private static final int MAX_ENTITIES_OF_OPERATION = 500;
 
@@ -143,6 +144,7 @@ public final class RacingEntities {
 
     /** Hibernate itself refuses the update of a row that is deleted or has a newer version. */
     private static void merge(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        IS_MERGING.set(true);
         try (StoredCopies copies = new StoredCopies(session)) {
             Object copy = copies.latestOf(entry);
             if (copy != null && !EntityState.hasOtherVersion(entry, copy)
@@ -150,7 +152,14 @@ public final class RacingEntities {
                             || !EntityState.merge(entity, entry, copy, session))) {
                 throw conflict(entry);
             }
+        } finally {
+            IS_MERGING.remove();
         }
+    }
+
+    /** Whether the statements of this thread are those of a guard, and not of the application. */
+    public static boolean isMerging() {
+        return IS_MERGING.get();
     }
 
     /** The loaded state of a detached entity can include changes that were rolled back, so it cannot tell which ones to keep. */

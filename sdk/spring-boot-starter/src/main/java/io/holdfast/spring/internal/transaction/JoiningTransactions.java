@@ -141,7 +141,8 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     @Override
     public void beforeStatement(String sql) {
-        if (!WritingFunctions.mayBeCalledBy(sql) || Library.HIBERNATE.isPresent() && CallerEntities.isReloading()) {
+        if (!WritingFunctions.mayBeCalledBy(sql)
+                || Library.HIBERNATE.isPresent() && (CallerEntities.isReloading() || RacingEntities.isMerging())) {
             return;
         }
         statements++;
