@@ -85,6 +85,8 @@ class StoredRoutinesIT {
                     "create function \"Post-Entry\"() returns int language sql as $$select bump()$$",
                     "create function site() returns text language sql as $$select current_setting('app.site', true)$$",
                     "create table visits (clerk text default current_setting('app.clerk', true), n int, twice int generated always as (2 * n) stored)",
+                    "create function rebuilt() returns int language plpgsql as $$begin create table closing as select 1 as id; return 1; end$$",
+                    "create function reported() returns int language plpgsql as $$declare n int; begin execute 'select count(*) from orders where length($1) > 0' into n using 'delete'; return n; end$$",
                     "create schema other",
                     "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
                     .forEach(new JdbcTemplate(database)::execute);
@@ -99,12 +101,13 @@ class StoredRoutinesIT {
                         JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
 
                         for (String write : List.of("select bump()", "select built()", "select * from nested",
-                                "select escaped()", "select quoted()", "select bump /* again */ ()",
+                                "select escaped()", "select quoted()", "select rebuilt()", "select bump /* again */ ()",
                                 "select \"Post-Entry\"()")) {
                             assertThatThrownBy(() -> shop.global(() -> jdbc.execute(write)), write)
                                     .hasMessageContaining("T13");
                         }
                         for (String read : List.of("select peek()", "select counted()", "select warns()",
+                                "select reported()",
                                 "select 1 -- replaces bump()")) {
                             shop.global(() -> assertThat(jdbc.queryForObject(read, Integer.class)).isEqualTo(1));
                         }

@@ -35,7 +35,7 @@ public final class WritingFunctions {
     /** The keyword of a write, unless it is a quoted or qualified name, or a function. */
     private static final Pattern WRITE = Pattern
             .compile("(?i)(?<![.`\"@$])\\b(?:(?:insert|replace|merge|truncate|delete)\\b(?!\\s*+\\(|\\s++rows\\b)"
-                    + "|update\\b[^;]*?\\bset\\b|lo_(?:from_bytea|create?|import|put|unlink)\\s*+\\()");
+                    + "|update\\b[^;]*?\\bset\\b|(?:create|drop|alter)\\s++(?:(?:unlogged|materialized)\\s++)?(?:table|view|sequence|schema)\\b|refresh\\s++materialized\\b|setval\\s*+\\(|lo_(?:from_bytea|create?|import|put|unlink)\\s*+\\()");
     private static final Pattern READS_TABLE = Pattern.compile("(?is)\\bselect\\b.*\\bfrom\\b");
     /** The lock of a query reaches neither a subquery nor a view that is materialized first. */
     private static final Pattern UNLOCKED_IN_VIEW = Pattern
@@ -44,8 +44,9 @@ public final class WritingFunctions {
     private static final Pattern DYNAMIC = Pattern.compile("(?i)\\b(?:execute|dblink\\w*+|plpy|spi_\\w++)\\b");
     /** The keyword of a write, or computed SQL whose result is not used. */
     private static final Pattern DYNAMIC_WRITE = Pattern
-            .compile("(?i)\\b(?:insert|(?<!for\\s)update|delete|merge|truncate)\\b"
-                    + "|(?:;|\\b(?:begin|then|else|loop))\\s++execute\\b(?![^;]*\\binto\\b)");
+            .compile(
+                    "(?i)\\b(?:(?:insert|merge)\\s++into|(?<!for\\s)update\\s++(?:['%]|[^;]*?\\bset\\b)|delete\\s++from|truncate\\s)"
+                            + "|(?:;|\\b(?:begin|then|else|loop))\\s++execute\\b(?![^;]*\\binto\\b)");
     /** Of PostgreSQL. The first group is a quoted name. */
     private static final Pattern LITERAL_OR_COMMENT = Pattern
             .compile("(?s)(\"[^\"\\n]*+\")|'[^']*+'|--[^\\n]*+|/\\*.*?\\*/"
