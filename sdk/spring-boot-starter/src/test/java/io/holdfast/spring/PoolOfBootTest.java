@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.client.TransactionContext;
@@ -9,6 +10,8 @@ import io.holdfast.spring.TransactionalCallerTest.Shop;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -23,6 +26,9 @@ import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The pool that Spring Boot creates shows every connection, also to code that no class file leads to. */
 class PoolOfBootTest {
@@ -107,6 +113,35 @@ class PoolOfBootTest {
             shop.global(() -> context.getBean(Banks.Money.class).hold(30));
 
             assertThat(Banks.account(context.getBean(DataSource.class))).isEqualTo(Banks.PAID);
+        });
+    }
+
+    @Test
+    void aListenerAndAnIndependentBlockGetAConnectionFromAnExhaustedPool() {
+        run(context -> {
+            HikariDataSource pool = context.getBean(HikariDataSource.class);
+            Shop shop = context.getBean(Shop.class);
+            Banks.hold(context, 1).get();
+            List<Connection> taken = new ArrayList<>();
+            while (taken.size() < pool.getMaximumPoolSize() - 1) {
+                taken.add(pool.getConnection());
+            }
+            List<Throwable> failures = new ArrayList<>();
+
+            shop.order(
+                    () -> TransactionContext.independently(() -> jdbc(context).update("insert into note values (1)")));
+            shop.local(
+                    () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            failures.add(catchThrowable(
+                                    () -> shop.order(() -> jdbc(context).update("insert into note values (2)"))));
+                        }
+                    }));
+
+            assertThat(failures).containsOnlyNulls();
+            assertThat(jdbc(context).queryForList("select id from note", Integer.class)).containsExactly(1, 2);
+            taken.forEach(JdbcUtils::closeConnection);
         });
     }
 

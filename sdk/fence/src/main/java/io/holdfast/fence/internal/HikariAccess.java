@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
+import java.util.Locale;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -86,10 +87,26 @@ public record HikariAccess(DataSource pool, boolean isDirect) {
             if (get(pool, "getConnectionInitSql") instanceof String sql) {
                 XaDatabase.execute(connection, sql);
             }
+            if (get(pool, "getTransactionIsolation") instanceof String level) {
+                connection.setTransactionIsolation(isolationOf(level));
+            }
+            connection.setReadOnly(Objects.equals(get(pool, "isReadOnly"), true));
+            connection.setAutoCommit(Objects.equals(get(pool, "isAutoCommit"), true));
             return connection;
         } catch (SQLException e) {
             OwnTransactions.undo(e, connection::close);
             throw e;
+        }
+    }
+
+    /** @param level the name or the value of a constant */
+    private static int isolationOf(String level) throws SQLException {
+        try {
+            return level.matches("\\d+")
+                    ? Integer.parseInt(level)
+                    : Connection.class.getField(level.toUpperCase(Locale.ROOT)).getInt(null);
+        } catch (ReflectiveOperationException e) {
+            throw new SQLException("the pool has the unknown isolation level " + level, e);
         }
     }
 

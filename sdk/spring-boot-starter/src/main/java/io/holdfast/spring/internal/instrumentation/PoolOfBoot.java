@@ -1,8 +1,11 @@
 package io.holdfast.spring.internal.instrumentation;
 
+import io.holdfast.fence.internal.HikariAccess;
 import io.holdfast.fence.internal.ObservedPool;
+import io.holdfast.spring.internal.jdbc.AdditionalConnections;
 import java.lang.reflect.Field;
 import java.sql.Connection;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -74,7 +77,10 @@ public final class PoolOfBoot implements BeanPostProcessor, PriorityOrdered {
     private @Nullable Object connect(MethodInvocation call, Field running) throws Throwable {
         Object proxy = ((ProxyMethodInvocation) call).getProxy();
         connections.beforeConnect((DataSource) proxy);
-        Object connection = call.proceed();
+        HikariAccess exhaustible = AdditionalConnections.areAllowed() && call.getArguments().length == 0
+                ? HikariAccess.behind((DataSource) Objects.requireNonNull(call.getThis()))
+                : null;
+        Object connection = exhaustible == null ? call.proceed() : exhaustible.connectNow();
         if (running.get(proxy) == null) {
             running.set(proxy, running.get(call.getThis()));
         }

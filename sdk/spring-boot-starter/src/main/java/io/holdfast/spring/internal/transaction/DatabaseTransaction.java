@@ -8,6 +8,7 @@ import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.fence.internal.GuardedConnection;
 import io.holdfast.fence.internal.OwnTransactions;
 import io.holdfast.fence.internal.routing.FixedDataSources;
+import io.holdfast.spring.internal.jdbc.AdditionalConnections;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.CheckingTransaction;
 import io.holdfast.spring.internal.jdbc.CommittingProcedures;
@@ -286,9 +287,11 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         outside.executeWithoutResult(none -> {
             // Otherwise MyBatis would keep one session for this scope, and close it without running its batch.
             List<TransactionSynchronization> ofScope = ThreadResources.suspendSynchronizations();
+            Runnable endAdditional = AdditionalConnections.allow();
             try {
                 code.run();
             } finally {
+                endAdditional.run();
                 ThreadResources.resumeSynchronizations(ofScope);
             }
         });

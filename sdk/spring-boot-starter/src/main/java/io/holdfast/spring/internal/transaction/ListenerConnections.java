@@ -1,6 +1,8 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.fence.internal.HikariAccess;
+import io.holdfast.fence.internal.ObservedPool;
+import io.holdfast.spring.internal.jdbc.AdditionalConnections;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -73,6 +75,14 @@ public final class ListenerConnections {
                         : null;
         if (pool == null) {
             return work.call();
+        }
+        if (pool.pool() instanceof ObservedPool) {
+            Runnable end = AdditionalConnections.allow();
+            try {
+                return work.call();
+            } finally {
+                end.run();
+            }
         }
         if (!admit(pool)) {
             throw new IllegalStateException("this caller holds a connection and needs a second one, but such callers"
