@@ -133,6 +133,24 @@ class SecondConnectionsTest extends JpaApplication {
         }
     }
 
+    static class InField extends Holds {
+        private int inUse;
+
+        InField(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public void authorize(int amount) {
+            inUse += amount;
+        }
+
+        @Override
+        public void release(int amount) {
+            inUse -= amount;
+        }
+    }
+
     static class AwaitedQuery extends Holds {
         private final Executor threads = task -> new Thread(task).start();
 
@@ -357,6 +375,7 @@ class SecondConnectionsTest extends JpaApplication {
                 Arguments.of(AwaitedListener.class, "wait for the @Async listener"),
                 Arguments.of(OwnPool.class, "but would be skipped"),
                 Arguments.of(InMemory.class, "but would be skipped"),
+                Arguments.of(InField.class, "but would be skipped"),
                 Arguments.of(ThroughGetter.class, "calls DataSource.getConnection"),
                 Arguments.of(Incrementing.class, "useNewConnection"));
     }

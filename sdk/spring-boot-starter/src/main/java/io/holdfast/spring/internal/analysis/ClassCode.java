@@ -50,12 +50,15 @@ public final class ClassCode {
      * @param locked   the calls that it makes while it holds a monitor or lock
      * @param texts    its string constants
      * @param sequence its calls in the order of the code, with repetitions and without lambdas
+     * @param assigned the fields that it writes
      */
     public record Body(String name, Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained,
-            List<Task> tasks, Set<Member> guarded, Set<Member> locked, Set<String> texts, List<Member> sequence) {
+            List<Task> tasks, Set<Member> guarded, Set<Member> locked, Set<String> texts, List<Member> sequence,
+            Set<Member> assigned) {
 
         Body with(Set<String> references) {
-            return new Body(name, calls, fields, created, references, tasks, guarded, locked, texts, sequence);
+            return new Body(name, calls, fields, created, references, tasks, guarded, locked, texts, sequence,
+                    assigned);
         }
 
         /** A static method may get whatever its caller has. */
@@ -69,7 +72,7 @@ public final class ClassCode {
             return new Body(name, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
                     new LinkedHashSet<>(),
                     new ArrayList<>(), new LinkedHashSet<>(), new LinkedHashSet<>(), new HashSet<>(),
-                    new ArrayList<>());
+                    new ArrayList<>(), new HashSet<>());
         }
 
         /** The calls that it makes itself, not in the lambdas that it passes. */
@@ -447,8 +450,12 @@ public final class ClassCode {
 
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            body.fields().add(new Member(className(owner), name,
-                    opcode == Opcodes.GETSTATIC || opcode == Opcodes.PUTSTATIC));
+            Member field = new Member(className(owner), name,
+                    opcode == Opcodes.GETSTATIC || opcode == Opcodes.PUTSTATIC);
+            body.fields().add(field);
+            if (opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC) {
+                body.assigned().add(field);
+            }
             handoffs.onField(name, Type.getType(descriptor).getClassName());
             skipContinuationBefore(Type.getType(descriptor));
             isThisOnTop = name.startsWith("this$");

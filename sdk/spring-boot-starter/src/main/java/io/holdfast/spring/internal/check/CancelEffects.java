@@ -1,12 +1,16 @@
 package io.holdfast.spring.internal.check;
 
 import io.holdfast.api.Cancel;
+import io.holdfast.spring.internal.analysis.CodeRegion;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.ReachableCode.Call;
 import io.holdfast.spring.internal.analysis.RemoteClients;
 import io.holdfast.spring.internal.analysis.WritingCalls;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -20,7 +24,7 @@ public final class CancelEffects {
 
     /** A call that only appends or counts upwards keeps a log or a metric. */
     private static final Pattern REVERTS_IN_MEMORY = Pattern.compile(
-            "(decrement|add|update|accumulate)AndGet|getAnd(Decrement|Add|Update)|decrement|remove.*|merge|compute.*|release");
+            "(decrement|add|update|accumulate)AndGet|getAnd(Decrement|Add|Update)|decrement|remove.*|merge|compute.*|release|put.*|set|replace.*|compareAndSet|getAndSet");
     private static final Pattern RESERVES_IN_MEMORY = Pattern
             .compile("decrement.*|getAndDecrement|(try)?[aA]cquire|remove.*|poll");
 
@@ -30,15 +34,25 @@ public final class CancelEffects {
     public static boolean exceedRollback(ParticipantDefinition definition, Object participant, Method attempt) {
         ReachableCode code = new ReachableCode(definition.beans(), participant);
         try {
-            List<Call> ofTry = code.from(attempt);
+            CodeRegion ofTry = code.regionOf(attempt);
             return definition.operations().stream().filter(operation -> operation.isAnnotationPresent(Cancel.class))
-                    .flatMap(cancel -> code.from(cancel).stream())
-                    .anyMatch(call -> RemoteClients.clientOf(call) != null || OwnConnectionCheck.mayOpenConnection(call)
-                            || definition.database() != null && writesToOwnPool(definition, call)
-                            || ofTry.stream().anyMatch(earlier -> revertsInMemory(call, earlier)));
+                    .map(code::regionOf)
+                    .anyMatch(cancel -> !Collections.disjoint(stateOf(cancel, code), stateOf(ofTry, code))
+                            || cancel.calls().stream().anyMatch(call -> RemoteClients.clientOf(call) != null
+                                    || OwnConnectionCheck.mayOpenConnection(call)
+                                    || definition.database() != null && writesToOwnPool(definition, call)
+                                    || ofTry.calls().stream().anyMatch(earlier -> revertsInMemory(call, earlier))));
         } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
             return false;
         }
+    }
+
+    /** The fields of beans and classes that it assigns, other than those that a getter fills on first use. */
+    private static List<Field> stateOf(CodeRegion region, ReachableCode code) {
+        return region.bodies().stream().filter(body -> !body.name().startsWith("get"))
+                .flatMap(body -> body.assigned().stream()).flatMap(member -> code.field(member).stream())
+                .filter(field -> Modifier.isStatic(field.getModifiers()) || code.isBeanType(field.getDeclaringClass()))
+                .toList();
     }
 
     /** The fence closes only the data sources that are beans. */
@@ -65,6 +79,7 @@ public final class CancelEffects {
         return ofCancel.receiver() != null && ofCancel.receiver() == ofTry.receiver()
                 && ofCancel.type().getName().startsWith("java.util.")
                 && (REVERTS_IN_MEMORY.matcher(ofCancel.methodName()).matches()
+                        || ofCancel.type().getName().endsWith("Adder") && ofCancel.methodName().equals("add")
                         || RESERVES_IN_MEMORY.matcher(ofTry.methodName()).matches());
     }
 }

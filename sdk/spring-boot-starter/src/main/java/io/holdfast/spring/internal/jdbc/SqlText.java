@@ -113,7 +113,7 @@ public final class SqlText {
     }
 
     /** Also without their literals. */
-    static String withoutLiterals(String sql) {
+    public static String withoutLiterals(String sql) {
         return QUOTED_IN_MYSQL.matcher(sql).replaceAll(part -> part.group().startsWith("`") ? "$0" : " ");
     }
 

@@ -23,10 +23,10 @@ public final class EarlySnapshot implements CallObserver {
     private static final Pattern CALLS_ROUTINE = Pattern
             .compile("(?i)^[\\s{?=]*+call\\b|\\b(?!(?:select|database|now|sysdate|cur\\w++"
                     + "|\\w*timestamp|uuid\\w*+|nextval|lastval|last_insert_id|row_count|found_rows|\\w+_lock|version"
-                    + "|replace|concat\\w*+|date_format|[lr]pad|substr(?:ing)?|upper|lower|md5|hex|rand|floor|round|cast|ifnull|coalesce|date(?:_add|_sub|diff)?|extract|year|month|day)\\b)\\w++\\(");
+                    + "|replace|concat\\w*+|date_format|[lr]pad|substr(?:ing)?|upper|lower|md5|hex|rand|floor|round|cast|if|ifnull|coalesce|date(?:_add|_sub|diff)?|extract|year|month|day)\\b)\\w++\\(");
     /** The lock of a query does not extend to its subqueries. */
-    private static final Pattern PLAIN_SUBQUERY = Pattern
-            .compile("(?is)\\(\\s*+select\\b(?!.*\\b(?:update|share|mode)\\s*+\\)).*\\bfrom\\b");
+    private static final Pattern PLAIN_SUBQUERY = Pattern.compile(
+            "(?is)\\(\\s*+select\\b(?!.*\\b(?:for\\s++(?:update|share)|share\\s++mode)\\s*+\\)).*\\bfrom\\b");
     private static final Pattern DELETES = Pattern.compile("(?i)\\s*delete\\b");
 
     /** Ends the attempt, which is then repeated at a stricter level. */
@@ -107,11 +107,12 @@ public final class EarlySnapshot implements CallObserver {
 
     /** @throws HidesRowsException instead of a query that could miss rows */
     @Override
-    public void beforeStatement(String sql) {
+    public void beforeStatement(String text) {
+        String sql = SqlText.withoutLiterals(text);
         // A prepared statement is reported again when it runs.
-        isCachedQuery = isNextQueryCached || isCachedQuery && sql.equals(lastStatement);
+        isCachedQuery = isNextQueryCached || isCachedQuery && text.equals(lastStatement);
         isNextQueryCached = false;
-        lastStatement = sql;
+        lastStatement = text;
         boolean wasTaken = isTaken;
         boolean locks = SqlText.mayChangeData(sql) || SqlText.locks(sql);
         if (isOfCaller && locks && !SqlText.mayChangeData(sql) && PLAIN_SUBQUERY.matcher(sql).find()) {
@@ -119,7 +120,7 @@ public final class EarlySnapshot implements CallObserver {
         }
         boolean readsTable = !locks && READS_TABLE.matcher(sql).find();
         if (readsTable || CALLS_ROUTINE.matcher(sql).find() && (!locks || isProcedure(sql))) {
-            beforeRead(sql);
+            beforeRead(text);
             // Otherwise the call would not certainly have a snapshot of its own.
             if (call == Progress.NOTHING && readsTable && !isCachedQuery && !isOfCaller) {
                 call = Progress.QUERY;
