@@ -22,7 +22,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import org.hibernate.Session;
 import org.hibernate.annotations.DynamicUpdate;
+import org.hibernate.annotations.Filter;
+import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.Subselect;
@@ -46,6 +49,8 @@ class CallerEntitiesTest extends JpaApplication {
 
     @Entity(name = "Hall")
     @DynamicUpdate
+    @FilterDef(name = "open", defaultCondition = "free > 0")
+    @Filter(name = "open")
     static class Hall {
         @Id
         public long id = 1;
@@ -324,6 +329,14 @@ class CallerEntitiesTest extends JpaApplication {
                     assertThat(other().queryForList("select history from Voucher_history", String.class))
                             .containsExactly("held");
                 });
+    }
+
+    @Test
+    void aFilterThatTheConfirmWouldLackIsRefused() {
+        run(Style.ENTITY, Following.class, context -> assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+            entities(context).unwrap(Session.class).enableFilter("open");
+            context.getBean(Banks.Money.class).hold(1);
+        })).hasMessageContaining("a Hibernate filter"));
     }
 
     @Test

@@ -85,6 +85,7 @@ class UnversionedEntitiesTest extends JpaApplication {
         @Id
         public long id = 1;
         public int changes;
+        public double balance = 100;
         @Column(columnDefinition = "char(10)")
         public String label = "new";
         public String note = "";
@@ -94,7 +95,7 @@ class UnversionedEntitiesTest extends JpaApplication {
         @Override
         public void fire(Connection connection, Object[] before, Object[] after) throws SQLException {
             try (Statement statement = connection.createStatement()) {
-                statement.execute("update Tally set changes = changes + 1");
+                statement.execute("update Tally set changes = changes + 1, balance = balance - 30");
             }
         }
     }
@@ -263,6 +264,20 @@ class UnversionedEntitiesTest extends JpaApplication {
         });
     }
 
+    @Test
+    void theCallerCannotOverwriteANumberThatATriggerHasChanged() {
+        run(context -> {
+            other().execute("create trigger counting after update on Crate for each row call '"
+                    + CountChanges.class.getName() + "'");
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                Tally tally = new Tally();
+                entities(context).persist(tally);
+                context.getBean(Banks.Money.class).hold(30);
+                tally.balance -= 1;
+            })).hasStackTraceContaining("could erase the write of a branch");
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLaterSessionOfTheRequestKeepsAConfirmThatRanAfterTheWait(boolean isAsync) {
@@ -364,9 +379,10 @@ class UnversionedEntitiesTest extends JpaApplication {
                     .hasStackTraceContaining("could erase the write of a branch");
             assertThat(row()).containsExactly(70, 30, "");
 
-            crate.sold = 30;
-            transaction(context).executeWithoutResult(status -> entities(context).merge(crate));
-            assertThat(row()).containsExactly(70, 30, "mailed");
+            crate.sold += 30;
+            assertThatThrownBy(
+                    () -> transaction(context).executeWithoutResult(status -> entities(context).merge(crate)),
+                    "an equal increment").hasStackTraceContaining("could erase the write of a branch");
         });
     }
 

@@ -122,7 +122,8 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
 
     /**
      * A listener keeps the stored values that it has not changed, because its exception would only be logged. Other code is refused: it may
-     * intend to restore the old value. A value that the database may have generated, such as a time, is kept for all code.
+     * intend to restore the old value. A value that the database may have generated, such as a time, is kept for all code. Two equal
+     * numbers are a conflict, because each may be an increment.
      *
      * @param managed has the values of the merged entity
      */
@@ -142,7 +143,8 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
             boolean mayBeGenerated = EntityState.mayBeGenerated(AttributeContent.basicValue(before), stored);
             if (merged.equals(before) && !inRow.equals(before) && (mayBeGenerated || PendingConfirms.arePossible())) {
                 persister.setValue(managed, i, types[i].deepCopy(stored, session.getFactory()));
-            } else if (!inRow.equals(before) && !inRow.equals(merged) && persister.getPropertyInsertability()[i]
+            } else if (!inRow.equals(before) && (!inRow.equals(merged) || stored instanceof Number)
+                    && persister.getPropertyInsertability()[i]
                     && !mayBeGenerated) {
                 hasConflict = true;
                 // The application may catch the exception, and flush.

@@ -131,7 +131,7 @@ public final class EntityState {
         BitSet changed = new BitSet();
         IntStream.range(0, stored.length)
                 .filter(i -> isStale(entry, i, stored, session) && wouldOverwrite(entry, i, stored)
-                        && !mayBeGenerated(loaded[i], stored[i]) && !isOwnValue(entry, loaded[i]))
+                        && !mayBeGenerated(loaded[i], stored[i]) && !isOwnValue(entry, i, stored[i]))
                 .forEach(changed::set);
         return changed;
     }
@@ -175,7 +175,7 @@ public final class EntityState {
                 persister.setValue(entity, i, stored[i]);
                 loaded[i] = types[i].deepCopy(stored[i], session.getFactory());
             } else {
-                isComplete &= !wouldOverwrite(entry, i, stored) || isOwnValue(entry, loaded[i]);
+                isComplete &= !wouldOverwrite(entry, i, stored) || isOwnValue(entry, i, stored[i]);
             }
         }
         return isComplete;
@@ -183,12 +183,19 @@ public final class EntityState {
 
     /**
      * No other transaction can have changed a row that this one has written. The database may have normalized the value, for example by
-     * formatting JSON. An exact number is still compared, because a trigger may have added to it.
+     * formatting JSON. A number or association is still compared, because a trigger may have changed it.
      */
-    private static boolean isOwnValue(EntityEntry entry, @Nullable Object written) {
-        return entry.getLockMode() == LockMode.WRITE
-                && (written == null || written instanceof String || written instanceof Double
-                        || written instanceof Float);
+    private static boolean isOwnValue(EntityEntry entry, int attribute, @Nullable Object stored) {
+        Object written = entry.getLoadedState()[attribute];
+        if (entry.getLockMode() != LockMode.WRITE || !isPlain(entry.getPersister().getPropertyTypes()[attribute])) {
+            return false;
+        }
+        if ((written instanceof Double || written instanceof Float) && stored instanceof Number rounded) {
+            // By the column's precision, or to cents.
+            double exact = ((Number) written).doubleValue();
+            return Math.abs(exact - rounded.doubleValue()) <= Math.max(0.005, Math.abs(exact) * 1e-6);
+        }
+        return written == null || written instanceof String;
     }
 
     private static boolean isPadded(@Nullable Object written, @Nullable Object stored) {

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.hibernate.LockMode;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
@@ -23,6 +24,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * a connection. Callers that wait for participants would hold the whole pool, and the participants would wait for a connection.
  */
 public final class OpenSessions {
+
+    /** Hibernate enables it for {@code @TenantId}. */
+    private static final String TENANT_FILTER = "_tenantId";
 
     private OpenSessions() {
     }
@@ -81,6 +85,13 @@ public final class OpenSessions {
             }
         }));
         return locked;
+    }
+
+    /** The filters that the application has enabled in the sessions of this thread. */
+    public static Stream<String> enabledFilters() {
+        return ofThread().stream().flatMap(session -> session.getLoadQueryInfluencers().getEnabledFilterNames().stream()
+                .filter(name -> !name.equals(TENANT_FILTER)
+                        && !session.getFactory().getFilterDefinition(name).isAutoEnabled()));
     }
 
     /** Whether the sessions of this thread hold entities. */

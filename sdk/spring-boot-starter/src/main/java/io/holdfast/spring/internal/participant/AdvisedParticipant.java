@@ -130,6 +130,9 @@ final class AdvisedParticipant implements ParticipantAdvice {
             new SelfCallCheck(definition, chain.targetClass()).verifyAnnotatedMethods();
             CollaboratorCheck.verify(definition, chain.target());
             CallerThreadLocals.verify(definition, bean);
+            if (Library.HIBERNATE.isPresent()) {
+                CallerFilters.verify(definition, bean);
+            }
             threadLocals = WorkflowThreadLocals.of(definition, chain.target());
             undoReads = UndoReads.of(definition, chain.target());
             decidingReads = DecidingReads.of(definition, chain.target());
