@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.check;
 
-import io.holdfast.api.Cancel;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.RemoteClients;
 import io.holdfast.spring.internal.settings.HoldfastSettings;

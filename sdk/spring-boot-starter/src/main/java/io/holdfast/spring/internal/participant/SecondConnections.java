@@ -9,8 +9,10 @@ import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
+import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Leaves half of a pool to the operations that take a second connection beside that of their fence. It limits all operations of their
@@ -32,13 +34,16 @@ final class SecondConnections {
                 || !SecondConnectionCheck.findsAny(definition, participant, database)) {
             return fence -> fence;
         }
-        return fence -> remainder -> {
-            // A Try in the transaction of its caller and a Confirm in a batch already have their first connection.
-            HikariAccess pool = BoundConnections.isHeldByManager(database) ? null : HikariAccess.behind(database);
-            return pool == null
-                    ? fence.pass(remainder)
-                    : FIRST_CONNECTIONS.run(pool, TransactionContext.current().remaining(),
-                            () -> fence.pass(remainder));
-        };
+        return fence -> (Callable<@Nullable Object> remainder) -> pass(database, fence, remainder);
+    }
+
+    private static @Nullable Object pass(DataSource database, Gate fence, Callable<@Nullable Object> remainder)
+            throws Exception {
+        // A Try in the transaction of its caller and a Confirm in a batch already have their first connection.
+        HikariAccess pool = BoundConnections.isHeldByManager(database) ? null : HikariAccess.behind(database);
+        return pool == null
+                ? fence.pass(remainder)
+                : FIRST_CONNECTIONS.<@Nullable Object>run(pool, TransactionContext.current().remaining(),
+                        () -> fence.pass(remainder));
     }
 }
