@@ -134,7 +134,7 @@ class SecondConnectionsTest extends JpaApplication {
     }
 
     static class InField extends Holds {
-        private int inUse;
+        int inUse;
 
         InField(DataSource database) {
             super(database);

@@ -14,6 +14,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -36,7 +37,7 @@ class StoredRoutinesIT {
         }
 
         Integer query(String sql) {
-            return new JdbcTemplate(database).queryForObject(sql, Integer.class);
+            return Objects.requireNonNull(new JdbcTemplate(database).queryForObject(sql, Integer.class));
         }
     }
 
