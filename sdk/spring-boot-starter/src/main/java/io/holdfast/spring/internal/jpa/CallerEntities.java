@@ -210,7 +210,7 @@ public final class CallerEntities {
                 // The refresh of another entity may have replaced it.
                 EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
                 Object copy = entry == null ? null : copies.of(entry);
-                if (entry != null && copy == null) {
+                if (entry != null && copy == null && (snapshot == null || isMissingNow(entry, session))) {
                     deleted.add(entity);
                 } else {
                     deleted.remove(entity);
@@ -223,6 +223,13 @@ public final class CallerEntities {
             }
         } finally {
             isReloading = false;
+        }
+    }
+
+    /** A locking query of the caller may have found a row that is newer than the snapshot. */
+    private static boolean isMissingNow(EntityEntry entry, SharedSessionContractImplementor session) {
+        try (StoredCopies copies = new StoredCopies(session)) {
+            return !entry.getPersister().isMutable() || copies.latestOf(entry) == null;
         }
     }
 
