@@ -59,6 +59,7 @@ public final class PayloadComparison {
     private static final Difference CHANGED = new Difference("", "is lost or changed");
     static final Difference NULL_OPTIONAL = new Difference("", "is null, but would arrive as an Optional");
     private static final Difference NULL_COLLECTION = new Difference("", "is empty, but would arrive as null");
+    private static final Difference EMPTY_COLLECTION = new Difference("", "is null, but would arrive empty");
     private static final Difference UNSORTED = new Difference("",
             "has a comparator or priority order, but its deserialized copy would not");
     private static final Difference CASE_SENSITIVE = new Difference("",
@@ -87,7 +88,11 @@ public final class PayloadComparison {
 
     private enum Tolerance {
         /** The original is null and the copy is an empty collection, as a setter may leave it. */
-        EMPTY_FOR_NULL, NULL_FOR_EMPTY, ORDER_OF_ELEMENTS
+        EMPTY_FOR_NULL,
+        NULL_FOR_EMPTY,
+        ORDER_OF_ELEMENTS,
+        /** A field is null on one side only, and its getter returns an empty collection there. */
+        HIDDEN_BY_GETTER
     }
 
     private PayloadComparison(Tolerance... tolerated) {
@@ -104,9 +109,9 @@ public final class PayloadComparison {
         return new PayloadComparison(Tolerance.EMPTY_FOR_NULL, Tolerance.NULL_FOR_EMPTY).compare(original, copy);
     }
 
-    /** As {@link #between}, but an empty collection must not become null, which often stands for no restriction. */
+    /** As {@link #between}, but an empty collection must not become null, which often stands for no restriction, nor the reverse. */
     static @Nullable Difference lostIn(@Nullable Object original, @Nullable Object copy) {
-        return new PayloadComparison(Tolerance.EMPTY_FOR_NULL).compare(original, copy);
+        return new PayloadComparison(Tolerance.HIDDEN_BY_GETTER).compare(original, copy);
     }
 
     /** As {@link #between}, but a collection or array may have been sorted. */
@@ -135,8 +140,11 @@ public final class PayloadComparison {
         if (left == null && right instanceof Optional) {
             return NULL_OPTIONAL;
         }
-        if (left == right || left == null && isEmpty(right) && tolerated.contains(Tolerance.EMPTY_FOR_NULL)) {
+        if (left == right) {
             return null;
+        }
+        if (left == null && isEmpty(right)) {
+            return tolerated.contains(Tolerance.EMPTY_FOR_NULL) ? null : EMPTY_COLLECTION;
         }
         if (right == null && isEmpty(left)) {
             return tolerated.contains(Tolerance.NULL_FOR_EMPTY) ? null : NULL_COLLECTION;
@@ -365,9 +373,12 @@ public final class PayloadComparison {
         try {
             for (Field field : FIELDS.get(value.getClass())) {
                 Difference found = compare(read(field, value), read(field, copy));
-                if (NULL_COLLECTION.equals(found) && tolerated.contains(Tolerance.EMPTY_FOR_NULL)) {
+                if ((NULL_COLLECTION.equals(found) || EMPTY_COLLECTION.equals(found))
+                        && tolerated.contains(Tolerance.HIDDEN_BY_GETTER)) {
                     // A getter may create an empty collection on demand.
-                    found = compare(read(field, value), throughGetter(field, copy));
+                    found = NULL_COLLECTION.equals(found)
+                            ? compare(read(field, value), throughGetter(field, copy))
+                            : compare(throughGetter(field, value), read(field, copy));
                 }
                 if (found != null) {
                     return found.under("." + field.getName().replace(DELEGATE, ""));

@@ -409,4 +409,22 @@ class PayloadSnapshotTest {
         assertThatThrownBy(() -> Payloads.snapshot(order, WithTransientFields.class))
                 .hasMessageContaining(".items is lost");
     }
+
+    public static class Sale {
+
+        private @Nullable List<String> sites;
+
+        public @Nullable List<String> getSites() {
+            return sites;
+        }
+
+        public void setSites(@Nullable List<String> given) {
+            sites = given == null ? List.of() : given;
+        }
+    }
+
+    @Test
+    void aNullListThatWouldArriveEmptyIsRefused() {
+        assertRefused(new Sale(), Sale.class, "Sale.sites is null, but would arrive empty");
+    }
 }
