@@ -109,7 +109,7 @@ public interface TransactionContext {
                     + " REQUIRES_NEW, and set holdfast.branches.NAME.fence explicitly. If the caller is @Transactional, move this work into the caller");
         }
         Runnable child = Scope.current() instanceof BodyScope parent ? parent.transaction().asParentOf(code) : code;
-        Runnable block = () -> Scope.runIn(OutsideScope.INSTANCE, child);
+        Runnable block = () -> Scope.runIn(OutsideScope.INDEPENDENT, child);
         if (Scope.current() instanceof BodyScope body) {
             body.transaction().surroundings().beforeIndependentWrites();
             body.transaction().checks()

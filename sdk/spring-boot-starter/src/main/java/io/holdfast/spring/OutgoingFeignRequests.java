@@ -33,19 +33,19 @@ public final class OutgoingFeignRequests implements Capability {
             OutgoingRequest.requireNoPlan(request.httpMethod().name());
             OutgoingRequest outgoing = OutgoingRequest.begin();
             return outgoing == null
-                    ? client.execute(request, options)
+                    ? client.execute(OutgoingRequest.dropsHeader() ? with(withoutContext(request), request) : request,
+                            options)
                     : send(client, request, options, outgoing);
         };
     }
 
     private static Response send(Client client, Request request, Request.Options options, OutgoingRequest outgoing)
             throws IOException {
-        Map<String, Collection<String>> headers = new LinkedHashMap<>(request.headers());
+        Map<String, Collection<String>> headers = withoutContext(request);
         outgoing.tracedHeaders(name -> headers.keySet().stream().anyMatch(name::equalsIgnoreCase))
                 .forEach((name, value) -> headers.put(name, List.of(value)));
         try {
-            Response response = client.execute(Request.create(request.httpMethod(), request.url(), headers,
-                    request.body(), request.charset(), request.requestTemplate()), options);
+            Response response = client.execute(with(headers, request), options);
             outgoing.answered(response.status());
             Response.Body body = response.body();
             return body == null
@@ -56,5 +56,16 @@ public final class OutgoingFeignRequests implements Capability {
             outgoing.lost();
             throw e;
         }
+    }
+
+    private static Map<String, Collection<String>> withoutContext(Request request) {
+        Map<String, Collection<String>> headers = new LinkedHashMap<>(request.headers());
+        headers.keySet().removeIf(OutgoingRequest.headerName()::equalsIgnoreCase);
+        return headers;
+    }
+
+    private static Request with(Map<String, Collection<String>> headers, Request request) {
+        return Request.create(request.httpMethod(), request.url(), headers, request.body(), request.charset(),
+                request.requestTemplate());
     }
 }

@@ -20,7 +20,7 @@ public final class ScopeAccessor implements ThreadLocalAccessor<Object> {
 
     @Override
     public @Nullable Object getValue() {
-        return CurrentScope.get();
+        return CurrentScope.forReactor();
     }
 
     @Override

@@ -352,4 +352,20 @@ class JoinedClientsTest {
         }
         application.withBean(ReadsOrCarriesTheHeader.class).run(context -> assertThat(context).hasNotFailed());
     }
+
+    @Test
+    void anIndependentRequestLosesACopiedHeader() {
+        inApplication(
+                context -> context.getBean(Holdfast.class).tcc().run(() -> TransactionContext.independently(() -> {
+                    context.getBean(RestClient.class).get().uri(url).header("Holdfast-Context", "copied").retrieve()
+                            .toBodilessEntity();
+                    context.getBean(WebClient.class).get().uri(url).header("Holdfast-Context", "copied").retrieve()
+                            .toBodilessEntity().block();
+                    Feign.builder().addCapability(new OutgoingFeignRequests())
+                            .requestInterceptor(request -> request.header("Holdfast-Context", "copied"))
+                            .target(FeignClient.class, url).get();
+                })).get());
+
+        assertThat(headers).hasSize(3).allMatch(List::isEmpty);
+    }
 }

@@ -21,6 +21,11 @@ public final class CurrentScope {
         return scope instanceof OutsideScope ? null : scope;
     }
 
+    /** As {@link #get}, but an independent block keeps its mark. */
+    public static @Nullable Object forReactor() {
+        return OutsideScope.INDEPENDENT.equals(Scope.bound()) ? OutsideScope.INDEPENDENT : get();
+    }
+
     /** As {@link #get}, but the same for all Confirms of a batch. */
     public static @Nullable Object opener() {
         return Scope.bound() instanceof BranchScope branch ? branch.opener() : get();

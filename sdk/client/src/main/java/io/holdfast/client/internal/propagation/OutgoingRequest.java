@@ -4,6 +4,7 @@ import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.CommitDecision;
 import io.holdfast.client.internal.caller.OpenTransaction;
+import io.holdfast.client.internal.participant.BranchScope;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +57,11 @@ public final class OutgoingRequest {
         if (!SAFE_METHODS.contains(method)) {
             Capture.refuse("a " + method + " request is sent");
         }
+    }
+
+    /** Whether a request of this thread must lose the {@link #headerName header}, which the application may have copied from an incoming one. */
+    public static boolean dropsHeader() {
+        return OutsideScope.INDEPENDENT.equals(Scope.bound()) || Scope.bound() instanceof BranchScope;
     }
 
     /** A new request of the body that this thread runs; null outside of a body. */

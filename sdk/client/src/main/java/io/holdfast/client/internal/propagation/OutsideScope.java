@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 public final class OutsideScope extends Scope {
 
     public static final OutsideScope INSTANCE = new OutsideScope();
+    /** Of code that has left its transaction on purpose. */
+    public static final OutsideScope INDEPENDENT = new OutsideScope();
 
     private OutsideScope() {
     }

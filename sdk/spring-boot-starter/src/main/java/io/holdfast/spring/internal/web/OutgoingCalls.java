@@ -28,7 +28,7 @@ public final class OutgoingCalls implements ClientInterceptor {
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         OutgoingRequest outgoing = OutgoingRequest.begin();
         ClientCall<Q, A> call = next.newCall(method, options);
-        return outgoing == null ? call : new SimpleForwardingClientCall<>(call) {
+        return outgoing == null ? withoutContext(call) : new SimpleForwardingClientCall<>(call) {
             @Override
             public void start(Listener<A> listener, Metadata headers) {
                 outgoing.headers().forEach((name, value) -> {
@@ -49,6 +49,17 @@ public final class OutgoingCalls implements ClientInterceptor {
                         super.onClose(status, trailers);
                     }
                 }, headers);
+            }
+        };
+    }
+
+    private static <Q, A> ClientCall<Q, A> withoutContext(ClientCall<Q, A> call) {
+        return !OutgoingRequest.dropsHeader() ? call : new SimpleForwardingClientCall<>(call) {
+
+            @Override
+            public void start(Listener<A> listener, Metadata headers) {
+                headers.discardAll(HEADER);
+                super.start(listener, headers);
             }
         };
     }

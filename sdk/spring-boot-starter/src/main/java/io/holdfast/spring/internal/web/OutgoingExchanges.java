@@ -76,7 +76,9 @@ public final class OutgoingExchanges implements ExchangeFilterFunction {
         OutgoingRequest.requireNoPlan(request.method().name());
         OutgoingRequest outgoing = OutgoingRequest.begin(CurrentScope.resume(request.attributes().get(SCOPE)));
         if (outgoing == null) {
-            return next.exchange(request);
+            return next.exchange(OutgoingRequest.dropsHeader()
+                    ? ClientRequest.from(request).headers(OutgoingRequests::removeContext).build()
+                    : request);
         }
         OutgoingRequest earlier = request.attributes().get(SENT) instanceof Sent sent
                 ? sent.replace(request, outgoing)

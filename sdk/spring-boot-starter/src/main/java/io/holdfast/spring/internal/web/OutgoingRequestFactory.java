@@ -85,7 +85,8 @@ final class OutgoingRequestFactory extends InterceptingClientHttpRequestFactory 
 
     @Override
     protected ClientHttpRequest createRequest(URI uri, HttpMethod method, ClientHttpRequestFactory factory) {
-        if (!interceptors.stream().allMatch(OutgoingRequests.class::isInstance) || OutgoingRequest.isPossible()) {
+        if (!interceptors.stream().allMatch(OutgoingRequests.class::isInstance) || OutgoingRequest.isPossible()
+                || OutgoingRequest.dropsHeader()) {
             return super.createRequest(uri, method, factory);
         }
         try {

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.web;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.io.IOException;
 import java.util.List;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpRequest;
 import org.springframework.http.client.ClientHttpRequestExecution;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
@@ -27,6 +28,9 @@ public final class OutgoingRequests implements ClientHttpRequestInterceptor {
         OutgoingRequest.requireNoPlan(request.getMethod().name());
         OutgoingRequest outgoing = OutgoingRequest.begin();
         if (outgoing == null) {
+            if (OutgoingRequest.dropsHeader()) {
+                removeContext(request.getHeaders());
+            }
             return execution.execute(request, body);
         }
         request.getHeaders().setAll(outgoing.tracedHeaders(name -> request.getHeaders().getFirst(name) != null));
@@ -38,5 +42,10 @@ public final class OutgoingRequests implements ClientHttpRequestInterceptor {
             outgoing.lost();
             throw e;
         }
+    }
+
+    /** The signature of {@code remove} differs between Spring 6 and 7. */
+    static void removeContext(HttpHeaders headers) {
+        headers.headerSet().removeIf(header -> header.getKey().equalsIgnoreCase(OutgoingRequest.headerName()));
     }
 }
