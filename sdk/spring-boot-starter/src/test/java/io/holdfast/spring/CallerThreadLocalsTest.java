@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import java.time.LocalDate;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Update;
 import org.apache.ibatis.annotations.UpdateProvider;
@@ -26,6 +28,9 @@ import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 /** The coordinator calls a Confirm without the thread-locals of the caller. */
 class CallerThreadLocalsTest {
@@ -56,6 +61,77 @@ class CallerThreadLocalsTest {
             } finally {
                 SITE.remove();
             }
+        }
+    }
+
+    static class Collecting extends Banks.Bank {
+
+        Collecting(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            Map<String, String> parameters = new HashMap<>();
+            parameters.put("site", SITE.get());
+            super.take(parameters.containsValue("eu") ? amount : 0);
+        }
+    }
+
+    static final class Attributes {
+
+        private static final ThreadLocal<Map<String, String>> CURRENT = new ThreadLocal<>();
+
+        private static Map<String, String> all() {
+            if (CURRENT.get() == null) {
+                CURRENT.set(new HashMap<>());
+            }
+            return CURRENT.get();
+        }
+
+        static void select(String site) {
+            all().put("site", site);
+        }
+
+        static boolean hasSite() {
+            return all().containsKey("site");
+        }
+    }
+
+    static class ReadingAttribute extends Banks.Bank {
+
+        ReadingAttribute(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(Attributes.hasSite() ? amount : 0);
+        }
+    }
+
+    static class SettingAttribute extends ReadingAttribute {
+
+        SettingAttribute(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            Attributes.select("eu");
+            super.take(amount);
+        }
+    }
+
+    static class ReadingRequest extends Banks.Bank {
+
+        ReadingRequest(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(RequestContextHolder.getRequestAttributes() == null ? 0 : amount);
         }
     }
 
@@ -155,6 +231,8 @@ class CallerThreadLocalsTest {
 
     @AfterEach
     void clear() {
+        Attributes.CURRENT.remove();
+        RequestContextHolder.resetRequestAttributes();
         BusinessDay.CURRENT.remove();
         SITE.remove();
     }
@@ -173,10 +251,13 @@ class CallerThreadLocalsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Reading.class, ByProvider.class, ByExpression.class, ByPlugin.class})
+    @ValueSource(classes = {Reading.class, ByProvider.class, ByExpression.class, ByPlugin.class, Collecting.class,
+            ReadingAttribute.class, ReadingRequest.class})
     void soIsItForACallerWithoutATransaction(Class<?> participant) {
         Banks.with(Shop.class, participant).run(context -> {
             SITE.set("eu");
+            Attributes.select("eu");
+            RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest()));
             BusinessDay.CURRENT.set(LocalDate.EPOCH);
             assertThatThrownBy(
                     () -> context.getBean(Shop.class).global(() -> context.getBean(Banks.Money.class).hold(30)))
@@ -194,9 +275,11 @@ class CallerThreadLocalsTest {
         });
     }
 
-    @Test
-    void aConfirmCanSetItItself() {
-        Banks.with(Shop.class, Setting.class).run(context -> {
+    @ParameterizedTest
+    @ValueSource(classes = {Setting.class, SettingAttribute.class})
+    void aConfirmCanSetItItself(Class<?> participant) {
+        Banks.with(Shop.class, participant).run(context -> {
+            Attributes.select("eu");
             order(context);
             assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
         });

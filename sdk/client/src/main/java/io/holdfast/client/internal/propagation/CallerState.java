@@ -50,7 +50,7 @@ public final class CallerState {
             if (!expected.value().equals(tenants.asCoordinator(expected.tenant(), reader::get))) {
                 throw new IllegalStateException(name
                         + " depends on a thread-local of the caller, which is not set when the coordinator calls"
-                        + " branch " + branch + ", so those calls would write different rows. Declare a"
+                        + " branch " + branch + ", so those calls could write different rows. Declare a"
                         + " TenantSource bean that implements callAs, or put the value in the payload. If the participant"
                         + " sets the value itself or does not need it, set holdfast.branches." + branch
                         + ".thread-locals=ignore");

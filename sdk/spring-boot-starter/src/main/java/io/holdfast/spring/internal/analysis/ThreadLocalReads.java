@@ -8,13 +8,18 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.ResolvableType;
 
 /**
  * The thread-locals of the application that an operation reads and does not set. It covers its advice, its listeners, and the code that MyBatis
@@ -22,6 +27,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
  */
 public final class ThreadLocalReads {
 
+    private static final Pattern THREAD_LOCAL = Pattern.compile(".*ThreadLocal");
+    private static final Pattern CONTAINER = Pattern.compile("java\\.util\\..*");
     private static final Pattern LOGGER = Pattern
             .compile("org\\.slf4j\\..*|.*\\.(logging|log4j)\\..*|java\\.io\\.PrintStream|io\\.micrometer\\..*");
 
@@ -70,7 +77,7 @@ public final class ThreadLocalReads {
 
     public List<UsedField> all() {
         return variables.stream().distinct().filter(used -> used.field().trySetAccessible()
-                && usersOf(used.field()).noneMatch(ThreadLocalReads::assigns)).toList();
+                && !isAssigned(used.field())).toList();
     }
 
     private Stream<Body> usersOf(Field variable) {
@@ -78,19 +85,47 @@ public final class ThreadLocalReads {
                 .anyMatch(member -> code.field(member).equals(Optional.of(variable))));
     }
 
-    /** A thread-local may also hold a container. */
-    private static boolean assigns(Body body) {
-        return body.calls().stream().anyMatch(call -> call.owner().endsWith("ThreadLocal")
-                ? call.name().equals("set")
-                : call.owner().startsWith("java.util.") && call.name().matches("put|push|add(First|Last)?"));
+    /** An accessor that creates a missing container does not assign its content. */
+    private boolean isAssigned(Field variable) {
+        List<Body> users = usersOf(variable).toList();
+        Class<?> content = ResolvableType.forField(variable).as(ThreadLocal.class).getGeneric().toClass();
+        if (!Map.class.isAssignableFrom(content) && !Collection.class.isAssignableFrom(content)) {
+            return users.stream().anyMatch(body -> calls(body, THREAD_LOCAL, "set"));
+        }
+        Set<String> accessors = users.stream().map(Body::name).collect(Collectors.toSet());
+        Stream<Body> throughAccessor = bodies.stream().filter(body -> body.calls().stream()
+                .anyMatch(call -> call.owner().equals(variable.getDeclaringClass().getName())
+                        && accessors.contains(call.name())
+                        && call.signature().contains(")Ljava/util/")));
+        return users.stream().anyMatch(body -> calls(body, THREAD_LOCAL, "set") && !calls(body, THREAD_LOCAL, "get"))
+                || Stream.concat(users.stream(), throughAccessor)
+                        .anyMatch(body -> calls(body, CONTAINER, "put|push|add(First|Last)?")
+                                && !calls(body, CONTAINER, "get.*|peek.*"));
+    }
+
+    private static boolean calls(Body body, Pattern owner, String names) {
+        return body.calls().stream()
+                .anyMatch(call -> owner.matcher(call.owner()).matches() && call.name().matches(names));
     }
 
     /** Whether a logger is the next to be called after each read, other than getters and the JDK. */
     public boolean isOnlyLogged(Field variable) {
-        if (inSql.contains(variable)) {
-            return false;
-        }
         List<Body> direct = usersOf(variable).toList();
+        return !inSql.contains(variable) && isOnlyLogged((body, call) -> THREAD_LOCAL.matcher(call.owner()).matches()
+                && call.name().equals("get") && direct.contains(body));
+    }
+
+    /** Those that it reads for more than a log, and does not set. */
+    public List<LibraryContext> ofLibraries() {
+        List<Member> calls = bodies.stream().flatMap(body -> body.calls().stream()).toList();
+        return Stream.of(LibraryContext.values())
+                .filter(context -> calls.stream().anyMatch(context::isReadBy)
+                        && calls.stream().noneMatch(context::isSetBy)
+                        && !isOnlyLogged((body, call) -> context.isReadBy(call)))
+                .toList();
+    }
+
+    private boolean isOnlyLogged(BiPredicate<Body, Member> isRead) {
         Set<String> accessors = new HashSet<>();
         boolean isLogged = false;
         for (int known = -1; known < accessors.size();) {
@@ -99,7 +134,7 @@ public final class ThreadLocalReads {
                 for (int i = 0; i < body.sequence().size(); i++) {
                     Member call = body.sequence().get(i);
                     if (ReachableCode.isLibrary(call.owner())
-                            ? call.owner().endsWith("ThreadLocal") && call.name().equals("get") && direct.contains(body)
+                            ? isRead.test(body, call)
                             : accessors.contains(call.name())) {
                         Optional<Member> next = body.sequence().stream().skip(i + 1L).filter(ThreadLocalReads::consumes)
                                 .findFirst();

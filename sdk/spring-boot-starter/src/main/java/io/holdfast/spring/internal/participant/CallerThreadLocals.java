@@ -14,6 +14,7 @@ import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,13 @@ final class CallerThreadLocals {
                     ThreadLocalReads reads = new ThreadLocalReads(definition.beans(), bean,
                             ParticipantDefinition.implementation(operation,
                                     ClassUtils.getUserClass(AdviceChain.singletonTarget(bean))));
-                    reads.all().forEach(
-                            variable -> verify(definition, operation, variable, reads.isOnlyLogged(variable.field())));
+                    reads.all()
+                            .forEach(variable -> verify(definition, operation,
+                                    variable.field().getDeclaringClass().getSimpleName() + "."
+                                            + variable.field().getName(),
+                                    () -> describe(variable), reads.isOnlyLogged(variable.field())));
+                    reads.ofLibraries().forEach(context -> verify(definition, operation, context.holderName(),
+                            () -> describe(context.value()), false));
                 }
             }
         } catch (LinkageError | TypeNotPresentException e) {
@@ -58,12 +64,10 @@ final class CallerThreadLocals {
         }
     }
 
-    private static void verify(ParticipantDefinition definition, Method operation, UsedField variable,
+    private static void verify(ParticipantDefinition definition, Method operation, String name, Supplier<String> reader,
             boolean isOnlyLogged) {
         ClientBean.resolve(definition.beans().getBeanProvider(Holdfast.class)).verifyForCalls(new CallerState(
-                operation.getName() + ", which reads " + variable.field().getDeclaringClass().getSimpleName() + "."
-                        + variable.field().getName() + ",",
-                () -> describe(variable),
+                operation.getName() + ", which reads " + name + ",", reader,
                 branch -> branch.equals(definition.branch())
                         && (!isOnlyLogged || Library.JDBC.isPresent() && DatabaseTransaction.current() != null)));
     }

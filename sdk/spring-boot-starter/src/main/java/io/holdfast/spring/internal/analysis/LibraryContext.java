@@ -1,0 +1,54 @@
+package io.holdfast.spring.internal.analysis;
+
+import io.holdfast.spring.internal.analysis.ClassCode.Member;
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** A thread-local that a library keeps for the caller. */
+public enum LibraryContext {
+    REQUEST("org.springframework.web.context.request.RequestContextHolder", "(get|current)RequestAttributes",
+            "setRequestAttributes", "getRequestAttributes"),
+    USER("org.springframework.security.core.context.SecurityContextHolder", "getContext", "setContext",
+            "getContext.getAuthentication"),
+    LOCALE("org.springframework.context.i18n.LocaleContextHolder", "get.*", "set.*", "getLocale"),
+    LOG("org.slf4j.MDC", "get", "put.*|setContextMap", "getCopyOfContextMap");
+
+    private final String holder;
+    private final String readers;
+    private final String writers;
+    private final String getters;
+
+    LibraryContext(String holder, String readers, String writers, String getters) {
+        this.holder = holder;
+        this.readers = readers;
+        this.writers = writers;
+        this.getters = getters;
+    }
+
+    public String holderName() {
+        return ClassUtils.getShortName(holder);
+    }
+
+    boolean isReadBy(Member call) {
+        return call.owner().equals(holder) && call.name().matches(readers);
+    }
+
+    boolean isSetBy(Member call) {
+        return call.owner().equals(holder) && call.name().matches(writers)
+                || this == USER && call.name().equals("setAuthentication");
+    }
+
+    /** The value of this thread. */
+    public @Nullable Object value() {
+        Class<?> type = ClassUtils.resolveClassName(holder, LibraryContext.class.getClassLoader());
+        Object value = null;
+        for (String name : getters.split("\\.", 0)) {
+            Method getter = ClassUtils.getMethod(type, name, new Class<?>[0]);
+            value = ReflectionUtils.invokeMethod(getter, value);
+            type = getter.getReturnType();
+        }
+        return value;
+    }
+}
