@@ -33,6 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -112,6 +114,45 @@ class SecondConnectionsTest extends JpaApplication {
         @Override
         public void release(int amount) {
             legacy.update("update account set held = 0");
+        }
+    }
+
+    static class MapperOnOwnPool extends Holds {
+
+        private final CallerThreadLocalsTest.Accounts legacy = new CallerThreadLocalsTest.ByProvider(
+                Banks.database()).accounts;
+
+        MapperOnOwnPool(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public void authorize(int amount) {
+            legacy.plainly();
+        }
+
+        @Override
+        public void release(int amount) {
+            legacy.plainly();
+        }
+    }
+
+    static class InCache extends Holds {
+
+        private final CacheManager caches = new ConcurrentMapCacheManager();
+
+        InCache(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public void authorize(int amount) {
+            Objects.requireNonNull(caches.getCache("seats")).putIfAbsent(amount, "held");
+        }
+
+        @Override
+        public void release(int amount) {
+            Objects.requireNonNull(caches.getCache("seats")).evict(amount);
         }
     }
 
@@ -374,6 +415,8 @@ class SecondConnectionsTest extends JpaApplication {
                 Arguments.of(AwaitedAsync.class, "waits for the @Async method"),
                 Arguments.of(AwaitedListener.class, "wait for the @Async listener"),
                 Arguments.of(OwnPool.class, "but would be skipped"),
+                Arguments.of(MapperOnOwnPool.class, "but would be skipped"),
+                Arguments.of(InCache.class, "but would be skipped"),
                 Arguments.of(InMemory.class, "but would be skipped"),
                 Arguments.of(InField.class, "but would be skipped"),
                 Arguments.of(ThroughGetter.class, "calls DataSource.getConnection"),

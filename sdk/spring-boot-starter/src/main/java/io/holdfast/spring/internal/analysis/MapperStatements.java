@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.mapping.SqlCommandType;
 import org.apache.ibatis.mapping.SqlSource;
@@ -55,6 +56,10 @@ final class MapperStatements {
             ReflectionUtils.doWithFields(node.getClass(), field -> parts.add(field.get(node)), Field::trySetAccessible);
         }
         return depth == 0 ? Stream.empty() : parts.stream().flatMap(part -> classesIn(part, depth - 1));
+    }
+
+    static Stream<DataSource> databasesOf(Call call) {
+        return statementsOf(call).map(statement -> statement.getConfiguration().getEnvironment().getDataSource());
     }
 
     /** The plugins through which the statement of a call passes. */

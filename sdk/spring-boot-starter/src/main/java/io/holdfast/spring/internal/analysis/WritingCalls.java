@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
@@ -140,6 +142,11 @@ public final class WritingCalls {
     private static boolean isDeclaredWrite(Call call) {
         return isMapper(call) && (CHANGE.matcher(call.methodName()).matches() || MapperStatements.writes(call))
                 || annotations(call).stream().anyMatch(type -> ANNOTATIONS.contains(type.getSimpleName()));
+    }
+
+    /** The data source of a mapper; null for any other call. */
+    public static @Nullable DataSource databaseOfMapper(Call call) {
+        return isMapper(call) ? MapperStatements.databasesOf(call).findFirst().orElse(null) : null;
     }
 
     static boolean isMapper(Call call) {

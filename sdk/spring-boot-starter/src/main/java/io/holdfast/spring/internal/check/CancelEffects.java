@@ -12,6 +12,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -28,6 +29,15 @@ public final class CancelEffects {
     private static final Pattern RESERVES_IN_MEMORY = Pattern
             .compile("decrement.*|getAndDecrement|(try)?[aA]cquire|remove.*|poll");
 
+    private static final Pattern TAKES = Pattern
+            .compile("(put|add|set|write|create|copy|move|schedule|register|(try)?([aA]cquire|[lL]ock|[cC]onsume)).*");
+    private static final Pattern RETURNS = Pattern
+            .compile("(evict|invalidate|remove|delete|move|release|unlock|cancel|unschedule|unregister|addTokens).*");
+    /** Their objects are mostly local variables, or belong to the transaction or the thread. */
+    private static final Pattern WITHOUT_SHARED_STATE = Pattern.compile(
+            "(java\\.(util|lang|sql)|kotlin|jakarta\\.persistence|com\\.(baomidou|fasterxml|querydsl|google\\.common\\.collect)"
+                    + "|tools\\.jackson|org\\.(slf4j|hibernate|jooq|mybatis|apache\\.(ibatis|logging|commons)|springframework\\.(jdbc|data|transaction)))\\..*");
+
     private CancelEffects() {
     }
 
@@ -41,7 +51,8 @@ public final class CancelEffects {
                             || cancel.calls().stream().anyMatch(call -> RemoteClients.clientOf(call) != null
                                     || OwnConnectionCheck.mayOpenConnection(call)
                                     || definition.database() != null && writesToOwnPool(definition, call)
-                                    || ofTry.calls().stream().anyMatch(earlier -> revertsInMemory(call, earlier))));
+                                    || ofTry.calls().stream().anyMatch(earlier -> revertsInMemory(call, earlier)
+                                            || revertsInLibrary(call, earlier))));
         } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
             return false;
         }
@@ -60,11 +71,14 @@ public final class CancelEffects {
         Object template = call.receiver() instanceof NamedParameterJdbcOperations named
                 ? named.getJdbcOperations()
                 : call.receiver();
-        if (!(template instanceof JdbcTemplate jdbc) || !WritingCalls.includes(call)) {
+        DataSource source = template instanceof JdbcTemplate jdbc
+                ? jdbc.getDataSource()
+                : WritingCalls.databaseOfMapper(call);
+        if (source == null || !WritingCalls.includes(call)) {
             return false;
         }
         List<DataSource> known = definition.beans().getBeanProvider(DataSource.class).stream().toList();
-        DataSource source = jdbc.getDataSource();
+
         while (source != null && !known.contains(source) && !Objects.equals(source, definition.database())) {
             if (!(source instanceof DelegatingDataSource wrapper)) {
                 return !OwnConnectionCheck.joinsTransaction(source.getClass());
@@ -81,5 +95,14 @@ public final class CancelEffects {
                 && (REVERTS_IN_MEMORY.matcher(ofCancel.methodName()).matches()
                         || ofCancel.type().getName().endsWith("Adder") && ofCancel.methodName().equals("add")
                         || RESERVES_IN_MEMORY.matcher(ofTry.methodName()).matches());
+    }
+
+    /** As a cache, a scheduler or the file system needs it. */
+    private static boolean revertsInLibrary(Call ofCancel, Call ofTry) {
+        String type = ofCancel.type().getName();
+        return ofCancel.type() == ofTry.type()
+                && (ReachableCode.isLibrary(type) || type.toLowerCase(Locale.ROOT).contains("cache"))
+                && !WITHOUT_SHARED_STATE.matcher(type).matches() && !WritingCalls.includes(ofCancel)
+                && TAKES.matcher(ofTry.methodName()).matches() && RETURNS.matcher(ofCancel.methodName()).matches();
     }
 }
