@@ -142,6 +142,8 @@ class StoredRoutinesIT {
                     "create view nested as select id from claimed", "create view calling as select claim() as id",
                     "create view listed as select id from orders", "create table claims (id int)",
                     "create trigger claiming before insert on claims for each row set new.id = claim()",
+                    "create table visits (clerk text)",
+                    "create trigger visiting before insert on visits for each row begin set @step = 1; set new.clerk = concat(@Clerk, @step); end",
                     "create function indirectly() returns int return save()",
                     "create function terse() returns int begin insert low_priority orders values (1, ''); return 1; end",
                     "create function purging() returns int begin delete o.* from orders o; return 1; end",
@@ -163,6 +165,11 @@ class StoredRoutinesIT {
                         .map(sql -> WritingFunctions.readSnapshotIn(sql, connection))
                         .containsExactly(true, true, true, false, false);
             }
+            Banks.on(database, Shop.class, Banks.Bank.class).withPropertyValues("holdfast.fence.create=always")
+                    .run(context -> assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                        new JdbcTemplate(database).execute("set @step = 2, @clerk = 'a'");
+                        context.getBean(Banks.Money.class).hold(1);
+                    })).hasMessageContaining("a value of @clerk"));
             AbstractRoutingDataSource router = new AbstractRoutingDataSource() {
                 @Override
                 protected Object determineCurrentLookupKey() {
@@ -204,6 +211,10 @@ class StoredRoutinesIT {
                             context.getBean(Banks.Money.class).hold(1);
                             jdbc.queryForList("select found_rows()");
                         })).hasMessageContaining("directly after its query");
+                        assertThatThrownBy(() -> shop.order(() -> {
+                            context.getBean(Banks.Money.class).hold(1);
+                            jdbc.queryForList("select row_count()");
+                        })).hasMessageContaining("directly after its statement");
                         shop.order(() -> jdbc.execute("call plain()"));
 
                         assertThat(jdbc.queryForList("select id from orders", Integer.class)).containsExactly(3);

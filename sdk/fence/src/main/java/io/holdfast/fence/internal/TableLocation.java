@@ -22,7 +22,7 @@ final class TableLocation {
     private final Dialect dialect;
     private final @Nullable String schema;
     private final @Nullable String session;
-    private final @Nullable PolicySettings policies;
+    private final @Nullable SessionVariables variables;
     private volatile boolean hasNamesake;
     private volatile long countedNanos = System.nanoTime() - NAMESAKES_VALID_NANOS;
 
@@ -31,7 +31,7 @@ final class TableLocation {
         this.dialect = DialectDetection.of(pooled);
         this.schema = table.contains(".") ? null : schemaOn(pooled);
         this.session = sessionOf(pooled);
-        this.policies = dialect == Dialect.POSTGRESQL ? new PolicySettings(pooled) : null;
+        this.variables = dialect == Dialect.H2 ? null : new SessionVariables(dialect, pooled);
     }
 
     /** Null for a sharded database. */
@@ -69,9 +69,9 @@ final class TableLocation {
         if (!Objects.equals(used, session)) {
             throw otherRows(used, session);
         }
-        String setting = policies == null ? null : policies.changedIn(transaction).orElse(null);
+        String setting = variables == null ? null : variables.changedIn(transaction).orElse(null);
         if (setting != null) {
-            throw otherRows("a value of " + setting + ", which a row-level security policy or view reads",
+            throw otherRows("a value of " + setting + ", which a policy, view, trigger or routine reads",
                     "another value");
         }
     }

@@ -149,6 +149,7 @@ public final class CommitDecision implements LocalTransaction.Member {
             return;
         }
         DecisionMarker.Checkpoint checkpoint = known.marker().checkpoint(++checkpoints);
+        local.wroteMarker();
         local.enlist(new LocalTransaction.Member() {
             @Override
             public void verify() {
@@ -186,6 +187,7 @@ public final class CommitDecision implements LocalTransaction.Member {
         if (!marker.write()) {
             throw decidedElsewhere();
         }
+        local.wroteMarker();
         return new Marked(marker, address);
     }
 

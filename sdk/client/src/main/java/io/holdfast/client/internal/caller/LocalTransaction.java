@@ -82,6 +82,9 @@ public interface LocalTransaction {
      */
     void expectMarker(CommitCheck check);
 
+    /** Called after Holdfast has run a statement of its own on the connection. */
+    void wroteMarker();
+
     /** Runs after the listeners of the transaction and, if possible, after the release of its connection. */
     void afterwards(FollowUp work);
 

@@ -53,6 +53,7 @@ public final class SqlText {
     private static final Pattern READS_PREVIOUS = Pattern
             .compile("(?i)\\b(?:found_rows|row_count)\\s*+\\(|@@(?:session\\.)?(?:warning|error)_count");
 
+    private static final Pattern ROW_COUNT = Pattern.compile("(?i)^[^;]*\\brow_count\\s*+\\(");
     private static final Pattern FOUND_ROWS = Pattern.compile("(?i)\\bfound_rows\\s*+\\(");
 
     private SqlText() {
@@ -64,6 +65,11 @@ public final class SqlText {
      */
     static boolean mayFollowOwnQuery(String sql) {
         return EVALUATES.matcher(sql).lookingAt() && !READS_PREVIOUS.matcher(sql).find();
+    }
+
+    /** Whether it reads the update count of the previous statement. */
+    public static boolean readsRowCount(String sql) {
+        return ROW_COUNT.matcher(sql).find();
     }
 
     /** Whether it reads the number of rows of the previous query. */

@@ -71,6 +71,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
     private boolean hasLateStatement;
     /** Whether the last query on the connection may be one with which a fence has checked it. */
     private boolean followsBranch;
+    private boolean followsMarker;
     /** Gives Hibernate its own connection back. */
     private Runnable restoreSession = () -> {
     };
@@ -204,6 +205,11 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         } catch (SQLException e) {
             throw new UncategorizedSQLException("Cannot determine whether the statement commits", sql, e);
         }
+        if (followsMarker && SqlText.readsRowCount(sql)) {
+            throw new IllegalStateException(
+                    "ROW_COUNT() follows a branch call or request, for which Holdfast writes on the same connection. Read it directly after its statement");
+        }
+        followsMarker = false;
     }
 
     /** As {@link #beforeStatement(DataSource, String)}, for Hibernate. */
@@ -268,6 +274,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         } finally {
             clearMapperCaches();
             followsBranch = true;
+            followsMarker = true;
             if (suspended != null) {
                 suspended.resume();
             }
@@ -391,6 +398,11 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         if (others == null) {
             others = OtherConnections.check(this, databases.get());
         }
+    }
+
+    @Override
+    public void wroteMarker() {
+        followsMarker = true;
     }
 
     @Override
