@@ -27,7 +27,7 @@ public final class DeclarationChecks implements InstantiationAwareBeanPostProces
     private static final List<String> ONLY_HERE = List.of(ReleasedLockCheck.CODE, GeneratedIdCheck.CODE,
             TableCheck.WITHOUT_TRANSACTIONS.code(), TableCheck.PARTITIONED_UNDER_XA.code(), SilentRollbacks.CODE,
             EntitiesInBody.CODE, DecidingReads.CODE,
-            LogFlushCheck.CODE);
+            LogFlushCheck.CODE, FailedResultCheck.CODE, CheckSwitches.LISTENERS);
 
     private final LoadedClassChecker classes;
     private final boolean checksSelfCalls;

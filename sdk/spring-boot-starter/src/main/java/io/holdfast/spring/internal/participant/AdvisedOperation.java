@@ -8,6 +8,7 @@ import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.AdviceChain.Link;
 import io.holdfast.spring.internal.analysis.AdviceKind;
 import io.holdfast.spring.internal.check.AdviceCheck;
+import io.holdfast.spring.internal.check.FailedResultCheck;
 import io.holdfast.spring.internal.check.ReleasedLockCheck;
 import io.holdfast.spring.internal.check.SecondConnectionCheck;
 import io.holdfast.spring.internal.routing.DataSourceSelectors;
@@ -59,6 +60,7 @@ final class AdvisedOperation {
     private final @Nullable DeclaredTransaction transaction;
     private final @Nullable String adviceOutsideFence;
     private final Supplier<List<SecondConnectionCheck.Use>> secondConnections;
+    private final FailedResultCheck results;
     private final Placement usual;
     /** For an aspect that turns out to retry: the fence is then passed once for each attempt. */
     private final Placement innermost;
@@ -82,6 +84,7 @@ final class AdvisedOperation {
             case STEPS -> DeclaredTransaction.ofSteps(definition, chain);
             case SEPARATE, NONE -> null;
         };
+        results = new FailedResultCheck(definition, chain.target(), operation);
         secondConnections = SingletonSupplier
                 .of(() -> SecondConnectionCheck.find(definition, chain.target(), operation));
         List<Link> outside = outside(links, selectors);
@@ -254,6 +257,7 @@ final class AdvisedOperation {
                             + " rollback-only: it called setRollbackOnly(), or caught an exception from a"
                             + " @Transactional method. Throw RejectedException to reject the call");
                 }
+                results.verify(result);
                 failure = null;
                 hasReturned = true;
                 return result;
