@@ -16,8 +16,8 @@ public interface Saga extends Plan<Saga> {
      * Starts the Saga without waiting for its outcome. The Saga is durable when this method returns. It has no deadline unless one is
      * set.
      * <p>
-     * If a Spring after-commit listener has an open transaction or uncommitted statements, the Saga starts when they commit, and not at all if they
-     * roll back. The commit then throws the exceptions of this method.
+     * If a Spring after-commit listener has an open transaction or uncommitted statements, the Saga is sent as a {@link Message}: its
+     * actions run if and only if they commit. With an explicit gid, that commit can throw the exceptions of this method.
      *
      * @return the gid
      * @throws io.holdfast.api.UnavailableException if the Saga was not started

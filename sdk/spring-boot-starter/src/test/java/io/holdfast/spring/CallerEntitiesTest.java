@@ -18,10 +18,8 @@ import jakarta.persistence.OneToMany;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import org.hibernate.Session;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Filter;
@@ -46,6 +44,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** A Try sees the stored state of the entities that its caller or an earlier Try has loaded. */
 class CallerEntitiesTest extends JpaApplication {
+
+    private static final String OUTDATED = "differs from the database";
 
     @Entity(name = "Hall")
     @DynamicUpdate
@@ -98,22 +98,32 @@ class CallerEntitiesTest extends JpaApplication {
     }
 
     /** How a Try finds the number of free seats, and takes three. */
-    @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
     enum Style {
-        ENTITY(hall -> hall.free, (entities, hall) -> hall.free -= 3),
-        UPDATE_QUERY(hall -> hall.free, (entities, hall) -> update(entities, "free")),
-        READ_ONLY_COLUMN(hall -> hall.balance, (entities, hall) -> update(entities, "balance")),
-        FORMULA(hall -> 5 - hall.booked, Style::book),
-        COLLECTION(hall -> 5 - 3 * hall.bookings.size(), Style::book),
-        ASSOCIATION(hall -> hall.quota.getFree(), (entities, hall) -> entities
-                .createNativeQuery("update Quota set free = free - 3").executeUpdate());
+        ENTITY, UPDATE_QUERY, READ_ONLY_COLUMN, FORMULA, COLLECTION, ASSOCIATION;
 
-        final ToIntFunction<Hall> free;
-        final BiConsumer<EntityManager, Hall> take;
+        int free(Hall hall) {
+            return switch (this) {
+                case ENTITY, UPDATE_QUERY -> hall.free;
+                case READ_ONLY_COLUMN -> hall.balance;
+                case FORMULA -> 5 - hall.booked;
+                case COLLECTION -> 5 - 3 * hall.bookings.size();
+                case ASSOCIATION -> hall.quota.getFree();
+            };
+        }
 
-        Style(ToIntFunction<Hall> free, BiConsumer<EntityManager, Hall> take) {
-            this.free = free;
-            this.take = take;
+        void take(EntityManager entities, Hall hall) {
+            switch (this) {
+                case ENTITY -> hall.free -= 3;
+                case UPDATE_QUERY -> update(entities, "free");
+                case READ_ONLY_COLUMN -> update(entities, "balance");
+                case FORMULA, COLLECTION -> book(entities, hall);
+                case ASSOCIATION -> entities.createNativeQuery("update Quota set free = free - 3").executeUpdate();
+            }
+        }
+
+        /** A Try is refused instead if it uses a collection, or a column that it is not known to write. */
+        String failure(boolean hasWritten) {
+            return this == COLLECTION || !hasWritten && this == ASSOCIATION ? OUTDATED : "sold out";
         }
 
         private static void update(EntityManager entities, String column) {
@@ -147,10 +157,10 @@ class CallerEntitiesTest extends JpaApplication {
         public void hold(int lock) {
             beforeLock.accept(entities);
             Hall hall = LOCKS.get(lock - 1).apply(entities);
-            if (style.free.applyAsInt(hall) < 3) {
+            if (style.free(hall) < 3) {
                 throw new RejectedException("sold out");
             }
-            style.take.accept(entities, hall);
+            style.take(entities, hall);
         }
 
         @Override
@@ -172,6 +182,19 @@ class CallerEntitiesTest extends JpaApplication {
         @Override
         public void hold(int amount) {
             entities.find(Voucher.class, 1L).history.add("held");
+        }
+    }
+
+    static class Counting extends Seats {
+
+        Counting(EntityManagerFactory factory) {
+            super(factory);
+        }
+
+        @Override
+        public void hold(int amount) {
+            entities.find(Hall.class, 1L);
+            Style.update(entities, "free");
         }
     }
 
@@ -224,7 +247,7 @@ class CallerEntitiesTest extends JpaApplication {
                         context.getBean(Banks.Money.class).hold(lock);
                         reserved.add(line);
                     }
-                })).isInstanceOf(RejectedException.class);
+                })).hasStackTraceContaining(style.failure(true));
                 assertThat(reserved).containsExactly(0);
             }
         });
@@ -237,21 +260,21 @@ class CallerEntitiesTest extends JpaApplication {
             for (int lock : List.of(1, 2)) {
                 assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
                     Hall hall = entities(context).find(Hall.class, 1L);
-                    assertThat(style.free.applyAsInt(hall)).isEqualTo(5);
+                    assertThat(style.free(hall)).isEqualTo(5);
                     hall.note = "seen";
                     other().update(
                             "update Quota set free = 2; update Hall set free = 2, balance = 2; insert into Booking (id, hall_id, seats) values (1, 1, 3)");
                     context.getBean(Banks.Money.class).hold(lock);
-                })).isInstanceOf(RejectedException.class);
+                })).hasStackTraceContaining(style.failure(false));
                 other().update("update Quota set free = 5; update Hall set free = 5, balance = 5; delete from Booking");
             }
         });
     }
 
     @ParameterizedTest
-    @CsvSource({"ASSOCIATION, update Quota set free = 2, sold out",
+    @CsvSource({"ASSOCIATION, update Quota set free = 2, differs from",
             "ENTITY, update Hall set free = 4, free has changed",
-            "COLLECTION, 'insert into Booking (id, hall_id, seats) values (1, 1, 0)', sold out"})
+            "COLLECTION, 'insert into Booking (id, hall_id, seats) values (1, 1, 0)', differs from"})
     void aTryThatQueriesBeforeItsLockMissesNoChange(Style style, String concurrent, String failure) {
         run(style, context -> {
             Seats.beforeLock = entities -> {
@@ -259,7 +282,7 @@ class CallerEntitiesTest extends JpaApplication {
                 other().update(concurrent);
             };
             assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
-                assertThat(style.free.applyAsInt(entities(context).find(Hall.class, 1L))).isEqualTo(5);
+                assertThat(style.free(entities(context).find(Hall.class, 1L))).isEqualTo(5);
                 context.getBean(Banks.Money.class).hold(2);
             })).hasStackTraceContaining(failure);
         });
@@ -271,6 +294,7 @@ class CallerEntitiesTest extends JpaApplication {
             other().execute("create view venues as select * from Quota");
             List<Object> seen = new ArrayList<>();
             Seats.beforeLock = entities -> {
+                entities.createNativeQuery("update Quota set free = 1").executeUpdate();
                 seen.add(((Quota) entities.createNativeQuery("select * from venues", Quota.class).getSingleResult())
                         .getFree());
                 seen.add(entities.find(Hall.class, 2L));
@@ -278,7 +302,7 @@ class CallerEntitiesTest extends JpaApplication {
             context.getBean(Shop.class).order(() -> {
                 entities(context).find(Quota.class, 1L);
                 entities(context).find(Hall.class, 2L);
-                other().update("update Quota set free = 1; delete from Hall where id = 2");
+                other().update("delete from Hall where id = 2");
                 context.getBean(Banks.Money.class).hold(1);
             });
             assertThat(seen).containsExactly(1, null);
@@ -395,5 +419,70 @@ class CallerEntitiesTest extends JpaApplication {
             assertThat(other().queryForMap("select free, note from Hall where id = 1").values()).containsExactly(0,
                     "ordered");
         });
+    }
+
+    private static void inView(ApplicationContext context, TransactionalCallerTest.Code request) throws Exception {
+        EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
+        try (EntityManager open = factory.createEntityManager()) {
+            TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(open));
+            request.run();
+        }
+    }
+
+    @Test
+    void aFilteredCollectionStaysAsTheCallerHasFetchedIt() {
+        run(Style.ENTITY, Counting.class, context -> inView(context, () -> {
+            other().update("insert into Booking (id, hall_id, seats) values (1, 1, 1), (2, 1, 0)");
+            Hall hall = entities(context)
+                    .createQuery("select h from Hall h join fetch h.bookings b where b.seats > 0", Hall.class)
+                    .getSingleResult();
+
+            context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(1));
+
+            assertThat(hall.bookings).extracting(booking -> booking.id).containsExactly(1L);
+        }));
+    }
+
+    @Test
+    void aCollectionKeepsItsOrderAndGetsNoElementThatTheCallerHasOnlySaved() {
+        run(Style.UPDATE_QUERY, Counting.class, context -> inView(context, () -> {
+            other().update("insert into Booking (id, hall_id, seats) values (1, 1, 0), (2, 1, 0)");
+            Hall hall = entities(context).find(Hall.class, 1L);
+
+            context.getBean(Shop.class).order(() -> {
+                Collections.reverse(hall.bookings);
+                Style.book(entities(context), hall);
+                context.getBean(Banks.Money.class).hold(1);
+            });
+
+            assertThat(hall.free).isEqualTo(2);
+            assertThat(hall.bookings).extracting(booking -> booking.id).containsExactly(2L, 1L);
+        }));
+    }
+
+    @Test
+    void aColumnThatNoParticipantWritesKeepsItsValueForTheCaller() {
+        run(Style.ENTITY, context -> {
+            Seats.beforeLock = entities -> entities.find(Hall.class, 2L);
+
+            context.getBean(Shop.class).order(() -> {
+                Hall hall = entities(context).find(Hall.class, 2L);
+                other().update("update Hall set note = 'closed' where id = 2");
+                context.getBean(Banks.Money.class).hold(1);
+                assertThat(hall.note).isEmpty();
+            });
+        });
+    }
+
+    @Test
+    void theCallerCannotRestoreAValueBehindItsOwnUpdateQuery() {
+        run(Style.ENTITY, Counting.class, context -> assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+            other().update("insert into Booking (id, hall_id, seats) values (1, 2, 0)");
+            Booking booking = entities(context).find(Booking.class, 1L);
+            context.getBean(Banks.Money.class).hold(1);
+            entities(context).createQuery("update Booking set seats = 1").executeUpdate();
+            booking.seats = 0;
+            booking.hall = entities(context).find(Hall.class, 1L);
+        })).hasStackTraceContaining("differs from its row"));
     }
 }

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.Outcome;
+import io.holdfast.client.Saga;
+import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -171,9 +175,22 @@ class ListenerSagasTest {
         return template;
     }
 
-    private static String start(ApplicationContext context) {
+    private static Saga saga(ApplicationContext context) {
         Holdfast holdfast = context.getBean(Holdfast.class);
-        return holdfast.saga().then(holdfast.branch(Mail.class)::send, "shipped").start();
+        return holdfast.saga().then(holdfast.branch(Mail.class)::send, "shipped");
+    }
+
+    private static String start(ApplicationContext context) {
+        return saga(context).start();
+    }
+
+    private static void inOwnTransaction(ApplicationContext context, Consumer<TransactionStatus> listener) {
+        publish(context,
+                new Published(() -> template(context, Propagation.REQUIRES_NEW).executeWithoutResult(listener)));
+    }
+
+    private static boolean isConfirmed(ApplicationContext context, String gid) {
+        return context.getBean(ClientRuntime.class).outcome(gid, Duration.ofSeconds(30)) instanceof Outcome.Confirmed;
     }
 
     private static boolean exists(ApplicationContext context, String gid) {
@@ -238,7 +255,7 @@ class ListenerSagasTest {
             }).get();
             publish(context,
                     new Published(() -> template(context, Propagation.REQUIRED).executeWithoutResult(status -> {
-                        holdfast.saga().gid("taken").then(holdfast.branch(Mail.class)::send, "refused").start();
+                        assertThatThrownBy(() -> saga(context).gid("taken").start()).hasMessageContaining("taken");
                         start(context);
                     })));
 
@@ -263,7 +280,114 @@ class ListenerSagasTest {
                 });
             }));
 
-            assertThat(gids).map(gid -> exists(context, gid)).containsExactly(false, true, false);
+            assertThat(gids).map(gid -> isConfirmed(context, gid)).containsExactly(false, true, false);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REQUIRED", "REQUIRES_NEW"})
+    void aGeneratedGidIsDurableWhenItIsReturned(Propagation propagation) {
+        run(context -> {
+            List<Boolean> known = new ArrayList<>();
+
+            publish(context, new Published(() -> template(context, propagation)
+                    .executeWithoutResult(status -> known.add(exists(context, start(context))))));
+
+            assertThat(known).containsExactly(true);
+        });
+    }
+
+    @Test
+    void aSagaThatCannotStartRollsItsListenerBack() {
+        run(context -> {
+            context.getBean(Holdfast.class).tcc().gid("taken").run(() -> {
+            }).get();
+
+            inOwnTransaction(context, status -> {
+                Banks.move(context.getBean(DataSource.class), "free", "spent", 30);
+                saga(context).gid("taken").start();
+            });
+
+            assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+        });
+    }
+
+    @Test
+    void anExplicitGidStartsOnceAlsoAfterARollback() {
+        run(context -> {
+            saga(context).gid("earlier").run().get();
+            for (boolean fails : List.of(true, false, false)) {
+                inOwnTransaction(context, status -> {
+                    Banks.move(context.getBean(DataSource.class), "free", "spent", 15);
+                    saga(context).gid("earlier").start();
+                    saga(context).gid("shipment").start();
+                    if (fails) {
+                        status.setRollbackOnly();
+                    }
+                });
+            }
+
+            assertThat(isConfirmed(context, "shipment")).isTrue();
+            assertThat(post.sent).hasSize(2);
+            assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
+        });
+    }
+
+    @Test
+    void itKeepsItsDeadlineAndCanBeCancelled() {
+        run(context -> {
+            List<Boolean> confirmed = new ArrayList<>();
+            List<String> gids = new ArrayList<>();
+
+            inOwnTransaction(context, status -> {
+                confirmed.add(isConfirmed(context, saga(context).deadline(Duration.ofMillis(1)).start()));
+                gids.add(start(context));
+                context.getBean(Holdfast.class).cancel(gids.get(0));
+            });
+
+            assertThat(confirmed).containsExactly(false);
+            assertThat(isConfirmed(context, gids.get(0))).isFalse();
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REQUIRED", "REQUIRES_NEW"})
+    void itStartsInAReadOnlyTransaction(Propagation propagation) {
+        run(context -> {
+            TransactionTemplate reading = template(context, propagation);
+            reading.setReadOnly(true);
+
+            publish(context, new Published(() -> reading.executeWithoutResult(status -> start(context))));
+
+            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("shipped");
+        });
+    }
+
+    static class Starting {
+
+        private final Holdfast holdfast;
+
+        Starting(Holdfast holdfast) {
+            this.holdfast = holdfast;
+        }
+
+        @TransactionalEventListener
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void on(OwnTransaction event) {
+            holdfast.saga().then(holdfast.branch(Mail.class)::send, "shipped").start();
+        }
+    }
+
+    @Test
+    void aTransactionWithoutAFenceFailsThePublisher() {
+        var application = Banks.with(Starting.class).withBean(Post.class, () -> post);
+
+        application.withPropertyValues("holdfast.branches.messages.fence=none")
+                .run(context -> assertThatThrownBy(() -> publish(context, OwnTransaction.EVENT))
+                        .hasMessageContainingAll("[holdfast T17]", "fence table"));
+        application.run(context -> {
+            publish(context, OwnTransaction.EVENT);
+            assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("shipped");
         });
     }
 }

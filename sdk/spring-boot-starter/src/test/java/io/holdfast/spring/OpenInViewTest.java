@@ -341,10 +341,10 @@ class OpenInViewTest {
     @Test
     void aChangeThroughAReferenceThatTheReloadHasReplacedIsRefused() {
         assertThatThrownBy(() -> afterRequest((context, shelf) -> {
-            Amounts box = shelf.boxes.get(0);
+            Amounts amounts = shelf.amounts;
             order(context);
-            box.free = 7;
-        })).hasStackTraceContaining("Shelf.boxes through a reference");
+            amounts.free = 7;
+        })).hasStackTraceContaining("Shelf.amounts through a reference");
     }
 
     @Test

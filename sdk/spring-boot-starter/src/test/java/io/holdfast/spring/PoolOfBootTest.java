@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,14 +30,19 @@ import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
 import org.springframework.boot.test.context.runner.ContextConsumer;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The pool that Spring Boot creates shows every connection, also to code that no class file leads to. */
 class PoolOfBootTest {
 
+    private static final Duration LIMIT = Duration.ofSeconds(30);
     private static volatile Runnable inTry = () -> {
     };
 
@@ -53,8 +63,9 @@ class PoolOfBootTest {
                 .with(HoldfastAutoConfiguration.class, AopAutoConfiguration.class, TransactionAutoConfiguration.class,
                         DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class)
                 .withPropertyValues("holdfast.server=embedded", "holdfast.wait=30s",
+                        "holdfast.branches.money.timeout=20s",
                         "spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID())
-                .withUserConfiguration(Shop.class, Extensible.class).run(context -> {
+                .withUserConfiguration(Shop.class, Fees.class, Extensible.class).run(context -> {
                     jdbc(context).execute("create table account (free int, held int, spent int);"
                             + " insert into account values (100, 0, 0); create table note (id int)");
                     try {
@@ -156,6 +167,81 @@ class PoolOfBootTest {
                 assertThat(context.getBean(DataSourcePoolMetadataProvider.class).getDataSourcePoolMetadata(pool)
                         .getActive()).isPositive();
             }
+        });
+    }
+
+    private static Future<?> inTask(Runnable code) {
+        return CompletableFuture.runAsync(code,
+                TransactionContext.propagating((Executor) task -> new Thread(task).start()));
+    }
+
+    @Test
+    void theTasksOfATryGetALimitedNumberOfConnectionsFromAnExhaustedPool() {
+        run(context -> {
+            HikariDataSource pool = context.getBean(HikariDataSource.class);
+            Banks.hold(context, 1).get();
+            List<Connection> taken = new ArrayList<>();
+            while (taken.size() < pool.getMaximumPoolSize() - 1) {
+                taken.add(pool.getConnection());
+            }
+            pool.setConnectionTimeout(1000);
+            Runnable connect = () -> taken.add(DataSourceUtils.getConnection(pool));
+            inTry = () -> {
+                for (int i = 0; i < pool.getMaximumPoolSize(); i++) {
+                    assertThat(inTask(connect)).succeedsWithin(LIMIT);
+                }
+                assertThatThrownBy(inTask(connect)::get).hasStackTraceContaining("additional connections");
+                JdbcUtils.closeConnection(taken.remove(taken.size() - 1));
+                assertThat(inTask(connect)).succeedsWithin(LIMIT);
+                taken.forEach(JdbcUtils::closeConnection);
+            };
+
+            context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(29));
+
+            assertThat(Banks.account(pool)).isEqualTo(Banks.PAID);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theTaskOfATryWritesOnlyIfItsCallerCommits(boolean commits) {
+        run(context -> {
+            List<Future<?>> tasks = new ArrayList<>();
+            inTry = () -> tasks.add(inTask(() -> jdbc(context).update("insert into note values (1)")));
+
+            context.getBean(Shop.class).order(() -> {
+                context.getBean(Banks.Money.class).hold(30);
+                if (!commits) {
+                    TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+                }
+            });
+
+            assertThat(String.valueOf(catchThrowable(tasks.get(0)::get))).contains(commits ? "null" : "no Cancel");
+            assertThat(jdbc(context).queryForList("select id from note")).hasSize(commits ? 1 : 0);
+        });
+    }
+
+    static class Fees {
+
+        @GlobalTransaction
+        @Transactional(propagation = Propagation.REQUIRES_NEW)
+        public void charge(Banks.Money money) {
+            money.hold(30);
+        }
+    }
+
+    @Test
+    void aCallerWithRequiresNewDoesNotJoin() {
+        run(context -> {
+            Runnable charge = () -> context.getBean(Fees.class).charge(context.getBean(Banks.Money.class));
+
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                TransactionContext.independently(charge);
+                charge.run();
+            })).hasMessageContaining("has REQUIRES_NEW, but would join");
+
+            Eventually.holds("the independent charge",
+                    () -> Banks.account(context.getBean(DataSource.class)).equals(Banks.PAID));
         });
     }
 }

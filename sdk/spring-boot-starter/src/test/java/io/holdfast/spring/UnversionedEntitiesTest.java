@@ -78,6 +78,7 @@ class UnversionedEntitiesTest extends JpaApplication {
         @ElementCollection
         public List<String> history = new ArrayList<>(List.of("new"));
         public LocalDate soldOn;
+        public LocalDate modifiedOn;
     }
 
     @Entity(name = "Tally")
@@ -85,7 +86,7 @@ class UnversionedEntitiesTest extends JpaApplication {
         @Id
         public long id = 1;
         public int changes;
-        public double balance = 100;
+        public double balance = 100_000_000;
         @Column(columnDefinition = "char(10)")
         public String label = "new";
         public String note = "";
@@ -321,29 +322,30 @@ class UnversionedEntitiesTest extends JpaApplication {
     }
 
     @Test
-    void aListenerThatSavesTheEntityOfItsCallerKeepsTheConfirm() {
+    void aListenerThatSavesTheEntityOfItsCallerCannotEraseTheConfirm() {
+        Crates.mayConfirm = new CompletableFuture<>();
         run(context -> {
             TransactionTemplate own = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
             own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
             orderAndListen(context, () -> {
                 Crate ofCaller = entities(context).find(Crate.class, 1L);
-                awaitConfirm();
                 for (String note : List.of("mailed", "")) {
                     ofCaller.note = note;
                     own.executeWithoutResult(status -> entities(context).merge(ofCaller));
-                    assertThat(row()).containsExactly(70, 30, note);
+                    assertThat(row()).containsExactly(70, 0, note);
                 }
-                ofCaller.sold = 1;
+                Crates.mayConfirm.complete(true);
+                awaitConfirm();
                 assertThatThrownBy(() -> own.executeWithoutResult(status -> entities(context).merge(ofCaller)))
                         .hasStackTraceContaining("could erase the write of a branch");
-                ofCaller.sold = 0;
+
             });
             assertThat(row()).containsExactly(70, 30, "");
         });
     }
 
     @Test
-    void anAsyncListenerDoesNotWriteBackTheRefreshOfTheCallersEntity() {
+    void anAsyncListenerCanSaveTheRefreshedEntityOfItsCaller() {
         run(context -> {
             EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
             CompletableFuture<Object> saved = new CompletableFuture<>();
@@ -352,14 +354,14 @@ class UnversionedEntitiesTest extends JpaApplication {
                 Crate ofCaller = inView.find(Crate.class, 1L);
                 orderAndListen(context, () -> {
                     var unused = context.getBean(Background.class).get(() -> {
-                        other().update("update Crate set sold = sold + 1");
+
                         ofCaller.note = "mailed";
                         return transaction(context).execute(status -> entities(context).merge(ofCaller));
                     }).whenComplete((crate, failure) -> saved.complete(String.valueOf(failure)));
                 });
                 assertThat(saved).succeedsWithin(Duration.ofSeconds(30)).isEqualTo("null");
             }
-            assertThat(row()).containsExactly(70, 31, "mailed");
+            assertThat(row()).containsExactly(70, 30, "mailed");
         });
     }
 
@@ -467,7 +469,7 @@ class UnversionedEntitiesTest extends JpaApplication {
                 Hibernate.initialize(returned.get().history);
                 context.getBean(Banks.Money.class).hold(0);
             });
-            other().update("update Crate set soldOn = current_date");
+            other().update("update Crate set modifiedOn = current_date");
             other().update("insert into Crate_history (Crate_id, history) values (1, 'sold')");
             Crate crate = returned.get();
             Runnable save = () -> transaction(context).executeWithoutResult(status -> entities(context).merge(crate));
@@ -477,7 +479,7 @@ class UnversionedEntitiesTest extends JpaApplication {
             crate.history.add("mailed");
             assertThatThrownBy(save::run).hasStackTraceContaining("could erase the write of a branch");
 
-            assertThat(other().queryForList("select note from Crate where soldOn is not null", String.class))
+            assertThat(other().queryForList("select note from Crate where modifiedOn is not null", String.class))
                     .containsExactly("mailed");
             assertThat(other().queryForList("select history from Crate_history", String.class)).containsOnly("new",
                     "sold");
@@ -492,8 +494,7 @@ class UnversionedEntitiesTest extends JpaApplication {
                 returned.set(entities(context).find(Crate.class, 1L));
                 context.getBean(Banks.Money.class).hold(0);
             });
-            other().update("update Crate set soldOn = date '2100-01-01'");
-            returned.get().soldOn = LocalDate.EPOCH;
+            other().update("update Crate set soldOn = current_date");
 
             assertThatThrownBy(
                     () -> transaction(context).executeWithoutResult(status -> entities(context).merge(returned.get())))

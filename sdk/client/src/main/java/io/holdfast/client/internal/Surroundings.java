@@ -3,9 +3,10 @@ package io.holdfast.client.internal;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.participant.ListenerPhase;
+import io.holdfast.client.internal.participant.ListenerWork;
 import io.holdfast.fence.Fence;
+import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,8 @@ public interface Surroundings {
     };
 
     /** Runs a Try so that it shares nothing with its caller, except a database transaction that is open on the database of its fence. */
-    default <T extends @Nullable Object> T runTry(Fence fence, Callable<T> work) throws Exception {
+    default <T extends @Nullable Object> T runTry(Fence fence, Duration untilDeadline, Callable<T> work)
+            throws Exception {
         return work.call();
     }
 
@@ -87,9 +89,9 @@ public interface Surroundings {
     default void beforeWaiting() {
     }
 
-    /** Runs code when the open work of an after-commit listener has committed; null if this thread has no such work. */
-    default @Nullable Executor commitOfListener() {
-        return null;
+    /** Called before a Saga that its caller does not wait for. It may commit the statements of a listener. */
+    default ListenerWork settleListenerWork() {
+        return ListenerWork.NONE;
     }
 
     /**

@@ -12,6 +12,7 @@ import io.holdfast.client.internal.link.NewTransaction;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.participant.ListenerWork;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.client.internal.trace.TraceLocation;
 import io.holdfast.client.internal.trace.TraceScope;
@@ -19,15 +20,12 @@ import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.client.internal.workflow.RecordedReads;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Runs a Saga. */
 public final class SagaPlan extends CallPlan<Saga> implements Saga {
 
-    /** Null unless the start waits for a database transaction. */
-    private @Nullable List<NewBranch> stepsBeforeCommit;
+    private ListenerWork listener = ListenerWork.NONE;
 
     public SagaPlan(ClientRuntime client) {
         super(client);
@@ -67,18 +65,21 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
 
     @Override
     public String start() {
+        listener = client.surroundings().settleListenerWork();
+        if (listener == ListenerWork.UNCOMMITTED && !hasBegunWithoutCommitCheck()) {
+            begin();
+            return client.surroundings().commitCheck(client).startWithCommit(this,
+                    deadline == null ? Duration.ZERO : deadline);
+        }
         String id = gidFor(Scope.current());
         // A refund has to succeed, however late.
-        Duration bound = deadline == null || DerivedGid.isFromCompensation(id) ? Duration.ZERO : deadline;
-        Executor commit = client.surroundings().commitOfListener();
-        if (commit == null) {
-            return startAs(id, bound);
-        }
-        begin();
-        // They depend on what this thread has selected now.
-        stepsBeforeCommit = steps(id);
-        commit.execute(() -> startAs(id, bound));
-        return id;
+        return startAs(id, deadline == null || DerivedGid.isFromCompensation(id) ? Duration.ZERO : deadline);
+    }
+
+    /** Another submission then only compares the actions. */
+    private boolean hasBegunWithoutCommitCheck() {
+        String id = gid == null ? null : gidFor(null);
+        return id != null && Lookups.exists(client.link(), id) && !Lookups.isMessage(client.link(), id);
     }
 
     private String startAs(String id, Duration bound) {
@@ -110,9 +111,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
     }
 
     private String submitOnce(String id, Duration bound, boolean isWaitedFor) {
-        if (stepsBeforeCommit == null) {
-            begin();
-        }
+        begin();
         markIfAfterCommit();
         Scope scope = Scope.current();
         if (scope instanceof BodyScope body) {
@@ -120,10 +119,10 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
                     "a Saga cannot join transaction " + scope.gid() + ". Start the Saga after that transaction"
                             + " is decided");
         }
-        if (isWaitedFor || !(scope instanceof BranchScope branch && branch.isCalledUntilDone())) {
-            client.surroundings().requireNoDatabaseTransaction("a global transaction begins");
-        } else {
+        if (!isWaitedFor && scope instanceof BranchScope branch && branch.isCalledUntilDone()) {
             client.surroundings().beforeSagaOfOperation();
+        } else if (listener == ListenerWork.NONE) {
+            client.surroundings().requireNoDatabaseTransaction("a global transaction begins");
         }
         if (scope instanceof BranchScope branch) {
             branch.sagas().requireSomethingToUndo(client.link());
@@ -135,7 +134,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         }
         try {
             client.surroundings().beforeWaiting();
-            List<NewBranch> steps = stepsBeforeCommit == null ? steps(id) : stepsBeforeCommit;
+            List<NewBranch> steps = steps(id);
             try {
                 return begin(id, bound, steps);
             } catch (RefusedException e) {

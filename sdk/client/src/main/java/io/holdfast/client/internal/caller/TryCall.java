@@ -146,7 +146,8 @@ public final class TryCall {
         Passage passage;
         try {
             client.surroundings().beforeWaiting();
-            passage = client.surroundings().runTry(offer.access().fence(), () -> offer.tryHere(request));
+            passage = client.surroundings().runTry(offer.access().fence(), caller.remaining(),
+                    () -> offer.tryHere(request));
         } catch (RejectedException | OngoingException | CancelledException e) {
             throw e;
         } catch (Exception e) {

@@ -5,6 +5,7 @@ import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.client.Message;
 import io.holdfast.client.Messages;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.caller.CallList;
 import io.holdfast.client.internal.link.Answer;
 import io.holdfast.client.internal.link.BranchRequest;
 import io.holdfast.client.internal.link.NewBranch;
@@ -133,6 +134,11 @@ public final class CommitCheck implements Participant, Messages {
     /** The first step as earlier versions registered it, on any database. */
     public static NewBranch legacyStep() {
         return new NewBranch(STEP, "branch:" + BRANCH, new byte[0], List.of());
+    }
+
+    /** Sends the calls of a Saga as a message of this thread's transaction, and returns its gid. */
+    public String startWithCommit(CallList<?> saga, Duration deadline) {
+        return new MessagePlan(client, this).sendFor(saga, deadline);
     }
 
     @Override

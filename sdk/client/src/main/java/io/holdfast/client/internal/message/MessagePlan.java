@@ -7,6 +7,7 @@ import io.holdfast.client.internal.caller.CallList;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.DerivedGid;
 import io.holdfast.client.internal.caller.LegacyTransactions;
+import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.caller.Lookups;
 import io.holdfast.client.internal.caller.Steps;
 import io.holdfast.client.internal.link.NewBranch;
@@ -37,6 +38,7 @@ final class MessagePlan extends CallList<Message> implements Message {
     private static final int MAX_ATTEMPTS = 1_000;
 
     private final CommitCheck commits;
+    private Duration deadline = Duration.ZERO;
 
     MessagePlan(ClientRuntime client, CommitCheck commits) {
         super(client);
@@ -75,6 +77,18 @@ final class MessagePlan extends CallList<Message> implements Message {
         message.ended();
         MessageMarkers.requireAtomic(message.gid(), transaction);
         return message.gid();
+    }
+
+    /** A generated gid is durable before it is returned. An explicit one is submitted last, because a later rollback makes it unusable. */
+    String sendFor(CallList<?> saga, Duration limit) {
+        stages.addAll(saga.stages);
+        labels.putAll(saga.labels);
+        gid = saga.gid;
+        deadline = limit;
+        LocalTransaction local = gid == null ? null : client.surroundings().localTransaction();
+        return commits.framework().send((transaction, phase) -> local == null
+                ? write(transaction, phase, true)
+                : write(transaction, phase, false).submittedLastIn(local));
     }
 
     private static void requireNoBody() {
@@ -222,7 +236,7 @@ final class MessagePlan extends CallList<Message> implements Message {
         List<NewBranch> branches = new ArrayList<>();
         branches.add(commits.step(digest, transaction));
         branches.addAll(Steps.of(client, id, stages, List.of(CommitCheck.STEP)));
-        return new NewTransaction(id, true, Duration.ZERO, labels, branches, ClientRuntime.ANSWER_LIMIT)
+        return new NewTransaction(id, true, deadline, labels, branches, ClientRuntime.ANSWER_LIMIT)
                 .withCallTimeout(Steps.callTimeout(client, stages));
     }
 }

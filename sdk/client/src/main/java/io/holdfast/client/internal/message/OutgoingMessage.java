@@ -5,6 +5,7 @@ import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.caller.OpenTransaction;
 import io.holdfast.client.internal.caller.Outcomes;
 import io.holdfast.client.internal.link.NewTransaction;
@@ -45,6 +46,26 @@ final class OutgoingMessage implements Commits.Part {
     /** @param position releases the position that it has in its operation */
     OutgoingMessage releasing(Runnable position) {
         release = position;
+        return this;
+    }
+
+    /** Postpones the submission until nothing but the commit itself can fail. */
+    OutgoingMessage submittedLastIn(LocalTransaction transaction) {
+        NewTransaction saga = unsubmitted;
+        unsubmitted = null;
+        transaction.enlist(new LocalTransaction.Member() {
+
+            @Override
+            public void prepare() {
+                unsubmitted = saga;
+                submit();
+            }
+
+            @Override
+            public void ended(LocalTransaction.Ending ending) {
+                // The framework reports the end to the message.
+            }
+        });
         return this;
     }
 

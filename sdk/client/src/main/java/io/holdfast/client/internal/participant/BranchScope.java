@@ -64,6 +64,7 @@ public final class BranchScope extends Scope {
     private volatile Object run = new Object();
     /** The only thread that may write; null if any may. */
     private volatile @Nullable Thread writer;
+    private volatile @Nullable CallerCommit caller;
 
     private final AtomicReference<Progress> progress = new AtomicReference<>(Progress.RUNNING);
 
@@ -304,6 +305,17 @@ public final class BranchScope extends Scope {
     public boolean isBesideTransaction() {
         Thread only = writer;
         return only != null && !only.equals(Thread.currentThread());
+    }
+
+    /** Called when a Try has succeeded in the transaction of its caller. */
+    public void commitWith(CallerCommit commit) {
+        caller = commit;
+    }
+
+    /** Null unless this thread is a task of such a Try, whose caller has not committed. */
+    public @Nullable CallerCommit missingCommit() {
+        CallerCommit commit = caller;
+        return commit != null && isBesideTransaction() && !commit.hasSucceeded() ? commit : null;
     }
 
     /** Waits briefly for the method to end; returns whether it has. If not, the method fails, because a write of its task is missing. */

@@ -4,6 +4,7 @@ import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.caller.Capture;
 import io.holdfast.client.internal.caller.OpenTransaction;
 import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.participant.CallerCommit;
 import org.jspecify.annotations.Nullable;
 
 /** A database write that would remain although its transaction is cancelled. */
@@ -21,6 +22,9 @@ public enum StrayWrite {
             + " persist if the operation fails. Write on the thread of the branch or, if this is"
             + " intended, set holdfast.branches.NAME.fence explicitly (for a workflow, set"
             + " holdfast.checks=P03)"),
+    /** Of a task whose Try was rolled back with its caller. */
+    AFTER_ROLLBACK("in a task of a Try whose caller has not committed: no Cancel would revert the write. If it"
+            + " should persist, set holdfast.branches.NAME.fence explicitly"),
     /** Of a method reference that a plan calls to find out which branch it names. */
     IN_REFERENCE("in a lambda passed to a transaction builder, or in a method reference that does not refer to a"
             + " branch. Move the write into a branch, and take the reference from the injected"
@@ -36,7 +40,7 @@ public enum StrayWrite {
     public static boolean isPossible() {
         Scope scope = Scope.current();
         return scope instanceof BodyScope || scope instanceof BranchScope branch && branch.isBesideTransaction()
-                || Capture.isRunning() || Strays.isPossible();
+                || missingCommit() != null || Capture.isRunning() || Strays.isPossible();
     }
 
     /** What a write on this thread would be; null if it is allowed. A task waits briefly, because a caller that does not wait for it ends soon. */
@@ -45,13 +49,21 @@ public enum StrayWrite {
         if (Capture.isRunning()) {
             return IN_REFERENCE;
         }
+        if (scope instanceof BranchScope branch && branch.isBesideTransaction() && !branch.awaitEnd()) {
+            return BESIDE_BRANCH;
+        }
+        CallerCommit commit = missingCommit();
+        if (commit != null) {
+            return commit.await() ? null : AFTER_ROLLBACK;
+        }
         if (scope == null) {
             return Strays.isPossible() && Strays.origin() != null ? IN_TASK : null;
         }
-        if (scope instanceof BranchScope branch) {
-            return branch.isBesideTransaction() && !branch.awaitEnd() ? BESIDE_BRANCH : null;
-        }
         return scope instanceof BodyScope body && !body.awaitIndependence() ? IN_BODY : null;
+    }
+
+    private static @Nullable CallerCommit missingCommit() {
+        return Scope.bound() instanceof BranchScope branch ? branch.missingCommit() : null;
     }
 
     /** The exception that refuses the write. A body that catches it is cancelled all the same, because the write is missing. */

@@ -25,6 +25,11 @@ public final class TransactionalMethods {
                 && WITH_TRANSACTION.contains(declared.getPropagationBehavior());
     }
 
+    public static boolean requiresNew(Method method, Class<?> type) {
+        TransactionAttribute declared = of(method, type);
+        return declared != null && declared.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+    }
+
     /** Whether it always runs in a transaction, which may be read-only. */
     public static boolean hasTransaction(Method method, Class<?> type) {
         TransactionAttribute declared = of(method, type);
@@ -63,7 +68,7 @@ public final class TransactionalMethods {
                 && rules.getRollbackRules().stream().anyMatch(NoRollbackRuleAttribute.class::isInstance);
     }
 
-    private static @Nullable TransactionAttribute of(Method method, Class<?> type) {
+    public static @Nullable TransactionAttribute of(Method method, Class<?> type) {
         return new AnnotationTransactionAttributeSource(false).getTransactionAttribute(method, type);
     }
 }

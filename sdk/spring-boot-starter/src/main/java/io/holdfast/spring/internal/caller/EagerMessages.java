@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.caller;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
+import io.holdfast.client.Saga;
 import io.holdfast.client.Tcc;
 import io.holdfast.client.internal.ClassReferences;
 import io.holdfast.spring.internal.analysis.ReachableCode;
@@ -17,15 +18,19 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.TransactionOperations;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Creates the commit check at startup if the class of any bean may send a message, or run a TCC in a database transaction. Otherwise the first
- * such transaction would not be observed from its begin, and the checks of a crashed instance would wait for the next one.
+ * Creates the commit check at startup if the class of any bean may send a message, start a Saga in a listener, or run a TCC in a database
+ * transaction. Otherwise the first such transaction would not be observed from its begin, and the checks of a crashed instance would wait for the next one.
  */
 public final class EagerMessages implements SmartInitializingSingleton {
 
@@ -46,10 +51,7 @@ public final class EagerMessages implements SmartInitializingSingleton {
                 .distinct().toList();
         ParticipantFences fences = beans.getBean(ParticipantFences.class);
         if (types.stream().anyMatch(EagerMessages::hasTransactionalCaller)
-                || use(types, GlobalTransaction.class, Tcc.class)
-                        && use(types, Transactional.class, TransactionTemplate.class, TransactionOperations.class,
-                                PlatformTransactionManager.class, TransactionInterceptor.class)
-                        && fences.canCheckCommits()) {
+                || (mayRunTccInTransaction(types) || mayStartSagaInListener(types)) && fences.canCheckCommits()) {
             fences.commitCheck(ClientBean.resolve(beans.getBeanProvider(Holdfast.class)));
         }
         if (use(types, Messages.class)) {
@@ -59,6 +61,27 @@ public final class EagerMessages implements SmartInitializingSingleton {
                 LOG.debug("The Messages bean is not available. Requesting it will fail with this error",
                         unavailable);
             }
+        }
+    }
+
+    private static boolean mayRunTccInTransaction(List<Class<?>> types) {
+        return use(types, GlobalTransaction.class, Tcc.class)
+                && use(types, Transactional.class, TransactionTemplate.class, TransactionOperations.class,
+                        PlatformTransactionManager.class, TransactionInterceptor.class);
+    }
+
+    private static boolean mayStartSagaInListener(List<Class<?>> types) {
+        return use(types, Saga.class)
+                && (use(types, TransactionSynchronization.class, TransactionalApplicationListener.class)
+                        || types.stream().anyMatch(EagerMessages::hasTransactionalListener));
+    }
+
+    private static boolean hasTransactionalListener(Class<?> type) {
+        try {
+            return Stream.of(type.getDeclaredMethods())
+                    .anyMatch(method -> AnnotatedElementUtils.hasAnnotation(method, TransactionalEventListener.class));
+        } catch (LinkageError skippedBySpring) {
+            return false;
         }
     }
 

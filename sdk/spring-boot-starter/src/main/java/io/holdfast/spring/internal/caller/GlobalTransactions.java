@@ -7,9 +7,11 @@ import io.holdfast.api.internal.Durations;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Tcc;
+import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.caller.Fingerprint;
 import io.holdfast.client.internal.caller.ReturnedValues;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.spring.internal.analysis.TransactionalMethods;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.WrongSetupException;
@@ -106,7 +108,7 @@ public final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPo
         }
     }
 
-    private record Declaration(String deadline, boolean isTransactional) {}
+    private record Declaration(String deadline, boolean isTransactional, boolean requiresNew) {}
 
     /** An attempt whose outcome was unknown, and what its method has returned. */
     private record Undecided(String gid, @Nullable Object value) {}
@@ -137,6 +139,11 @@ public final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPo
                 throw new IllegalStateException(invocation.getMethod().getName()
                         + " is @Transactional, but has no database transaction"
                         + " whose commit could decide its global transaction. Use a JDBC or JPA transaction manager, or remove @Transactional");
+            }
+            if (declared.requiresNew() && Scope.current() instanceof BodyScope body) {
+                body.requireIndependence(invocation.getMethod().getName()
+                        + " has REQUIRES_NEW, but would join the running global transaction"
+                        + " and be cancelled with it. Call it in TransactionContext.independently, or remove REQUIRES_NEW");
             }
             String deadline = declared.deadline();
             if (!deadline.isEmpty()) {
@@ -208,7 +215,8 @@ public final class GlobalTransactions extends AbstractBeanFactoryAwareAdvisingPo
             return declarations.computeIfAbsent(new MethodClassKey(method, type), key -> {
                 GlobalTransaction mark = TransactionPointcut.annotationOf(method, type);
                 return new Declaration(mark == null ? "" : mark.deadline(),
-                        Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type));
+                        Library.TRANSACTIONS.isPresent() && TransactionalMethods.isReadWrite(method, type),
+                        Library.TRANSACTIONS.isPresent() && TransactionalMethods.requiresNew(method, type));
             });
         }
     }

@@ -6,6 +6,7 @@ import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.participant.ListenerPhase;
+import io.holdfast.client.internal.participant.ListenerWork;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.internal.CallerConnection;
@@ -24,18 +25,18 @@ import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.participant.ParticipantFences;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.Library;
-import io.holdfast.spring.internal.transaction.AtCommit;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.spring.internal.transaction.DynamicTransactions;
 import io.holdfast.spring.internal.transaction.ListenerConnections;
+import io.holdfast.spring.internal.transaction.ListenerSagas;
 import io.holdfast.spring.internal.transaction.LocalTry;
 import io.holdfast.spring.internal.transaction.LostListenerWork;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
 import io.holdfast.spring.internal.transaction.ThreadResources;
 import io.holdfast.spring.internal.transaction.TransactionGuard;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -65,11 +66,12 @@ public final class SpringSurroundings extends TenantSurroundings {
     }
 
     @Override
-    public <T extends @Nullable Object> T runTry(Fence fence, Callable<T> work) throws Exception {
+    public <T extends @Nullable Object> T runTry(Fence fence, Duration untilDeadline, Callable<T> work)
+            throws Exception {
         if (Library.JDBC.isPresent() && TransactionSynchronizationManager.isActualTransactionActive()
                 && !DynamicTransactions.isOpen()
                 && (localTransaction() != null || TransactionSynchronizationManager.isCurrentTransactionReadOnly())) {
-            return LocalTry.run(fence, work);
+            return LocalTry.run(fence, untilDeadline, work);
         }
         requireNoDatabaseTransaction("it is called");
         return Library.JDBC.isPresent()
@@ -234,16 +236,19 @@ public final class SpringSurroundings extends TenantSurroundings {
 
     /** A refusal would only be logged there. An operation has its own rules. */
     @Override
-    public @Nullable Executor commitOfListener() {
-        if (CurrentScope.isActive() || ClientRuntime.operation() != null || DynamicTransactions.isOpen()
+    public ListenerWork settleListenerWork() {
+        if (!Library.JDBC.isPresent() || CurrentScope.isActive() || ClientRuntime.operation() != null
+                || DynamicTransactions.isOpen()
                 || listenerPhase() == ListenerPhase.NONE) {
-            return null;
+            return ListenerWork.NONE;
         }
         if (isBetweenTransactions()) {
-            return LostListenerWork.refuseOrPostpone();
+            return ListenerSagas.outsideMethod(fences.obtain().databaseOfMarkers());
         }
         return TransactionSynchronizationManager.isActualTransactionActive()
-                && TransactionSynchronizationManager.isSynchronizationActive() ? AtCommit.ofThread() : null;
+                && TransactionSynchronizationManager.isSynchronizationActive()
+                        ? ListenerSagas.inMethod(fences.obtain().databaseOfMarkers())
+                        : ListenerWork.NONE;
     }
 
     @Override

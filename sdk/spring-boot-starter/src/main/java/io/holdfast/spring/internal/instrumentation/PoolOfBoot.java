@@ -5,6 +5,7 @@ import io.holdfast.fence.internal.ObservedPool;
 import io.holdfast.spring.internal.jdbc.AdditionalConnections;
 import java.lang.reflect.Field;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -32,6 +33,7 @@ public final class PoolOfBoot implements BeanPostProcessor, PriorityOrdered {
 
     private final ConfigurableListableBeanFactory beans;
     private final DirectConnections connections;
+    private @Nullable TaskConnections tasks;
 
     /**
      * @param checksWrites whether check T13 is enabled
@@ -77,14 +79,30 @@ public final class PoolOfBoot implements BeanPostProcessor, PriorityOrdered {
     private @Nullable Object connect(MethodInvocation call, Field running) throws Throwable {
         Object proxy = ((ProxyMethodInvocation) call).getProxy();
         connections.beforeConnect((DataSource) proxy);
-        HikariAccess exhaustible = AdditionalConnections.areAllowed() && call.getArguments().length == 0
-                ? HikariAccess.behind((DataSource) Objects.requireNonNull(call.getThis()))
-                : null;
-        Object connection = exhaustible == null ? call.proceed() : exhaustible.connectNow();
+        Object connection = open(call);
         if (running.get(proxy) == null) {
             running.set(proxy, running.get(call.getThis()));
         }
         return connection instanceof Connection pooled ? connections.observe(pooled) : connection;
+    }
+
+    private @Nullable Object open(MethodInvocation call) throws Throwable {
+        boolean holdsOne = AdditionalConnections.areAllowed();
+        HikariAccess exhaustible = (holdsOne || TaskConnections.areNeeded()) && call.getArguments().length == 0
+                ? HikariAccess.behind((DataSource) Objects.requireNonNull(call.getThis()))
+                : null;
+        if (exhaustible == null) {
+            return call.proceed();
+        }
+        return holdsOne ? exhaustible.connectNow() : ofTasks(exhaustible).connect();
+    }
+
+    /** The pool's size is known only after its start. */
+    private synchronized TaskConnections ofTasks(HikariAccess pool) throws SQLException {
+        if (tasks == null || !tasks.areOf(pool)) {
+            tasks = new TaskConnections(pool);
+        }
+        return tasks;
     }
 
     /** The pool does not know the class of its proxy. */

@@ -9,8 +9,10 @@ import io.holdfast.spring.internal.jdbc.UncommittedTables;
 import io.holdfast.spring.internal.jpa.CallerEntities;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
+import io.holdfast.spring.internal.jpa.SessionStatements;
 import io.holdfast.spring.internal.transaction.CalledTransactions;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
+import io.holdfast.spring.internal.transaction.LocalTry;
 import java.sql.Connection;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -50,6 +52,7 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
                 if (!RacingEntities.isMerging()) {
                     CalledTransactions.beforeStatementOfHibernate(sql);
                     CallerEntities.beforeStatement(sql);
+                    SessionStatements.before(sql, LocalTry.isJoining());
                 }
                 return own == null ? sql : own.inspect(sql);
             });

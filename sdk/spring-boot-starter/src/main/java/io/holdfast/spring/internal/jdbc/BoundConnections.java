@@ -54,6 +54,11 @@ public final class BoundConnections {
                 && (!holder.isSynchronizedWithTransaction() || isOfJdbcManager(holder));
     }
 
+    public static boolean isHeldByJdbcManager(DataSource database) {
+        return TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder
+                && isOfJdbcManager(holder);
+    }
+
     private static boolean isOfJdbcManager(ConnectionHolder holder) {
         return Boolean.TRUE.equals(ReflectionUtils.getField(ACTIVE, holder));
     }

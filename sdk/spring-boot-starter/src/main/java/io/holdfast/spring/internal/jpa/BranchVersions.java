@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.hibernate.LockMode;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -107,9 +106,7 @@ public final class BranchVersions implements PostUpdateEventListener {
         return () -> versions.forEach((entity, version) -> {
             EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
             if (entry != null && EntityState.isLoaded(entry) && !leadsTo(entry, version, gid)) {
-                LockMode lock = entry.getLockMode();
-                entry.forceLocked(entity, version);
-                entry.setLockMode(lock);
+                EntityState.setVersion(entity, entry, version);
             }
         });
     }

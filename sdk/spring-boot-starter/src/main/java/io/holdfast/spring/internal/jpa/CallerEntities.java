@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.jpa;
 
 import io.holdfast.client.internal.caller.LocalTransaction;
+import io.holdfast.spring.internal.analysis.UsedFields;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -10,7 +11,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
@@ -23,13 +26,14 @@ import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.LoadEvent;
 import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.CollectionType;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.OptimisticLockingFailureException;
 
 /**
- * Gives a Try in the transaction of its caller the rows that it would see in a session of its own. An entity of the caller or of an earlier
- * Try is reloaded when the Try first finds it, or runs a query whose result can lead to it. It is reloaded again after such a query has taken a
- * lock, because an own session might load it only then. Belongs to one transaction.
+ * Keeps a Try in the transaction of its caller from deciding on outdated entities. An entity of the caller or of an earlier Try is compared
+ * with its row when the Try first finds it, or runs a query whose result can lead to it, and again after a lock. The caller shares these objects,
+ * so only the columns that participants write are reloaded. Another difference fails a Try that relies on it. Belongs to one transaction.
  */
 public final class CallerEntities {
 
@@ -39,7 +43,7 @@ public final class CallerEntities {
      * @param entry      a refresh by the application replaces it
      * @param attributes those from whose earlier values the caller may compute new ones
      */
-    private record Reloaded(EntityEntry entry, BitSet attributes, boolean hidesNewerVersion) {}
+    private record Reloaded(EntityEntry entry, BitSet attributes) {}
 
     /** Those that were in the sessions when the running Try began. */
     private final Set<Object> earlier = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -50,8 +54,11 @@ public final class CallerEntities {
     private final Map<SharedSessionContractImplementor, AfterStatement> afterQueries = new IdentityHashMap<>(1);
     /** The words of the statements with which the Trys have written. */
     private final Set<String> written = new HashSet<>();
+    /** The same without the statements of a flush, which name every column. */
+    private final Set<String> updated = new HashSet<>();
     /** Null unless a plain query may return older rows than a locking one. */
     private @Nullable SnapshotAssociations snapshot;
+    private Supplier<UsedFields> fields = () -> UsedFields.NONE;
     private boolean isInTry;
     private boolean hasLocked;
     private boolean isReloading;
@@ -76,15 +83,15 @@ public final class CallerEntities {
         });
     }
 
-    /** @param snapshot null unless the transaction is at REPEATABLE READ */
-    public static void beginTry(LocalTransaction caller, @Nullable SnapshotAssociations snapshot) {
+    public static void beginTry(LocalTransaction caller, Supplier<UsedFields> fields, boolean isRepeatableRead) {
         CallerEntities entities = OF_THREAD.get();
         if (entities == null) {
             entities = new CallerEntities();
             OF_THREAD.set(entities);
             caller.enlist(ending -> OF_THREAD.remove());
         }
-        entities.snapshot = snapshot;
+        entities.fields = fields;
+        entities.snapshot = isRepeatableRead ? new SnapshotAssociations(fields) : null;
         entities.isInTry = true;
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries()).map(Map.Entry::getKey)
@@ -95,7 +102,12 @@ public final class CallerEntities {
     public static void beforeWriteOfTry(String sql) {
         CallerEntities entities = OF_THREAD.get();
         if (entities != null) {
-            entities.written.addAll(SqlText.words(sql));
+            Set<String> words = SqlText.words(sql);
+            entities.written.addAll(words);
+            if (OpenSessions.ofThread().stream()
+                    .noneMatch(session -> session.getPersistenceContextInternal().isFlushing())) {
+                entities.updated.addAll(words);
+            }
         }
     }
 
@@ -132,6 +144,10 @@ public final class CallerEntities {
 
     /** Hibernate does not report the rows of a query that it has in its session. They are reloaded once the query has its locks. */
     public static void beforeStatement(String sql) {
+        CallerEntities ofThread = OF_THREAD.get();
+        if (ofThread != null && ofThread.isInTry && SqlText.mayChangeData(sql)) {
+            beforeWriteOfTry(sql);
+        }
         CallerEntities entities = reloading();
         if (entities == null || !SqlText.mayReturnRows(sql)) {
             return;
@@ -151,6 +167,8 @@ public final class CallerEntities {
         if (snapshot != null && hasLocked && mayBeMissing && entry != null && earlier.contains(found)) {
             snapshot.requireLocked(entry);
         }
+        // Hibernate runs no statement for a lock that it already holds.
+        hasLocked |= !event.getLockOptions().getLockMode().lessThan(LockMode.UPGRADE_NOWAIT);
         reload(EntityGraph.from(List.of(found), session).stream().filter(node -> isDue(node.entity(), node.entry()))
                 .toList(),
                 entity -> true, session);
@@ -207,7 +225,7 @@ public final class CallerEntities {
             for (EntityGraph.Node node : nodes) {
                 Object entity = node.entity();
                 seen.add(entity);
-                // The refresh of another entity may have replaced it.
+                // The application may have refreshed or detached it.
                 EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
                 Object copy = entry == null ? null : copies.of(entry);
                 if (entry != null && copy == null && (snapshot == null || isMissingNow(entry, session))) {
@@ -251,29 +269,62 @@ public final class CallerEntities {
     }
 
     private void takeOver(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
+        EntityPersister persister = entry.getPersister();
+        IntPredicate isReloaded = attribute -> isWrittenByParticipants(persister, attribute);
         if (entry.getStatus() == Status.READ_ONLY) {
-            EntityState.copyPlainValues(copy, entity, entry.getPersister());
-            return;
+            EntityState.copyPlainValues(copy, entity, persister, isReloaded);
+            requireCurrentInputs(entity, entry, copy, session, attribute -> true);
+        } else if (EntityState.isLoaded(entry)) {
+            BitSet attributes = EntityState.changedByOthers(entry, copy, session);
+            boolean hasOwnChanges = EntityState.isChanged(entity, entry, session);
+            ReplacedAttributes replaced = new ReplacedAttributes(session, "a Try");
+            replaced.note(entity, persister);
+            EntityState.merge(entity, entry, copy, session, isReloaded);
+            replaced.watch();
+            requireCurrentInputs(entity, entry, copy, session,
+                    attribute -> attributes.get(attribute)
+                            || !hasOwnChanges && persister.getPropertyTypes()[attribute].isAssociationType());
+            Reloaded previous = markOf(entity, entry);
+            if (previous != null) {
+                attributes.or(previous.attributes());
+            }
+            reloaded.put(entity, new Reloaded(entry, attributes));
         }
-        if (!EntityState.isLoaded(entry)) {
-            return;
+    }
+
+    /** It includes what the database derives from such writes. */
+    private boolean isWrittenByParticipants(EntityPersister persister, int attribute) {
+        String name = persister.getPropertyNames()[attribute];
+        return fields.get().assigns(persister.getMappedClass(), name,
+                persister.getPropertyTypes()[attribute].getReturnedClass())
+                || ReachableTypes.isNamed(persister, attribute, updated)
+                || Timestamps.marksModification(persister, attribute)
+                || (!persister.isMutable() || !persister.getPropertyUpdateability()[attribute])
+                        && (hasLocked || !written.isEmpty());
+    }
+
+    /** Without a lock, the Try could as well have read a row before another transaction changed it. It must still see the earlier Trys. */
+    private void requireCurrentInputs(Object entity, EntityEntry entry, Object copy,
+            SharedSessionContractImplementor session, IntPredicate mayBeStale) {
+        EntityPersister persister = entry.getPersister();
+        for (int i = 0; i < persister.getPropertyTypes().length; i++) {
+            String name = persister.getPropertyNames()[i];
+            if (mayBeStale.test(i) && (hasLocked || mayBeWritten(persister, i))
+                    && fields.get().uses(persister.getMappedClass(), name)
+                    && EntityState.hasOtherData(entity, copy, persister, i, session)) {
+                throw new OptimisticLockingFailureException("this Try uses " + name + " of " + entry.getEntityName()
+                        + " " + entry.getId()
+                        + ", which its caller or an earlier Try has loaded, and which differs from the database. Load the entity after the"
+                        + " Try or with a lock, and keep both sides of an association complete");
+            }
         }
-        BitSet attributes = EntityState.changedByOthers(entry, copy, session);
-        Reloaded previous = markOf(entity, entry);
-        if (previous != null) {
-            attributes.or(previous.attributes());
-        }
-        boolean hasOtherVersion = EntityState.hasOtherVersion(entry, copy);
-        // A refresh would read the snapshot, and is too disruptive for a value that the database has only rounded.
-        if (snapshot != null || EntityState.outdatedAttribute(entry, copy, session).isEmpty()
-                && EntityState.hasSameAssociations(entity, copy, entry.getPersister(), session)) {
-            EntityState.merge(entity, entry, copy, session);
-        } else {
-            new EntityReloads().reload(entity, entry, copy, session);
-        }
-        EntityEntry now = session.getPersistenceContextInternal().getEntry(entity);
-        reloaded.put(entity, new Reloaded(now, attributes, previous != null && previous.hidesNewerVersion()
-                || hasOtherVersion && !EntityState.hasOtherVersion(now, copy)));
+    }
+
+    private boolean mayBeWritten(EntityPersister persister, int attribute) {
+        return persister.getPropertyTypes()[attribute] instanceof CollectionType collection
+                ? Stream.of(persister.getFactory().getMappingMetamodel().getCollectionDescriptor(collection.getRole())
+                        .getCollectionSpaces()).map(SqlText::tableName).anyMatch(written::contains)
+                : ReachableTypes.isNamed(persister, attribute, updated);
     }
 
     @SuppressWarnings("ReferenceEquality") // a refresh replaces the entry
@@ -289,8 +340,7 @@ public final class CallerEntities {
         }
         int[] dirty = entry.getPersister().findDirty(entry.getPersister().getValues(entity), entry.getLoadedState(),
                 entity, session);
-        if (mark.hidesNewerVersion()
-                || !isInTry && dirty != null && IntStream.of(dirty).anyMatch(mark.attributes()::get)) {
+        if (!isInTry && dirty != null && IntStream.of(dirty).anyMatch(mark.attributes()::get)) {
             throw new OptimisticLockingFailureException(entry.getEntityName() + " " + entry.getId()
                     + " has changed in the database since this transaction loaded it, and a Try has reloaded it. Saving"
                     + " it could erase that change: refresh the entity before you compute its new values");

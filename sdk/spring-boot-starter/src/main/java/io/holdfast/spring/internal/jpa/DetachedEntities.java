@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.jpa;
 
-import io.holdfast.spring.internal.listener.PendingConfirms;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -121,8 +120,8 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
     }
 
     /**
-     * A listener keeps the stored values that it has not changed, because its exception would only be logged. Other code is refused: it may
-     * intend to restore the old value. A value that the database may have generated, such as a time, is kept for all code. Two equal
+     * Refuses to overwrite a newer value, because nothing shows whether the application intends to restore the old one. Only a modification
+     * time and a value that the database has normalized are kept instead. Two equal
      * numbers are a conflict, because each may be an increment.
      *
      * @param managed has the values of the merged entity
@@ -140,11 +139,13 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
             Object stored = entry.getLoadedState()[i];
             Object inRow = AttributeContent.of(types[i], stored, session);
             Object merged = AttributeContent.of(types[i], persister.getValue(managed, i), session);
-            boolean mayBeGenerated = EntityState.mayBeGenerated(AttributeContent.basicValue(before), stored);
-            if (merged.equals(before) && !inRow.equals(before) && (mayBeGenerated || PendingConfirms.arePossible())) {
+            Object value = AttributeContent.basicValue(before);
+            boolean mayBeGenerated = EntityState.isNormalized(value, stored)
+                    || Timestamps.isModificationTime(persister, i, value, stored);
+            if (merged.equals(before) && !inRow.equals(before) && mayBeGenerated) {
                 persister.setValue(managed, i, types[i].deepCopy(stored, session.getFactory()));
             } else if (!inRow.equals(before) && (!inRow.equals(merged) || stored instanceof Number)
-                    && persister.getPropertyInsertability()[i]
+                    && (persister.getPropertyInsertability()[i] || merged.equals(before))
                     && !mayBeGenerated) {
                 hasConflict = true;
                 // The application may catch the exception, and flush.

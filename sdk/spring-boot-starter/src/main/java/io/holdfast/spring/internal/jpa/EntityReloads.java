@@ -69,9 +69,8 @@ public final class EntityReloads {
     private void reloadWritable(Object entity, EntityEntry entry, Object copy,
             SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
-        boolean needsCallbacks = TRANSIENT_FIELDS.get(entity.getClass()).stream().anyMatch(field -> !Objects
-                .equals(ReflectionUtils.getField(field, entity), ReflectionUtils.getField(field, copy)));
-        boolean hasStaleTransients = needsCallbacks && EntityState.staleAttribute(entry, copy, session).isPresent();
+        boolean needsCallbacks = hasOtherTransients(entity, copy);
+        boolean hasStaleTransients = hasStaleTransients(entity, entry, copy, session);
         boolean isMerged = EntityState.merge(entity, entry, copy, session);
         if (isMerged && !needsCallbacks && EntityState.hasSameAssociations(entity, copy, persister, session)) {
             return;
@@ -84,6 +83,17 @@ public final class EntityReloads {
         } else if (!isMerged || hasStaleTransients || hasStaleCollection(entity, copy, persister, session)) {
             throw conflict(entry);
         }
+    }
+
+    private static boolean hasOtherTransients(Object entity, Object copy) {
+        return TRANSIENT_FIELDS.get(entity.getClass()).stream().anyMatch(field -> !Objects
+                .equals(ReflectionUtils.getField(field, entity), ReflectionUtils.getField(field, copy)));
+    }
+
+    /** Whether a callback may have computed a field from a column that has changed since. */
+    static boolean hasStaleTransients(Object entity, EntityEntry entry, Object copy,
+            SharedSessionContractImplementor session) {
+        return hasOtherTransients(entity, copy) && EntityState.staleAttribute(entry, copy, session).isPresent();
     }
 
     private static boolean wouldDiscardChanges(Object entity, EntityPersister persister,

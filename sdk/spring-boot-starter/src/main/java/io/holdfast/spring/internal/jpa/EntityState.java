@@ -7,6 +7,7 @@ import java.time.temporal.Temporal;
 import java.util.BitSet;
 import java.util.Date;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -95,6 +96,15 @@ public final class EntityState {
         return hasSameContent(type, value, stored, session);
     }
 
+    /** Whether an attribute differs from that of the copy, other than by a normalized value or a modification time. */
+    static boolean hasOtherData(Object entity, Object copy, EntityPersister persister, int attribute,
+            SharedSessionContractImplementor session) {
+        Object value = persister.getValue(entity, attribute);
+        Object stored = persister.getValue(copy, attribute);
+        return !hasSameAttribute(entity, copy, persister, attribute, session) && !isNormalized(value, stored)
+                && !Timestamps.isModificationTime(persister, attribute, value, stored);
+    }
+
     static boolean hasOtherVersion(EntityEntry entry, Object copy) {
         EntityPersister persister = entry.getPersister();
         return persister.isVersioned()
@@ -137,9 +147,10 @@ public final class EntityState {
     }
 
     /** Copies the attributes without associations. */
-    static void copyPlainValues(Object source, Object target, EntityPersister persister) {
+    static void copyPlainValues(Object source, Object target, EntityPersister persister, IntPredicate isSelected) {
         Type[] types = persister.getPropertyTypes();
-        IntStream.range(0, types.length).filter(i -> isPlain(types[i]) && !persister.getPropertyLaziness()[i])
+        IntStream.range(0, types.length)
+                .filter(i -> isPlain(types[i]) && !persister.getPropertyLaziness()[i] && isSelected.test(i))
                 .forEach(i -> persister.setValue(target, i, persister.getValue(source, i)));
     }
 
@@ -159,6 +170,12 @@ public final class EntityState {
      * false if an update of the entity would still overwrite a stored value. The session keeps the version that it has loaded.
      */
     static boolean merge(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
+        return merge(entity, entry, copy, session, attribute -> true);
+    }
+
+    /** As the other method, for selected attributes.  */
+    static boolean merge(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session,
+            IntPredicate isSelected) {
         EntityPersister persister = entry.getPersister();
         @Nullable
         Object[] loaded = entry.getLoadedState();
@@ -168,7 +185,7 @@ public final class EntityState {
         boolean isComplete = true;
         for (int i = 0; i < types.length; i++) {
             if (!isStale(entry, i, stored, session) || persister.isVersioned() && i == versionIndex(persister)
-                    || isPadded(loaded[i], stored[i])) {
+                    || isPadded(loaded[i], stored[i]) || !isSelected.test(i)) {
                 continue;
             }
             if (isPlain(types[i]) && hasSameContent(types[i], loaded[i], values[i], session)) {
@@ -191,9 +208,10 @@ public final class EntityState {
             return false;
         }
         if ((written instanceof Double || written instanceof Float) && stored instanceof Number rounded) {
-            // By the column's precision, or to cents.
+            // To cents, or to the six digits that MariaDB returns of a float.
             double exact = ((Number) written).doubleValue();
-            return Math.abs(exact - rounded.doubleValue()) <= Math.max(0.005, Math.abs(exact) * 1e-6);
+            return Math.abs(exact - rounded.doubleValue()) <= Math.max(0.005,
+                    written instanceof Float ? Math.abs(exact) * 1e-6 : 0);
         }
         return written == null || written instanceof String;
     }
@@ -203,11 +221,17 @@ public final class EntityState {
                 && padded.stripTrailing().equals(text.stripTrailing());
     }
 
+    static void setVersion(Object entity, EntityEntry entry, Object version) {
+        LockMode lock = entry.getLockMode();
+        entry.forceLocked(entity, version);
+        entry.setLockMode(lock);
+    }
+
     static int versionIndex(EntityPersister persister) {
         return persister.getVersionMapping().getVersionAttribute().getStateArrayPosition();
     }
 
-    private static boolean isStale(EntityEntry entry, int attribute, Object[] stored,
+    static boolean isStale(EntityEntry entry, int attribute, Object[] stored,
             SharedSessionContractImplementor session) {
         Type type = entry.getPersister().getPropertyTypes()[attribute];
         return !type.isCollectionType() && !entry.getPersister().getPropertyLaziness()[attribute]
@@ -221,8 +245,11 @@ public final class EntityState {
 
     /** Whether the stored value may differ without another writer having changed the data. Any writer may set the current time. */
     static boolean mayBeGenerated(@Nullable Object before, @Nullable Object stored) {
-        return Timestamps.isTouched(before, stored) || isRounded(before, stored)
-                || isPadded(before, stored);
+        return Timestamps.isTouched(before, stored) || isNormalized(before, stored);
+    }
+
+    static boolean isNormalized(@Nullable Object written, @Nullable Object stored) {
+        return isRounded(written, stored) || isPadded(written, stored);
     }
 
     /** Whether the database may have made the stored value of the one that the session has written. */
@@ -244,7 +271,7 @@ public final class EntityState {
     }
 
     /** Without associations. */
-    private static boolean isPlain(Type type) {
+    static boolean isPlain(Type type) {
         return type instanceof BasicType
                 || type instanceof CompositeType embedded
                         && Stream.of(embedded.getSubtypes()).allMatch(EntityState::isPlain);

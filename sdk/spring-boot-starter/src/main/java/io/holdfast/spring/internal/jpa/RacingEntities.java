@@ -7,10 +7,12 @@ import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
 import org.hibernate.SessionEventListener;
+import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
@@ -18,6 +20,7 @@ import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.MergeContext;
 import org.hibernate.event.spi.MergeEvent;
 import org.hibernate.event.spi.MergeEventListener;
+import org.hibernate.persister.entity.EntityPersister;
 
 /**
  * Protects the writes of branches from a session that could not be reloaded after them, for example because their Confirms are still running,
@@ -149,12 +152,25 @@ public final class RacingEntities {
             Object copy = copies.latestOf(entry);
             if (copy != null && !EntityState.hasOtherVersion(entry, copy)
                     && (StaleLists.wouldOverwrite(entity, entry, entry.getPersister().getValues(copy), session)
+                            || mayRevertOwnUpdate(entity, entry, copy, session)
                             || !EntityState.merge(entity, entry, copy, session))) {
                 throw conflict(entry);
             }
         } finally {
             IS_MERGING.remove();
         }
+    }
+
+    /** After its own update query, the application may have assigned the loaded value on purpose. */
+    private static boolean mayRevertOwnUpdate(Object entity, EntityEntry entry, Object copy,
+            SharedSessionContractImplementor session) {
+        EntityPersister persister = entry.getPersister();
+        return !entity.getClass().isAnnotationPresent(DynamicUpdate.class)
+                && IntStream.range(0, persister.getPropertyTypes().length)
+                        .anyMatch(i -> SessionStatements.of(session).mayHaveUpdated(persister, i)
+                                && persister.getPropertyUpdateability()[i]
+                                && EntityState.isStale(entry, i, persister.getValues(copy), session)
+                                && EntityState.hasOtherData(entity, copy, persister, i, session));
     }
 
     /** Whether the statements of this thread are those of a guard, and not of the application. */

@@ -64,6 +64,14 @@ final class ReachableTypes {
         return Stream.of(persister.getPropertySpaces()).map(SqlText::tableName).anyMatch(words::contains);
     }
 
+    /** Whether the words include the table and a column of an attribute. */
+    static boolean isNamed(EntityPersister persister, int attribute, Set<String> words) {
+        List<String> columns = new ArrayList<>();
+        persister.getAttributeMapping(attribute)
+                .forEachSelectable((index, column) -> columns.add(column.getSelectionExpression()));
+        return isNamed(persister, words) && columns.stream().map(SqlText::tableName).anyMatch(words::contains);
+    }
+
     private static Stream<Class<?>> targetsOf(Type type, SessionFactoryImplementor factory) {
         if (type instanceof CollectionType collection) {
             return targetsOf(collection.getElementType(factory), factory);

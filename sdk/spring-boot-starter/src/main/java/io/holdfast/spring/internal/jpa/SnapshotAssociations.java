@@ -1,6 +1,6 @@
 package io.holdfast.spring.internal.jpa;
 
-import java.lang.reflect.Field;
+import io.holdfast.spring.internal.analysis.UsedFields;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +18,7 @@ import org.hibernate.persister.entity.EntityPersister;
  *
  * @param usedFields those that the code of the Try reads or writes
  */
-public record SnapshotAssociations(Supplier<Set<Field>> usedFields) {
+public record SnapshotAssociations(Supplier<UsedFields> usedFields) {
 
     /**
      * Called when a statement has taken a lock, which may protect whatever the Try reaches from its rows.
@@ -72,9 +72,7 @@ public record SnapshotAssociations(Supplier<Set<Field>> usedFields) {
     }
 
     private boolean isFollowed(EntityPersister persister, int attribute) {
-        return usedFields.get().stream()
-                .anyMatch(field -> field.getName().equals(persister.getPropertyNames()[attribute])
-                        && field.getDeclaringClass().isAssignableFrom(persister.getMappedClass()));
+        return usedFields.get().uses(persister.getMappedClass(), persister.getPropertyNames()[attribute]);
     }
 
     private static String nameOf(EntityPersister persister, int attribute) {

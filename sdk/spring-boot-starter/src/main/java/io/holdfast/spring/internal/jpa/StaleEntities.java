@@ -126,33 +126,62 @@ public final class StaleEntities {
     private static void reload(List<Loaded> loaded, EntityManager manager, SharedSessionContractImplementor session,
             StoredCopies other, @Nullable UnsavedChanges changes) {
         ReplacedAttributes replaced = new ReplacedAttributes(session, "a global transaction");
-        List<Object> stale = new ArrayList<>();
+        Map<Object, Object> copies = new IdentityHashMap<>();
+        other.preload(loaded.stream().map(Loaded::entry).toList());
+        List<Loaded> stale = new ArrayList<>();
         Set<Object> deleted = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<Object> withGaps = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Loaded one : loaded) {
             EntityPersister persister = one.entry().getPersister();
             Object copy = other.of(one.entry());
-            if (changes == null
-                    || !persister.hasCascades() && !EntityState.isChanged(one.entity(), one.entry(), session)) {
-                if (copy == null || !EntityState.isSame(one.entity(), copy, persister, session)) {
-                    stale.add(one.entity());
+            if (changes != null
+                    && (persister.hasCascades() || EntityState.isChanged(one.entity(), one.entry(), session))) {
+                if (copy == null || !merge(one.entity(), one.entry(), copy, session, changes)) {
+                    changes.refuseFlushIf(one.entry().getEntityName(),
+                            () -> manager.contains(one.entity())
+                                    && EntityState.isChanged(one.entity(), one.entry(), session));
                 }
-                if (copy == null) {
-                    deleted.add(one.entity());
+            } else if (copy == null) {
+                stale.add(one);
+                deleted.add(one.entity());
+            } else {
+                StaleAssociations associations = new StaleAssociations(one.entity(), copy, persister, session);
+                if (associations.exist()
+                        || EntityReloads.hasStaleTransients(one.entity(), one.entry(), copy, session)) {
+                    stale.add(one);
                 }
-            } else if (copy == null || !merge(one.entity(), one.entry(), copy, session, changes)) {
-                changes.refuseFlushIf(one.entry().getEntityName(),
-                        () -> manager.contains(one.entity())
-                                && EntityState.isChanged(one.entity(), one.entry(), session));
+                if (associations.haveGaps()) {
+                    withGaps.add(one.entity());
+                }
+                copies.put(one.entity(), copy);
             }
         }
-        if (!stale.isEmpty()) {
-            if (changes == null && !deleted.isEmpty()) {
-                loaded.stream().filter(one -> !deleted.contains(one.entity()) && stale.contains(one.entity()))
-                        .forEach(one -> unlink(one, deleted));
+        // A refresh replaces every collection, also by cascade.
+        if (!withGaps.isEmpty()
+                && stale.removeIf(one -> !deleted.contains(one.entity()) && (withGaps.contains(one.entity())
+                        || one.entry().getPersister().hasCascades() && EntityGraph.from(List.of(one.entity()), session)
+                                .stream().anyMatch(node -> withGaps.contains(node.entity()))))) {
+            RacingEntities.guard(session);
+        }
+        if (changes == null && !deleted.isEmpty()) {
+            stale.stream().filter(one -> !deleted.contains(one.entity())).forEach(one -> unlink(one, deleted));
+        }
+        for (Loaded one : loaded) {
+            replaced.note(one.entity(), one.entry().getPersister());
+            Object copy = copies.get(one.entity());
+            if (copy != null) {
+                takeColumns(one, copy, session);
             }
-            loaded.forEach(one -> replaced.note(one.entity(), one.entry().getPersister()));
-            stale.forEach(entity -> refresh(entity, manager, session));
-            replaced.watch();
+        }
+        stale.forEach(one -> refresh(one.entity(), manager, session));
+        replaced.watch();
+    }
+
+    /** Unlike a refresh, this leaves the collections of the entity as the application has arranged them. */
+    private static void takeColumns(Loaded one, Object copy, SharedSessionContractImplementor session) {
+        EntityState.merge(one.entity(), one.entry(), copy, session);
+        if (EntityState.hasOtherVersion(one.entry(), copy)) {
+            EntityState.setVersion(one.entity(), one.entry(), one.entry().getPersister().getVersion(copy));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.jpa;
 
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -9,15 +10,35 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 import java.util.Date;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
 
 /** Tells the time of a modification, which any writer or the database may set, from a business date. */
 final class Timestamps {
 
+    private static final Pattern MODIFICATION = Pattern
+            .compile("(?i)upd|modif|changed|lastchange|(?<!cr)edited|touch|mtime|timestamp|generated");
     private static final Duration RECENT = Duration.ofMinutes(10);
 
     private Timestamps() {
+    }
+
+    /** As {@link #isTouched}, for an attribute that is named or mapped like such a time. Others, such as {@code paidAt}, are data. */
+    static boolean isModificationTime(EntityPersister persister, int attribute, @Nullable Object before,
+            @Nullable Object stored) {
+        return isTouched(before, stored) && marksModification(persister, attribute);
+    }
+
+    /** Whether an attribute appears to record when or by whom its row was changed. */
+    static boolean marksModification(EntityPersister persister, int attribute) {
+        String name = persister.getPropertyNames()[attribute];
+        Field field = ReflectionUtils.findField(persister.getMappedClass(), name);
+        return MODIFICATION.matcher(name).find() || field != null
+                && Stream.of(field.getAnnotations())
+                        .anyMatch(mark -> MODIFICATION.matcher(mark.annotationType().getSimpleName()).find());
     }
 
     /** Whether a value has moved from the past to about now. */

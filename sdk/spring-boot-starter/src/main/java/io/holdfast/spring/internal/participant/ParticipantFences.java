@@ -18,6 +18,7 @@ import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
 import io.holdfast.spring.internal.settings.WrongSetupException;
+import io.holdfast.spring.internal.transaction.MarkerDatabase;
 import io.holdfast.spring.internal.transaction.SecondTransaction;
 import io.holdfast.spring.internal.transaction.SpringCommits;
 import io.holdfast.spring.internal.transaction.SpringTransactions;
@@ -40,7 +41,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /** Finds the fence of each branch: the one that the settings name, or else the one that fits the databases of the application. */
-public final class ParticipantFences {
+public final class ParticipantFences implements MarkerDatabase {
 
     private static final Logger LOG = LoggerFactory.getLogger(ParticipantFences.class);
     /** The bean of {@code RedisFenceAutoConfiguration}; there is none without the module holdfast-redis. */
@@ -94,6 +95,12 @@ public final class ParticipantFences {
     public CommitCheck commitCheck(ClientRuntime client) {
         CommitCheck known = commitCheck;
         return known != null ? known : createCommitCheck(client);
+    }
+
+    @Override
+    public @Nullable DataSource databaseOfMarkers() {
+        CommitCheck known = commitCheck;
+        return known != null && known.framework() instanceof SpringCommits commits ? commits.database() : null;
     }
 
     /** Whether {@link #commitCheck} has a fence with a table. An application that never needs it may have neither. */

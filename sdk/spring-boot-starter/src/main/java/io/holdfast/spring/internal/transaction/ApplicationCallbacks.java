@@ -54,8 +54,6 @@ final class ApplicationCallbacks {
                         && listener.getTransactionPhase() != TransactionPhase.BEFORE_COMMIT) {
                     return "the " + listener.getTransactionPhase() + " listener " + listener.getListenerId();
                 }
-            } else if (callback instanceof AtCommit) {
-                return "the start of a Saga";
             } else if (overrides(callback, "afterCommit") || overrides(callback, "afterCompletion", int.class)) {
                 return "the synchronization " + type.getName();
             }

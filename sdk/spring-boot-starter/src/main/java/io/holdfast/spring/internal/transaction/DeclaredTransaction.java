@@ -7,20 +7,18 @@ import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.AdviceKind;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.TransactionalMethods;
+import io.holdfast.spring.internal.analysis.UsedFields;
 import io.holdfast.spring.internal.check.CancelEffects;
 import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -57,10 +55,10 @@ import org.springframework.util.function.SingletonSupplier;
 public record DeclaredTransaction(TransactionDefinition attributes, boolean isReadOnly,
         @Nullable PlatformTransactionManager manager, Map<String, PlatformTransactionManager> namedManagers,
         boolean requiresAtomicity, CalledIsolation calledIsolation, boolean hasExternalCancel, boolean hasAspects,
-        boolean selectsSchema, Supplier<Set<Field>> usedFields) {
+        boolean selectsSchema, Supplier<UsedFields> usedFields) {
 
     private static final DeclaredTransaction NONE = new DeclaredTransaction(TransactionDefinition.withDefaults(),
-            false, null, Map.of(), false, CalledIsolation.NONE, false, false, false, Set::of);
+            false, null, Map.of(), false, CalledIsolation.NONE, false, false, false, () -> UsedFields.NONE);
     private static final ThreadLocal<DeclaredTransaction> OPENING = new ThreadLocal<>();
 
     /** @throws WrongSetupException if the attributes would separate the operation's writes from the fence row */
@@ -80,7 +78,8 @@ public record DeclaredTransaction(TransactionDefinition attributes, boolean isRe
                 && CancelEffects.exceedRollback(definition, chain.target(), operation);
         boolean selectsSchema = !definition.beans().getBean(HoldfastSettings.class)
                 .verifiesThreadLocals(definition.branch());
-        Supplier<Set<Field>> usedFields = SingletonSupplier.of(() -> fieldsOf(definition, chain, operation));
+        Supplier<UsedFields> usedFields = SingletonSupplier.of(() -> UsedFields
+                .of(new ReachableCode(definition.beans(), chain.target()), operation, definition.operations()));
         TransactionAttribute attribute = attribute(chain, operation);
         if (attribute == null) {
             return new DeclaredTransaction(NONE.attributes, false, null, managers, definition.requiresAtomicity(),
@@ -95,20 +94,11 @@ public record DeclaredTransaction(TransactionDefinition attributes, boolean isRe
                 usedFields);
     }
 
-    private static Set<Field> fieldsOf(ParticipantDefinition definition, AdviceChain chain, Method operation) {
-        ReachableCode code = new ReachableCode(definition.beans(), chain.target());
-        try {
-            return code.regionOf(operation).fields().flatMap(member -> code.field(member).stream())
-                    .collect(Collectors.toSet());
-        } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
-            return Set.of();
-        }
-    }
-
     /** For each transaction of a workflow. Its Compensate also runs steps and undos, so all operations count. */
     public static DeclaredTransaction ofSteps(ParticipantDefinition definition, AdviceChain chain) {
         return new DeclaredTransaction(NONE.attributes, false, null, Map.of(), false,
-                CalledIsolation.of(definition, chain.target(), definition.operations()), false, false, false, Set::of);
+                CalledIsolation.of(definition, chain.target(), definition.operations()), false, false, false,
+                () -> UsedFields.NONE);
     }
 
     private static @Nullable TransactionAttribute attribute(AdviceChain chain, Method operation) {

@@ -128,6 +128,10 @@ final class EndOfTransaction implements TransactionSynchronization {
         return statements;
     }
 
+    boolean hasEnded() {
+        return hasCallbacks;
+    }
+
     boolean isLeftOpen() {
         return isLeftOpen;
     }

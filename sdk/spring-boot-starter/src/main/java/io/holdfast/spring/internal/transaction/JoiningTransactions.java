@@ -4,6 +4,8 @@ import io.holdfast.api.Operation;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.caller.LocalTransaction.Ending;
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.participant.CallerCommit;
 import io.holdfast.client.internal.propagation.BranchTenant;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.OutsideScope;
@@ -13,6 +15,7 @@ import io.holdfast.fence.internal.SqlErrors;
 import io.holdfast.fence.internal.TransactionalFence;
 import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
+import io.holdfast.spring.internal.analysis.UsedFields;
 import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.WritingFunctions;
@@ -22,10 +25,9 @@ import io.holdfast.spring.internal.jpa.DetachedEntities;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.ReadOnlyEntities;
-import io.holdfast.spring.internal.jpa.SnapshotAssociations;
 import io.holdfast.spring.internal.settings.Library;
-import java.lang.reflect.Field;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -40,6 +42,7 @@ import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+
 /**
  * Runs one Try as a part of its caller's transaction: with the same connection, ORM sessions and application callbacks. Only the checks of the
  * fence end with the Try. Its failure fails the caller. For the thread of the caller.
@@ -51,17 +54,19 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     private final boolean isDeciding = CurrentScope.isDecidedHere();
 
+    private final CallerCommit commit;
     private @Nullable EarlySnapshot snapshot;
     private @Nullable Throwable failure;
     private List<TransactionSynchronization> ofCaller = List.of();
     private int statements;
-    private Supplier<Set<Field>> usedFields = Set::of;
+    private Supplier<UsedFields> usedFields = () -> UsedFields.NONE;
     private @Nullable ReadOnlyEntities readOnly;
 
     /** The messages of a Try query it. */
     private final String fenceTable;
 
-    JoiningTransactions(DatabaseTransaction caller, TransactionalFence fence) throws SQLException {
+    JoiningTransactions(DatabaseTransaction caller, TransactionalFence fence, Duration remaining) throws SQLException {
+        this.commit = new CallerCommit(remaining);
         this.fenceTable = fence.database.rows().table();
         this.caller = caller;
         this.fence = fence;
@@ -187,7 +192,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         statements = 0;
         if (Library.HIBERNATE.isPresent()) {
             readOnly = ReadOnlyEntities.ofThread();
-            CallerEntities.beginTry(caller, snapshot == null ? null : new SnapshotAssociations(usedFields));
+            CallerEntities.beginTry(caller, usedFields, snapshot != null);
         }
         ofCaller = TransactionSynchronizationManager.getSynchronizations();
         activate(ofCaller.stream().filter(callback -> !isCheck(callback)).toList());
@@ -227,6 +232,10 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         checks().forEach(check -> check.beforeCommit(false));
         TransactionContext branch = TransactionContext.current();
         caller.enlist(new FenceRow(new BranchCall(branch.gid(), branch.branch(), Operation.TRY)));
+        if (branch instanceof BranchScope scope) {
+            caller.enlist(commit);
+            scope.commitWith(commit);
+        }
         handOver(status);
     }
 

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -147,31 +146,19 @@ final class ListenerCommits {
         }
     }
 
-    /** Runs code when the running annotated listener has committed its work; null if it has no work or locks that a commit would end. */
-    static @Nullable Executor afterPendingWork() {
-        return afterWork(ListenerCommits::isPending);
-    }
-
-    /** As {@link #afterPendingWork}, in a method that has joined the ended transaction; null in a transaction of its own. */
-    static @Nullable Executor afterJoinedWork() {
-        return afterWork(connection -> true);
-    }
-
-    private static @Nullable Executor afterWork(Predicate<Connection> isAwaited) {
+    /** Whether the running annotated listener has writes or locks that a commit would end. */
+    static boolean hasPendingWorkOn(DataSource database) {
         ListenerCommits scope = INNERMOST.get();
-        if (scope == null || scope.transaction != null) {
-            return null;
-        }
-        for (Map.Entry<Object, Object> bound : TransactionSynchronizationManager.getResourceMap().entrySet()) {
-            if (bound.getKey() instanceof DataSource database && statementsOn(database) != null) {
-                Connection connection = ((ConnectionHolder) bound.getValue()).getConnection();
-                Work work = isAwaited.test(connection) ? on(database, connection) : null;
-                if (work != null) {
-                    return work.afterCommit::add;
-                }
-            }
-        }
-        return null;
+        return scope != null && scope.transaction == null && statementsOn(database) != null
+                && TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder
+                && isPending(holder.getConnection());
+    }
+
+    /** Whether a transaction has ended, and is neither suspended nor released. */
+    static boolean holdsEndedTransaction() {
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .flatMap(holder -> Stream.ofNullable(endOf(holder)))
+                .anyMatch(EndOfTransaction::hasEnded);
     }
 
     private static boolean isPending(Connection connection) {
@@ -250,7 +237,6 @@ final class ListenerCommits {
         private final Connection connection;
         private final @Nullable EndOfTransaction end;
         private final List<Commits.Part> messages = new ArrayList<>(1);
-        private final List<Runnable> afterCommit = new ArrayList<>(0);
 
         private Work(Connection connection, @Nullable EndOfTransaction end) {
             this.connection = connection;
@@ -274,28 +260,6 @@ final class ListenerCommits {
         }
 
         private void commit() {
-            List<Runnable> due = List.copyOf(afterCommit);
-            afterCommit.clear();
-            commitStatements();
-            // Each has returned its gid, so one failure must not drop the others.
-            RuntimeException failure = null;
-            for (Runnable start : due) {
-                try {
-                    start.run();
-                } catch (RuntimeException e) {
-                    if (failure == null) {
-                        failure = e;
-                    } else {
-                        failure.addSuppressed(e);
-                    }
-                }
-            }
-            if (failure != null) {
-                throw failure;
-            }
-        }
-
-        private void commitStatements() {
             try {
                 if (connection.isClosed()) {
                     throw new IllegalStateException("its connection is closed");

@@ -14,6 +14,7 @@ import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+
 /**
  * A Try in this application whose caller has a database transaction open. It either runs in that transaction, or takes no connection from
  * its pool: callers that each wait for a second connection would deadlock. For the thread of the caller.
@@ -48,18 +50,20 @@ public final class LocalTry {
         });
     }
 
-    public static <T extends @Nullable Object> T run(Fence fence, Callable<T> work) throws Exception {
+    /** @param remaining until the deadline of the global transaction */
+    public static <T extends @Nullable Object> T run(Fence fence, Duration remaining, Callable<T> work)
+            throws Exception {
         LocalTry outer = CURRENT.get();
         LocalTry call = new LocalTry(fence);
         CURRENT.set(call);
         try {
-            return CallerConnection.whileHeld(() -> call.run(work));
+            return CallerConnection.whileHeld(() -> call.run(remaining, work));
         } finally {
             CURRENT.set(outer);
         }
     }
 
-    private <T extends @Nullable Object> T run(Callable<T> work) throws Exception {
+    private <T extends @Nullable Object> T run(Duration remaining, Callable<T> work) throws Exception {
         DataSource database = CallerConnection.databaseOf(fence);
         if (database == null || !isHeld(database)
                 || fence instanceof IntentFence && CallerConnection.canBypass(database)) {
@@ -75,7 +79,7 @@ public final class LocalTry {
                     "Use the local fence, or a Fence bean with its own pool");
         }
 
-        joining = new JoiningTransactions(caller, local);
+        joining = new JoiningTransactions(caller, local, remaining);
         return caller.runBranch(() -> {
             lockedByCaller = Library.HIBERNATE.isPresent() ? OpenSessions.lockedEntities() : Set.of();
             return work.call();

@@ -4,8 +4,6 @@ import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.settings.Library;
-import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 
 /** Refuses the global transaction of a listener whose earlier writes in the ended database transaction are lost. */
 public final class LostListenerWork {
@@ -19,22 +17,6 @@ public final class LostListenerWork {
         if (Library.HIBERNATE.isPresent()) {
             EntitiesAfterCommit.beforeRemoteEffect();
         }
-    }
-
-    /**
-     * Before a Saga that the listener does not wait for. A commit now would release the locks that its later writes rely on.
-     *
-     * @return runs code after the listener has returned and committed; null if it has nothing to commit
-     */
-    public static @Nullable Executor refuseOrPostpone() {
-        if (!Library.JDBC.isPresent()) {
-            return null;
-        }
-        flushStatements();
-        if (Library.HIBERNATE.isPresent()) {
-            EntitiesAfterCommit.beforeRemoteEffect();
-        }
-        return ListenerCommits.afterPendingWork();
     }
 
     /** Before a transactional caller, which may still merge the changed entities. */
@@ -52,7 +34,7 @@ public final class LostListenerWork {
         }
     }
 
-    private static void flushStatements() {
+    static void flushStatements() {
         if (BoundConnections.ofJdbcManagers().anyMatch(AbortedTransactions::hasLostWrites)) {
             throw new IllegalStateException(
                     "a transactional listener has continued after an SQL error, with which the database has discarded the"

@@ -43,7 +43,7 @@ public final class SpringCommits implements Commits {
         SeparateTransactions.observeAllOn(this.database);
     }
 
-    DataSource database() {
+    public DataSource database() {
         return database;
     }
 

@@ -1,0 +1,39 @@
+package io.holdfast.spring.internal.transaction;
+
+import io.holdfast.client.internal.participant.ListenerWork;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Decides whether a Saga below an after-commit listener follows a commit. In each method, {@code markers} is the database of the commit check,
+ * or null if the application has none.
+ */
+public final class ListenerSagas {
+
+    private ListenerSagas() {
+    }
+
+    /** Outside any transactional method. A commit now would release the locks that the listener's later writes rely on. */
+    public static ListenerWork outsideMethod(@Nullable DataSource markers) {
+        LostListenerWork.flushStatements();
+        return markers != null && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                && ListenerCommits.hasPendingWorkOn(markers)
+                        ? ListenerWork.UNCOMMITTED
+                        : ListenerWork.NONE;
+    }
+
+    /** In a transactional method, which has either begun a transaction or joined the ended one. Only a JDBC manager keeps that open. */
+    public static ListenerWork inMethod(@Nullable DataSource markers) {
+        boolean hasJoined = DatabaseTransaction.current() == null && ListenerCommits.holdsEndedTransaction();
+        if (!TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                && (!hasJoined || markers != null && BoundConnections.isHeldByJdbcManager(markers))) {
+            return ListenerWork.UNCOMMITTED;
+        }
+        if (hasJoined) {
+            LostListenerWork.refuse();
+        }
+        return ListenerWork.COMMITTED;
+    }
+}
