@@ -10,6 +10,7 @@ import io.holdfast.client.Saga;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
+import io.holdfast.spring.TransactionalCallerTest.Shop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,7 +162,8 @@ class ListenerSagasTest {
     private final Post post = new Post();
 
     private void run(ContextConsumer<ApplicationContext> test) {
-        Banks.with(Shipping.class, Audit.class, Listeners.class, Bookkeeping.class).withBean(Post.class, () -> post)
+        Banks.with(Shipping.class, Audit.class, Listeners.class, Bookkeeping.class, Shop.class, Banks.Bank.class)
+                .withBean(Post.class, () -> post)
                 .run(test);
     }
 
@@ -388,6 +390,25 @@ class ListenerSagasTest {
         application.run(context -> {
             publish(context, OwnTransaction.EVENT);
             assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("shipped");
+        });
+    }
+
+    @Test
+    void aTransactionalCallerRunsBelowAJoinedMethodUnlessTheListenerHoldsLocks() {
+        run(context -> {
+            Shop shop = context.getBean(Shop.class);
+            TransactionalCallerTest.Code order = () -> shop.order(() -> context.getBean(Banks.Money.class).hold(30));
+            List<String> failures = new ArrayList<>();
+
+            publish(context, new Published(() -> {
+                failures.add(String.valueOf(catchThrowable(() -> shop.local(order))));
+                new JdbcTemplate(context.getBean(DataSource.class)).queryForList("select * from account for update");
+                failures.add(String.valueOf(catchThrowable(order::run)));
+            }));
+
+            assertThat(failures.get(0)).isEqualTo("null");
+            assertThat(failures.get(1)).contains("row locks of the listener");
+            Eventually.holds("the first order", () -> Banks.account(context).equals(Banks.PAID));
         });
     }
 }

@@ -163,6 +163,22 @@ class TransactionalEventsTest {
     }
 
     @Test
+    void aCaughtRefusalInAJoinedMethodCancelsTheTransaction() {
+        application().run(context -> {
+            Holdfast holdfast = context.getBean(Holdfast.class);
+
+            assertThat(holdfast.tcc().run(() -> {
+                OutgoingRequest request = Objects.requireNonNull(OutgoingRequest.begin());
+                IncomingRequest.of(context.getBean(ClientRuntime.class), request.header())
+                        .handle(() -> holdfast.tcc().run(
+                                () -> assertThatThrownBy(() -> context.publishEvent(new Ordered("a")))
+                                        .hasMessageContaining("would never run")));
+                request.answered();
+            })).isInstanceOf(Outcome.Cancelled.class);
+        });
+    }
+
+    @Test
     void anEventBetweenStepsIsRefused() {
         CompletableFuture<ApplicationContext> publisher = new CompletableFuture<>();
         application().withPropertyValues("holdfast.branches.payment.fence=steps")

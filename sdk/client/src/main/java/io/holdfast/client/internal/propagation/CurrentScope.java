@@ -123,7 +123,7 @@ public final class CurrentScope {
             return transaction.addCallback(callback);
         }
         if (transaction.activity().isRunningHere()) {
-            throw new IllegalStateException(name + " would never run: another service decides transaction "
+            body.requireIndependence(name + " would never run: another service decides transaction "
                     + transaction.gid() + ". Publish the event in the Confirm or Cancel of a branch");
         }
         return false;

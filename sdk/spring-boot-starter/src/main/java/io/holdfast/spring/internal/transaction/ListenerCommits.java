@@ -154,11 +154,12 @@ final class ListenerCommits {
                 && isPending(holder.getConnection());
     }
 
-    /** Whether a transaction has ended, and is neither suspended nor released. */
-    static boolean holdsEndedTransaction() {
-        return TransactionSynchronizationManager.getResourceMap().values().stream()
-                .flatMap(holder -> Stream.ofNullable(endOf(holder)))
-                .anyMatch(EndOfTransaction::hasEnded);
+    /** Whether a transaction has ended, and has been neither suspended nor followed by another. */
+    static boolean isInEndedTransaction() {
+        return DatabaseTransaction.current() == null
+                && TransactionSynchronizationManager.getResourceMap().values().stream()
+                        .flatMap(holder -> Stream.ofNullable(endOf(holder)))
+                        .anyMatch(EndOfTransaction::hasEnded);
     }
 
     private static boolean isPending(Connection connection) {

@@ -26,7 +26,7 @@ public final class ListenerSagas {
 
     /** In a transactional method, which has either begun a transaction or joined the ended one. Only a JDBC manager keeps that open. */
     public static ListenerWork inMethod(@Nullable DataSource markers) {
-        boolean hasJoined = DatabaseTransaction.current() == null && ListenerCommits.holdsEndedTransaction();
+        boolean hasJoined = ListenerCommits.isInEndedTransaction();
         if (!TransactionSynchronizationManager.isCurrentTransactionReadOnly()
                 && (!hasJoined || markers != null && BoundConnections.isHeldByJdbcManager(markers))) {
             return ListenerWork.UNCOMMITTED;

@@ -11,6 +11,7 @@ import io.holdfast.spring.internal.settings.Library;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +29,7 @@ import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
+
 /**
  * Spring's interceptor, with a step after the release of the connection, for which Spring has no callback. Callers wait for their Confirms
  * there, because those need connections of the same pool.
@@ -101,7 +103,8 @@ public final class TransactionBoundary extends TransactionInterceptor {
                 && AnnotatedElementUtils.hasAnnotation(
                         AopUtils.getMostSpecificMethod(invocation.getMethod(), AopUtils.getTargetClass(target)),
                         GlobalTransaction.class)
-                && TransactionProgress.isBetweenTransactions();
+                && (TransactionProgress.isBetweenTransactions()
+                        || Library.JDBC.isPresent() && ListenerCommits.isInEndedTransaction());
     }
 
     @Override
@@ -119,8 +122,14 @@ public final class TransactionBoundary extends TransactionInterceptor {
                 || own.getPropagationBehavior() != TransactionDefinition.PROPAGATION_REQUIRES_NEW) {
             return super.createTransactionIfNecessary(manager, own, method);
         }
+        DataSource database = TransactionGuard.databaseOf(manager);
+        if (own instanceof RequiresNew && database != null && ListenerCommits.hasPendingWorkOn(database)) {
+            throw new IllegalStateException(
+                    method + " needs a transaction of its own, and could wait for the row locks of the listener that"
+                            + " calls it. Put @Transactional(propagation = REQUIRES_NEW) on the listener");
+        }
         try {
-            return ListenerConnections.withAnother(TransactionGuard.databaseOf(manager),
+            return ListenerConnections.withAnother(database,
                     () -> super.createTransactionIfNecessary(manager, own, method));
         } catch (RuntimeException e) {
             throw e;

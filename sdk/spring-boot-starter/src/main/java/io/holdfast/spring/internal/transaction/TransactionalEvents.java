@@ -2,9 +2,10 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.caller.OutcomeCallback;
 import io.holdfast.client.internal.propagation.CurrentScope;
-import io.holdfast.client.internal.propagation.StrayWrite;
+import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.jpa.EntitiesWithoutTransaction;
@@ -48,8 +49,8 @@ public final class TransactionalEvents {
             return;
         }
         String problem = "a transactional listener of " + nameOf(event) + " would never run";
-        if (CurrentScope.isInBody()) {
-            StrayWrite.IN_BODY.refuse(problem
+        if (Scope.current() instanceof BodyScope body) {
+            body.requireIndependence(problem
                     + ": another service decides this transaction. Publish the event in the Confirm or Cancel of a branch");
         }
         if (RecordedSteps.isBetweenSteps()) {
