@@ -16,8 +16,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 class LateLocksTest extends JpaApplication {
 
     @ParameterizedTest
-    @CsvSource({"status = 'paid', Done, 30", "cents = 5, could erase the write, 5"})
-    void anOperationWithoutALockKeepsAConcurrentWrite(String concurrent, String response, int cents) {
+    @CsvSource({"status = 'paid', 0", "cents = 5, 5"})
+    void anOperationWithoutALockFailsAfterAConcurrentWrite(String concurrent, int cents) {
         application(Voucher.class).run(context -> {
             EntityManager entities = entities(context);
             JdbcTemplate other = new JdbcTemplate(pool.getDataSource());
@@ -26,7 +26,7 @@ class LateLocksTest extends JpaApplication {
                 entities.find(Voucher.class, 1L).amount.cents += 30;
                 other.update("update Voucher set " + concurrent);
             };
-            assertThat(deliver(context, Operation.ACTION)).asString().contains(response);
+            assertThat(deliver(context, Operation.ACTION)).asString().contains("could erase the write");
             assertThat(other.queryForList("select cents from Voucher where " + concurrent, Integer.class))
                     .containsExactly(cents);
         });

@@ -140,11 +140,11 @@ class OpenInViewTest {
     }
 
     @Test
-    void aWriteOfTheRequestKeepsAConfirmThatRanAfterTheWait() {
-        assertThat(afterRequest((context, shelf) -> {
+    void aWriteOfTheRequestCannotEraseAConfirmThatRanAfterTheWait() {
+        assertThatThrownBy(() -> afterRequest((context, shelf) -> {
             assertThatCode(() -> orderWithLateConfirm(context)).doesNotThrowAnyException();
             assertThat(shelf.amounts.held).isOne();
-        })).isEqualTo("4 0 1");
+        })).hasMessageContaining("could erase the write of a branch");
     }
 
     @Test

@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.h2.api.Trigger;
 import org.hibernate.Hibernate;
 import org.junit.jupiter.api.Test;
@@ -85,7 +86,7 @@ class UnversionedEntitiesTest extends JpaApplication {
     static class Tally {
         @Id
         public long id = 1;
-        public int changes;
+
         public double balance = 100_000_000;
         @Column(columnDefinition = "char(10)")
         public String label = "new";
@@ -96,7 +97,7 @@ class UnversionedEntitiesTest extends JpaApplication {
         @Override
         public void fire(Connection connection, Object[] before, Object[] after) throws SQLException {
             try (Statement statement = connection.createStatement()) {
-                statement.execute("update Tally set changes = changes + 1, balance = balance - 30");
+                statement.execute("update Tally set balance = balance - 30");
             }
         }
     }
@@ -193,6 +194,10 @@ class UnversionedEntitiesTest extends JpaApplication {
         return other().queryForMap("select free, sold, note from Crate").values();
     }
 
+    private static void assertConflict(ThrowingCallable write) {
+        assertThatThrownBy(write).hasStackTraceContaining("could erase the write of a branch");
+    }
+
     private void awaitConfirm() {
         Eventually.holds("the Confirm", () -> row().contains(30));
     }
@@ -234,23 +239,23 @@ class UnversionedEntitiesTest extends JpaApplication {
     }
 
     @Test
-    void theCallerKeepsWhatATryHasWrittenUnderAnotherTableName() {
+    void theCallerCannotEraseWhatATryHasWrittenUnderAnotherTableName() {
         run(context -> {
             other().execute("create synonym stock for Crate");
-            context.getBean(Shop.class).order(() -> {
+
+            assertConflict(() -> context.getBean(Shop.class).order(() -> {
                 Crate crate = entities(context).find(Crate.class, 1L);
                 context.getBean(Banks.Money.class).hold(THROUGH_SYNONYM);
                 crate.note = "ordered";
-            });
-            assertThat(row()).containsExactly(93, 7, "ordered");
+            }));
+
+            assertThat(row()).containsExactly(100, 0, "");
         });
     }
 
     @Test
-    void theCallerKeepsWhatTheFlushOfATryHasTriggered() {
+    void aValueThatTheDatabaseHasPaddedIsNoConflict() {
         run(context -> {
-            other().execute("create trigger counting after update on Crate for each row call '"
-                    + CountChanges.class.getName() + "'");
             context.getBean(Shop.class).order(() -> {
                 Tally tally = new Tally();
                 entities(context).persist(tally);
@@ -260,8 +265,8 @@ class UnversionedEntitiesTest extends JpaApplication {
                 assertThat(tally.label).isEqualTo("new");
                 tally.label = "paid";
             });
-            assertThat(other().queryForMap("select changes, trim(label), note from Tally").values())
-                    .containsExactly(2, "paid", "ordered");
+            assertThat(other().queryForMap("select trim(label), note from Tally").values())
+                    .containsExactly("paid", "ordered");
         });
     }
 
@@ -281,7 +286,7 @@ class UnversionedEntitiesTest extends JpaApplication {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLaterSessionOfTheRequestKeepsAConfirmThatRanAfterTheWait(boolean isAsync) {
+    void aLaterSessionOfTheRequestCannotEraseAConfirmThatRanAfterTheWait(boolean isAsync) {
         RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest()));
         Crates.mayConfirm = new CompletableFuture<>();
         try {
@@ -294,10 +299,8 @@ class UnversionedEntitiesTest extends JpaApplication {
                     crate.note = "mailed";
                     return crate;
                 });
-                assertThat(isAsync ? context.getBean(Background.class).get(followUp).join() : followUp.get())
-                        .isNotNull();
-                assertThat(row()).containsExactly(70, 30, "mailed");
-
+                assertConflict(isAsync ? context.getBean(Background.class).get(followUp)::join : followUp::get);
+                assertThat(row()).containsExactly(70, 30, "");
                 RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest()));
                 assertThat(LateBranches.arePossible()).as("in the next request of this thread").isFalse();
             });
@@ -308,16 +311,19 @@ class UnversionedEntitiesTest extends JpaApplication {
     }
 
     @Test
-    void aSlowListenerKeepsTheConfirm() {
+    void aSlowListenerCannotEraseTheConfirm() {
+        Crates.mayConfirm = new CompletableFuture<>();
         run(context -> {
             TransactionTemplate own = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
             own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-            orderAndListen(context, () -> own.executeWithoutResult(status -> {
+            orderAndListen(context, () -> assertConflict(() -> own.executeWithoutResult(status -> {
                 Crate crate = entities(context).find(Crate.class, 1L);
+                Crates.mayConfirm.complete(true);
                 awaitConfirm();
                 crate.note = "mailed";
-            }));
-            assertThat(row()).containsExactly(70, 30, "mailed");
+            })));
+
+            assertThat(row()).containsExactly(70, 30, "");
         });
     }
 

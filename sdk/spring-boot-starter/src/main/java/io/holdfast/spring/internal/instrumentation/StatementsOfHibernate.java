@@ -7,12 +7,11 @@ import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.UncommittedTables;
 import io.holdfast.spring.internal.jpa.CallerEntities;
+import io.holdfast.spring.internal.jpa.FilteredFetches;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
-import io.holdfast.spring.internal.jpa.SessionStatements;
 import io.holdfast.spring.internal.transaction.CalledTransactions;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
-import io.holdfast.spring.internal.transaction.LocalTry;
 import java.sql.Connection;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -52,7 +51,7 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
                 if (!RacingEntities.isMerging()) {
                     CalledTransactions.beforeStatementOfHibernate(sql);
                     CallerEntities.beforeStatement(sql);
-                    SessionStatements.before(sql, LocalTry.isJoining());
+                    FilteredFetches.beforeStatement(sql);
                 }
                 return own == null ? sql : own.inspect(sql);
             });

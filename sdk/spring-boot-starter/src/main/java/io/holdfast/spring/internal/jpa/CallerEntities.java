@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
@@ -338,9 +337,7 @@ public final class CallerEntities {
         if (mark == null || !EntityState.isLoaded(entry) || !EntityState.isChanged(entity, entry, session)) {
             return;
         }
-        int[] dirty = entry.getPersister().findDirty(entry.getPersister().getValues(entity), entry.getLoadedState(),
-                entity, session);
-        if (!isInTry && dirty != null && IntStream.of(dirty).anyMatch(mark.attributes()::get)) {
+        if (!isInTry && EntityState.changedHere(entity, entry, session).intersects(mark.attributes())) {
             throw new OptimisticLockingFailureException(entry.getEntityName() + " " + entry.getId()
                     + " has changed in the database since this transaction loaded it, and a Try has reloaded it. Saving"
                     + " it could erase that change: refresh the entity before you compute its new values");

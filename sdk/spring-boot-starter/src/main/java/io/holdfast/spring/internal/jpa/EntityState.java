@@ -2,6 +2,8 @@ package io.holdfast.spring.internal.jpa;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.sql.Blob;
+import java.sql.Clob;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.Temporal;
 import java.util.BitSet;
@@ -141,8 +143,19 @@ public final class EntityState {
         BitSet changed = new BitSet();
         IntStream.range(0, stored.length)
                 .filter(i -> isStale(entry, i, stored, session) && wouldOverwrite(entry, i, stored)
-                        && !mayBeGenerated(loaded[i], stored[i]) && !isOwnValue(entry, i, stored[i]))
+                        && !isNormalized(loaded[i], stored[i])
+                        && !Timestamps.isModificationTime(entry.getPersister(), i, loaded[i], stored[i])
+                        && !isOwnValue(entry, i, stored[i]))
                 .forEach(changed::set);
+        return changed;
+    }
+
+    /** The attributes that the application has changed since the entity was loaded. */
+    static BitSet changedHere(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        int[] dirty = entry.getPersister().findDirty(entry.getPersister().getValues(entity), entry.getLoadedState(),
+                entity, session);
+        BitSet changed = new BitSet();
+        Stream.ofNullable(dirty).flatMapToInt(IntStream::of).forEach(changed::set);
         return changed;
     }
 
@@ -231,7 +244,7 @@ public final class EntityState {
         return persister.getVersionMapping().getVersionAttribute().getStateArrayPosition();
     }
 
-    static boolean isStale(EntityEntry entry, int attribute, Object[] stored,
+    private static boolean isStale(EntityEntry entry, int attribute, Object[] stored,
             SharedSessionContractImplementor session) {
         Type type = entry.getPersister().getPropertyTypes()[attribute];
         return !type.isCollectionType() && !entry.getPersister().getPropertyLaziness()[attribute]
@@ -248,8 +261,10 @@ public final class EntityState {
         return Timestamps.isTouched(before, stored) || isNormalized(before, stored);
     }
 
+    /** Two handles of a large object are never equal. */
     static boolean isNormalized(@Nullable Object written, @Nullable Object stored) {
-        return isRounded(written, stored) || isPadded(written, stored);
+        return written != null && (stored instanceof Blob || stored instanceof Clob) || isRounded(written, stored)
+                || isPadded(written, stored);
     }
 
     /** Whether the database may have made the stored value of the one that the session has written. */

@@ -3,11 +3,11 @@ package io.holdfast.spring.internal.jpa;
 import io.holdfast.client.internal.ClientRuntime;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.OptimisticLockException;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
@@ -25,7 +25,7 @@ import org.hibernate.persister.entity.EntityPersister;
 /**
  * Protects the writes of branches from a session that could not be reloaded after them, for example because their Confirms are still running,
  * and from the sessions of other operations.
- * Before such a session updates a row, it locks the row and takes over the columns that it has not changed. Thread-safe.
+ * Before such a session updates a row, it locks the row and fails if that has changed, as a version would make it. Thread-safe.
  */
 public final class RacingEntities {
 
@@ -152,8 +152,7 @@ public final class RacingEntities {
             Object copy = copies.latestOf(entry);
             if (copy != null && !EntityState.hasOtherVersion(entry, copy)
                     && (StaleLists.wouldOverwrite(entity, entry, entry.getPersister().getValues(copy), session)
-                            || mayRevertOwnUpdate(entity, entry, copy, session)
-                            || !EntityState.merge(entity, entry, copy, session))) {
+                            || !mayUpdate(entity, entry, copy, session))) {
                 throw conflict(entry);
             }
         } finally {
@@ -161,16 +160,17 @@ public final class RacingEntities {
         }
     }
 
-    /** After its own update query, the application may have assigned the loaded value on purpose. */
-    private static boolean mayRevertOwnUpdate(Object entity, EntityEntry entry, Object copy,
+    /** A row with the columns of two writers could have a state that neither intended, so only generated values are taken over. */
+    private static boolean mayUpdate(Object entity, EntityEntry entry, Object copy,
             SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
-        return !entity.getClass().isAnnotationPresent(DynamicUpdate.class)
-                && IntStream.range(0, persister.getPropertyTypes().length)
-                        .anyMatch(i -> SessionStatements.of(session).mayHaveUpdated(persister, i)
-                                && persister.getPropertyUpdateability()[i]
-                                && EntityState.isStale(entry, i, persister.getValues(copy), session)
-                                && EntityState.hasOtherData(entity, copy, persister, i, session));
+        BitSet foreign = EntityState.changedByOthers(entry, copy, session);
+        BitSet overwritten = (BitSet) foreign.clone();
+        if (entity.getClass().isAnnotationPresent(DynamicUpdate.class)) {
+            overwritten.and(EntityState.changedHere(entity, entry, session));
+        }
+        return overwritten.isEmpty() && EntityState.merge(entity, entry, copy, session,
+                i -> !foreign.get(i) && persister.getPropertyUpdateability()[i]);
     }
 
     /** Whether the statements of this thread are those of a guard, and not of the application. */

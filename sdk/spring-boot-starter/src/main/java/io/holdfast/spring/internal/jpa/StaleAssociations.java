@@ -62,7 +62,7 @@ final class StaleAssociations {
         }
         CollectionPersister mapping = session.getFactory().getMappingMetamodel()
                 .getCollectionDescriptor(type.getRole());
-        return SessionStatements.of(session).mayBePartial(type, session) || mapping.isInverse() && mapping.isOneToMany()
+        return FilteredFetches.mayBePartial(type, session) || mapping.isInverse() && mapping.isOneToMany()
                 && EntityGraph.elementsOf(persister.getValue(copy, attribute)).stream().map(Hibernate::unproxy)
                         .allMatch(this::isKnownToSession);
     }
