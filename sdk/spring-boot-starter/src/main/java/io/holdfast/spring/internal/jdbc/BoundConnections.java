@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SimpleConnectionHandle;
+import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
@@ -25,7 +26,11 @@ public final class BoundConnections {
     private static final Field ACTIVE = Objects
             .requireNonNull(ReflectionUtils.findField(ConnectionHolder.class, "transactionActive"));
 
+    private static final Field DEADLINE = Objects
+            .requireNonNull(ReflectionUtils.findField(ResourceHolderSupport.class, "deadline"));
+
     static {
+        ReflectionUtils.makeAccessible(DEADLINE);
         ReflectionUtils.makeAccessible(ACTIVE);
         ReflectionUtils.makeAccessible(HANDLE);
         ReflectionUtils.makeAccessible(CONNECTION);
@@ -112,5 +117,9 @@ public final class BoundConnections {
     public static void listen(ConnectionHolder holder, Consumer<String> listener) {
         holder.requested();
         replace(holder, SqlListener.on(holder.getConnection(), listener));
+    }
+
+    public static void clearTimeout(ResourceHolderSupport holder) {
+        ReflectionUtils.setField(DEADLINE, holder, null);
     }
 }

@@ -21,7 +21,7 @@ final class ApplicationCallbacks {
     private static final Set<Class<?>> OWN = Set.of(SpringCommits.class, SpringTransactions.class,
             MyBatisBatches.class, MyBatisCaches.class, SpringCaches.class, CalledTransactions.class,
             FailedCommits.class, DatabaseTransaction.class, JoiningTransactions.class, UncommittedTables.class,
-            ListenerWrites.class, EndOfTransaction.class, SharedTransaction.class,
+            ListenerWrites.class, EndOfTransaction.class, SharedTransaction.class, BranchTimeout.class,
             OtherDatabases.class, OtherConnections.class, VerifiedTransactions.class, VersionConflicts.class);
 
     private ApplicationCallbacks() {

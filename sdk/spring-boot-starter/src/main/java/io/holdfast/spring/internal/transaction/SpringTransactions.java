@@ -208,6 +208,7 @@ public final class SpringTransactions implements Transactions {
 
     private List<CallObserver> observers(DeclaredTransaction declared, @Nullable CallObserver ofIsolation) {
         return Stream.<@Nullable CallObserver>of(ofIsolation,
+                ofIsolation instanceof JoiningTransactions ? null : BranchTimeout.register(database),
                 declared.isTransactional() ? null : UncommittedTables.register(),
                 checksLocks ? new ReleasedSessionLocks() : null,
                 partitions == null ? null : partitions.observer())
