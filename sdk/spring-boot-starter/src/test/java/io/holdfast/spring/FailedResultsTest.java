@@ -90,7 +90,7 @@ class FailedResultsTest {
             Shop shop = context.getBean(Shop.class);
 
             assertThatThrownBy(() -> shop.global(() -> context.getBean(Flagged.class).hold(200)))
-                    .hasMessageContaining("success() is false");
+                    .hasMessageContaining("success is false");
             assertThatThrownBy(() -> shop.global(() -> context.getBean(Counted.class).hold(200)))
                     .hasMessageContaining("the update count 0");
             shop.global(() -> {

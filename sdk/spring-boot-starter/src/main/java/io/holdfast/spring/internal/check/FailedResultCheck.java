@@ -7,12 +7,8 @@ import io.holdfast.spring.internal.analysis.WritingCalls;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import java.lang.reflect.Method;
-import java.util.List;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -22,21 +18,6 @@ import org.springframework.util.function.SingletonSupplier;
 public final class FailedResultCheck {
 
     public static final String CODE = "P20";
-
-    private static final Pattern SUCCESS = Pattern
-            .compile("(?i)(is|get)?(success(ful)?|succeeded|ok|reserved|accepted|approved)");
-    private static final Pattern FAILURE = Pattern.compile(
-            "(?i)(is|get|has)?(fail(ed|ure)?|error|rejected|declined|denied|insufficient\\w*|sold_?out|out_of_stock)");
-    private static final ClassValue<List<Method>> FLAGS = new ClassValue<>() {
-
-        @Override
-        protected List<Method> computeValue(Class<?> type) {
-            return Stream.of(type.getMethods()).filter(getter -> getter.getParameterCount() == 0
-                    && (getter.getReturnType() == boolean.class || getter.getReturnType() == Boolean.class)
-                    && (SUCCESS.matcher(getter.getName()).matches() || FAILURE.matcher(getter.getName()).matches())
-                    && getter.trySetAccessible()).toList();
-        }
-    };
 
     private final boolean isOn;
     private final Supplier<Boolean> returnsUpdateCount;
@@ -71,18 +52,9 @@ public final class FailedResultCheck {
     }
 
     private @Nullable String signOfFailure(Object result) {
-        if (result instanceof Integer count) {
-            return count == 0 && returnsUpdateCount.get() ? "the update count 0" : null;
+        if (result instanceof Integer || result instanceof Long) {
+            return ((Number) result).longValue() == 0 && returnsUpdateCount.get() ? "the update count 0" : null;
         }
-        if (result instanceof Enum<?> constant) {
-            return FAILURE.matcher(constant.name()).matches() ? constant.name() : null;
-        }
-        for (Method flag : FLAGS.get(result.getClass())) {
-            Boolean failed = FAILURE.matcher(flag.getName()).matches();
-            if (failed.equals(ReflectionUtils.invokeMethod(flag, result))) {
-                return "an object whose " + flag.getName() + "() is " + failed;
-            }
-        }
-        return null;
+        return FailureSigns.in(result).orElse(null);
     }
 }
