@@ -40,7 +40,10 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** A Try sees the stored state of the entities that its caller or an earlier Try has loaded. */
 class CallerEntitiesTest extends JpaApplication {
@@ -484,5 +487,45 @@ class CallerEntitiesTest extends JpaApplication {
             booking.seats = 0;
             booking.hall = entities(context).find(Hall.class, 1L);
         })).hasStackTraceContaining("differs from its row"));
+    }
+
+    @Test
+    void aBodyWithoutATransactionRereadsTheWritesOfItsTrys() {
+        run(Style.ENTITY, Counting.class, context -> inView(context, () -> context.getBean(Shop.class).global(() -> {
+            EntityManager entities = entities(context);
+            assertThat(entities.find(Hall.class, 1L).free).isEqualTo(5);
+            context.getBean(Banks.Money.class).hold(1);
+            assertThat(entities.find(Hall.class, 1L).free).isEqualTo(2);
+            context.getBean(Banks.Money.class).hold(1);
+            assertThat(entities.createQuery("from Hall where id = 1", Hall.class).getSingleResult().free).isEqualTo(-1);
+            context.getBean(Banks.Money.class).hold(1);
+        })));
+    }
+
+    @Test
+    void anEntityThatAListenerHasSavedIsRefreshedAndCanBeSavedAgain() {
+        run(Style.ENTITY, context -> inView(context, () -> {
+            Hall hall = entities(context).find(Hall.class, 2L);
+            assertThat(hall.bookings).isEmpty();
+            TransactionTemplate own = transaction(context);
+            own.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+
+            context.getBean(Shop.class).order(() -> {
+                context.getBean(Banks.Money.class).hold(1);
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+
+                    @Override
+                    public void afterCommit() {
+                        hall.note = "mailed";
+                        own.executeWithoutResult(status -> entities(context).merge(hall));
+                        other().update("insert into Booking (id, hall_id, seats) values (1, 2, 0)");
+                    }
+                });
+            });
+            context.getBean(Shop.class).local(() -> hall.note += hall.bookings.size());
+
+            assertThat(other().queryForList("select note from Hall where id = 2", String.class))
+                    .containsExactly("mailed1");
+        }));
     }
 }

@@ -338,12 +338,14 @@ class OpenInViewTest {
         assertThat(boxes).containsExactly(7);
     }
 
-    @Test
-    void aChangeThroughAReferenceThatTheReloadHasReplacedIsRefused() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangeThroughAReferenceThatTheReloadHasReplacedIsRefused(boolean isPutBack) {
         assertThatThrownBy(() -> afterRequest((context, shelf) -> {
             Amounts amounts = shelf.amounts;
             order(context);
             amounts.free = 7;
+            shelf.amounts = isPutBack ? amounts : shelf.amounts;
         })).hasStackTraceContaining("Shelf.amounts through a reference");
     }
 

@@ -18,6 +18,7 @@ import io.holdfast.spring.internal.jpa.EntitiesInBody;
 import io.holdfast.spring.internal.jpa.LateBranches;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
+import io.holdfast.spring.internal.jpa.RereadEntities;
 import io.holdfast.spring.internal.jpa.StaleEntities;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
 import io.holdfast.spring.internal.listener.RunningListeners;
@@ -74,6 +75,9 @@ public final class SpringSurroundings extends TenantSurroundings {
             return LocalTry.run(fence, untilDeadline, work);
         }
         requireNoDatabaseTransaction("it is called");
+        if (Library.HIBERNATE.isPresent()) {
+            RereadEntities.beforeTry();
+        }
         return Library.JDBC.isPresent()
                 ? ListenerConnections.withAnother(CallerConnection.databaseOf(fence),
                         () -> ThreadResources.without(work))

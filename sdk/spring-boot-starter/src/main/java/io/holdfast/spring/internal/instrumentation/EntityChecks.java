@@ -16,6 +16,7 @@ import io.holdfast.spring.internal.jpa.EntityLoads;
 import io.holdfast.spring.internal.jpa.EntityWrites;
 import io.holdfast.spring.internal.jpa.HiddenEntities;
 import io.holdfast.spring.internal.jpa.RacingEntities;
+import io.holdfast.spring.internal.jpa.RereadEntities;
 import io.holdfast.spring.internal.jpa.StaleMerges;
 import io.holdfast.spring.internal.transaction.EntitiesBetweenCalls;
 import io.holdfast.spring.internal.workflow.DecidingReads;
@@ -72,6 +73,7 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
             EntitiesBetweenCalls.watch(events);
             LateLocks.watch(events);
             CallerEntities.watch(events);
+            RereadEntities.watch(events);
             BypassedEntities.watch(events);
             BranchVersions.watch(events);
             DetachedEntities.watch(events);

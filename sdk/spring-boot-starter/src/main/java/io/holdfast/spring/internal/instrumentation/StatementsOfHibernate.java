@@ -10,6 +10,7 @@ import io.holdfast.spring.internal.jpa.CallerEntities;
 import io.holdfast.spring.internal.jpa.FilteredFetches;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
+import io.holdfast.spring.internal.jpa.RereadEntities;
 import io.holdfast.spring.internal.transaction.CalledTransactions;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.sql.Connection;
@@ -51,6 +52,7 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
                 if (!RacingEntities.isMerging()) {
                     CalledTransactions.beforeStatementOfHibernate(sql);
                     CallerEntities.beforeStatement(sql);
+                    RereadEntities.beforeStatement(sql);
                     FilteredFetches.beforeStatement(sql);
                 }
                 return own == null ? sql : own.inspect(sql);

@@ -56,6 +56,28 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
         }));
     }
 
+    /** A listener has saved the entity through another session, so its own one must no longer take those attributes for unsaved. */
+    static void acceptMerged(Object entity, EntityEntry entry, StoredCopies copies,
+            SharedSessionContractImplementor session) {
+        Known known = KNOWN.get(entity);
+        if (known == null) {
+            return;
+        }
+        EntityPersister persister = entry.getPersister();
+        synchronized (known.changed()) {
+            Object copy = known.changed().isEmpty() ? null : copies.of(entry);
+            if (copy != null) {
+                for (int i : known.changed().stream().toArray()) {
+                    if (!EntityState.hasOtherData(entity, copy, persister, i, session)) {
+                        entry.getLoadedState()[i] = persister.getPropertyTypes()[i]
+                                .deepCopy(persister.getValue(entity, i), session.getFactory());
+                        known.changed().clear(i);
+                    }
+                }
+            }
+        }
+    }
+
     static void rememberLoaded(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
         remember(entity, persister, i -> persister.getValue(entity, i), session);
     }

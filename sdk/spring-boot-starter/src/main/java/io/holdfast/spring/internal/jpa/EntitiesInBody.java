@@ -77,6 +77,13 @@ public final class EntitiesInBody implements BodyChecks.Check {
         entities.forEach(entity -> arguments.put(entity, callers));
     }
 
+    /** New values from the database are no change of the body. */
+    static void reloaded(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
+        if (CurrentScope.isInBody() && WATCHED.contains(session.getFactory())) {
+            add(entity, persister, session);
+        }
+    }
+
     private static void add(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
         if (CurrentScope.isDecidedHere() && session.isTransactionInProgress()) {
             return;

@@ -59,7 +59,8 @@ final class ReplacedAttributes implements SessionEventListener {
     public void flushStart() {
         for (Attribute old : attributes) {
             Type type = old.persister().getPropertyTypes()[old.index()];
-            if (old.isReplaced() && !old.content().equals(AttributeContent.of(type, old.value(), session))) {
+            // An object that was put back lacks what the reload has found.
+            if (!old.isReplaced() || !old.content().equals(AttributeContent.of(type, old.value(), session))) {
                 throw new OptimisticLockException("this code has changed " + old.persister().getEntityName() + "."
                         + old.persister().getPropertyNames()[old.index()] + " through a reference obtained before "
                         + cause + " reloaded the entity. Read the attribute again after the reload");

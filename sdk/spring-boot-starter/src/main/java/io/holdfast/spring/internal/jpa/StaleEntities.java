@@ -88,7 +88,7 @@ public final class StaleEntities {
         } catch (PersistenceException notOfHibernate) {
             return;
         }
-        try {
+        try (StoredCopies other = new StoredCopies(session)) {
             List<Loaded> loaded = new ArrayList<>();
             boolean hasChanges = false;
             for (Map.Entry<Object, EntityEntry> one : session.getPersistenceContextInternal()
@@ -96,16 +96,15 @@ public final class StaleEntities {
                 EntityEntry entry = one.getValue();
                 if (EntityState.isLoaded(entry)) {
                     loaded.add(new Loaded(one.getKey(), entry));
+                    DetachedEntities.acceptMerged(one.getKey(), entry, other, session);
                     hasChanges |= EntityState.isChanged(one.getKey(), entry, session);
                 } else {
                     hasChanges |= entry.getStatus() != Status.READ_ONLY;
                 }
             }
             Runnable keepVersions = BranchVersions.beforeRefresh(session, gid);
-            try (StoredCopies other = new StoredCopies(session)) {
-                reload(loaded, manager, session, other,
-                        !hasChanges ? null : keepsChanges ? UnsavedChanges.watch(session) : new UnsavedChanges());
-            }
+            reload(loaded, manager, session, other,
+                    !hasChanges ? null : keepsChanges ? UnsavedChanges.watch(session) : new UnsavedChanges());
             keepVersions.run();
             if (hasChanges && !keepsChanges) {
                 // After the reload, because the request may still merge these entities.
@@ -119,6 +118,18 @@ public final class StaleEntities {
             // The outcome is final, and has to reach the caller.
             LOG.warn("The entities of this request could not be reloaded after a transaction, and are detached", e);
             manager.clear();
+        }
+    }
+
+    /** As {@link #reload}, for some entities of a session. It leaves unsaved changes to check T16. */
+    static void reloadSome(List<EntityGraph.Node> entities, SharedSessionContractImplementor session, String gid) {
+        if (!hasChanges(session)) {
+            Runnable keepVersions = BranchVersions.beforeRefresh(session, gid);
+            try (StoredCopies other = new StoredCopies(session)) {
+                reload(entities.stream().map(node -> new Loaded(node.entity(), node.entry())).toList(),
+                        (Session) session, session, other, null);
+            }
+            keepVersions.run();
         }
     }
 
@@ -183,6 +194,7 @@ public final class StaleEntities {
         if (EntityState.hasOtherVersion(one.entry(), copy)) {
             EntityState.setVersion(one.entity(), one.entry(), one.entry().getPersister().getVersion(copy));
         }
+        EntitiesInBody.reloaded(one.entity(), one.entry().getPersister(), session);
     }
 
     /** The refresh of an entity would fail if it cascaded to one that is deleted. */
