@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +22,8 @@ import org.apache.ibatis.plugin.Invocation;
 import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactoryBuilder;
+import org.apache.ibatis.type.JdbcType;
+import org.apache.ibatis.type.StringTypeHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,6 +139,53 @@ class CallerThreadLocalsTest {
         }
     }
 
+    static final class Session {
+
+        private static final ThreadLocal<Session> CURRENT = ThreadLocal.withInitial(Session::new);
+
+        private String site = "";
+
+        static Session get() {
+            if (CURRENT.get() == null) {
+                CURRENT.set(new Session());
+            }
+            return CURRENT.get();
+        }
+    }
+
+    static class ReadingBean extends Banks.Bank {
+
+        ReadingBean(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(Session.get().site.isEmpty() ? 0 : amount);
+        }
+    }
+
+    public static class Qualifying extends StringTypeHandler {
+
+        @Override
+        public void setNonNullParameter(PreparedStatement statement, int index, String value, JdbcType type)
+                throws SQLException {
+            statement.setString(index, SITE.get() + value);
+        }
+    }
+
+    static class ByTypeHandler extends Mapping {
+
+        ByTypeHandler(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            accounts.byTypeHandler("");
+        }
+    }
+
     static class Logging extends Banks.Bank {
         Logging(DataSource db) {
             super(db);
@@ -172,6 +223,9 @@ class CallerThreadLocalsTest {
 
         @Update("update account set spent = 1")
         void plainly();
+
+        @Update("update account set spent = 1 where 'eu' = #{key, typeHandler=io.holdfast.spring.CallerThreadLocalsTest$Qualifying}")
+        void byTypeHandler(String key);
     }
 
     @Intercepts(@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}))
@@ -233,6 +287,7 @@ class CallerThreadLocalsTest {
     void clear() {
         Attributes.CURRENT.remove();
         RequestContextHolder.resetRequestAttributes();
+        Session.CURRENT.remove();
         BusinessDay.CURRENT.remove();
         SITE.remove();
     }
@@ -252,12 +307,13 @@ class CallerThreadLocalsTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Reading.class, ByProvider.class, ByExpression.class, ByPlugin.class, Collecting.class,
-            ReadingAttribute.class, ReadingRequest.class})
+            ReadingAttribute.class, ReadingRequest.class, ReadingBean.class, ByTypeHandler.class})
     void soIsItForACallerWithoutATransaction(Class<?> participant) {
         Banks.with(Shop.class, participant).run(context -> {
             SITE.set("eu");
             Attributes.select("eu");
             RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest()));
+            Session.get().site = "eu";
             BusinessDay.CURRENT.set(LocalDate.EPOCH);
             assertThatThrownBy(
                     () -> context.getBean(Shop.class).global(() -> context.getBean(Banks.Money.class).hold(30)))

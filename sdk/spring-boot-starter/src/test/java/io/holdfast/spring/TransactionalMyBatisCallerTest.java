@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.api.Branch;
+import io.holdfast.api.Cancel;
+import io.holdfast.api.Confirm;
+import io.holdfast.api.Try;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import java.util.List;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Flush;
 import org.apache.ibatis.annotations.Insert;
+import org.apache.ibatis.annotations.Options;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.executor.BatchResult;
 import org.apache.ibatis.mapping.Environment;
@@ -26,6 +31,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
+
 /** The queue and the cache of MyBatis must not separate a caller's writes from its branches. */
 class TransactionalMyBatisCallerTest {
 
@@ -39,6 +45,10 @@ class TransactionalMyBatisCallerTest {
         @Select("select held from account")
         int held();
 
+        @Insert("insert into orders values (default)")
+        @Options(useGeneratedKeys = true, keyProperty = "id")
+        void create(Order order);
+
         @Flush
         List<BatchResult> flush();
     }
@@ -48,11 +58,7 @@ class TransactionalMyBatisCallerTest {
         try (HikariDataSource pool = new HikariDataSource()) {
             pool.setDataSource(Banks.database());
             pool.setMaximumPoolSize(1);
-            Configuration configuration = new Configuration(
-                    new Environment("test", new SpringManagedTransactionFactory(), pool));
-            configuration.addMapper(Orders.class);
-            Orders mapper = new SqlSessionTemplate(new SqlSessionFactoryBuilder().build(configuration))
-                    .getMapper(Orders.class);
+            Orders mapper = new SqlSessionTemplate(sessionsOn(pool)).getMapper(Orders.class);
 
             Banks.on(pool, Banks.Bank.class).run(context -> {
                 TransactionTemplate without = new TransactionTemplate(
@@ -71,10 +77,7 @@ class TransactionalMyBatisCallerTest {
     void lostStatementsFailTheCallerAndRolledBackRowsLeaveTheCache() {
         DataSource database = Banks.database();
         new JdbcTemplate(database).execute("create table orders (id int primary key)");
-        Configuration configuration = new Configuration(
-                new Environment("test", new SpringManagedTransactionFactory(), database));
-        configuration.addMapper(Orders.class);
-        SqlSessionFactory sessions = new SqlSessionFactoryBuilder().build(configuration);
+        SqlSessionFactory sessions = sessionsOn(database);
         Orders batch = new SqlSessionTemplate(sessions, ExecutorType.BATCH).getMapper(Orders.class);
         Orders simple = new SqlSessionTemplate(sessions).getMapper(Orders.class);
 
@@ -139,5 +142,62 @@ class TransactionalMyBatisCallerTest {
                         batch.flush();
                     })).hasStackTraceContaining("results of this MyBatis batch are unknown");
                 });
+    }
+
+    public static class Order {
+
+        public int id;
+    }
+
+    @Branch("points")
+    interface Points {
+
+        @Try
+        int reserve(Order order);
+
+        @Confirm
+        void grant(int id);
+
+        @Cancel
+        void release(Order order);
+    }
+
+    static class Loyalty implements Points {
+
+        @Override
+        public int reserve(Order order) {
+            return order.id;
+        }
+
+        @Override
+        public void grant(int id) {
+            // Nothing is reserved.
+        }
+
+        @Override
+        public void release(Order order) {
+            // Nothing is reserved.
+        }
+    }
+
+    @Test
+    void aLocalTryGetsTheKeyOfAQueuedInsert() {
+        DataSource database = Banks.database();
+        new JdbcTemplate(database).execute("create table orders (id int auto_increment primary key)");
+        SqlSessionFactory sessions = sessionsOn(database);
+
+        Banks.on(database, Shop.class, Loyalty.class).withBean(SqlSessionFactory.class, () -> sessions)
+                .run(context -> context.getBean(Shop.class).order(() -> {
+                    Order order = new Order();
+                    new SqlSessionTemplate(sessions, ExecutorType.BATCH).getMapper(Orders.class).create(order);
+                    assertThat(context.getBean(Points.class).reserve(order)).isOne();
+                }));
+    }
+
+    private static SqlSessionFactory sessionsOn(DataSource database) {
+        Configuration configuration = new Configuration(
+                new Environment("test", new SpringManagedTransactionFactory(), database));
+        configuration.addMapper(Orders.class);
+        return new SqlSessionFactoryBuilder().build(configuration);
     }
 }

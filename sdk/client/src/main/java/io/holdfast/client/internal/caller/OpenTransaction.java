@@ -293,6 +293,9 @@ public final class OpenTransaction {
         client.surroundings().beforeWaiting();
         String address = client.address(contract);
         client.introspection().recordCall(contract, callingBranch);
+        if (isDecidedHere() && client.offer(contract) != null) {
+            client.surroundings().beforeLocalPayload();
+        }
         byte[] payload = contract.input(input).json();
         checks.passed(input);
         int number;

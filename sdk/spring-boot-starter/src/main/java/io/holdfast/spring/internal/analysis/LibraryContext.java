@@ -13,6 +13,8 @@ public enum LibraryContext {
     USER("org.springframework.security.core.context.SecurityContextHolder", "getContext", "setContext",
             "getContext.getAuthentication"),
     LOCALE("org.springframework.context.i18n.LocaleContextHolder", "get.*", "set.*", "getLocale"),
+    RPC("org.apache.dubbo.rpc.RpcContext", "get(ServerAttachment|Context|ServiceContext)", "restore.*",
+            "getServerAttachment.getObjectAttachments"),
     LOG("org.slf4j.MDC", "get", "put.*|setContextMap", "getCopyOfContextMap");
 
     private final String holder;

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.mapping.ParameterMapping;
 import org.apache.ibatis.mapping.SqlCommandType;
 import org.apache.ibatis.mapping.SqlSource;
 import org.apache.ibatis.scripting.xmltags.SqlNode;
@@ -26,7 +27,7 @@ import org.springframework.util.ReflectionUtils;
 /** Looks up the statement of a mapper's method, which may be in an XML file. Loaded only if MyBatis is present. */
 final class MapperStatements {
 
-    private static final Pattern STATIC_REFERENCE = Pattern.compile("@([\\w.$]++)@");
+    private static final Pattern CLASS_REFERENCE = Pattern.compile("@([\\w.$]++)@|typeHandler\\s*+=\\s*+([\\w.$]++)");
     private static final int MAX_DEPTH = 40;
 
     private MapperStatements() {
@@ -37,14 +38,18 @@ final class MapperStatements {
                 statement -> statement.getSqlCommandType() != SqlCommandType.SELECT || returnsChangedRows(statement));
     }
 
-    /** The classes whose code builds the SQL of a call: its provider, and those that its expressions name. */
+    /** The classes whose code builds the SQL of a call: its provider, its type handlers, and those that its expressions name. */
     static Stream<String> classesOf(Call call) {
         return statementsOf(call).flatMap(statement -> classesIn(statement.getSqlSource(), MAX_DEPTH));
     }
 
     private static Stream<String> classesIn(@Nullable Object node, int depth) {
         if (node instanceof String text) {
-            return STATIC_REFERENCE.matcher(text).results().map(found -> found.group(1));
+            return CLASS_REFERENCE.matcher(text).results()
+                    .map(found -> Objects.requireNonNullElse(found.group(1), found.group(2)));
+        }
+        if (node instanceof ParameterMapping parameter) {
+            return Stream.ofNullable(parameter.getTypeHandler()).map(handler -> handler.getClass().getName());
         }
         if (node instanceof Method provider) {
             return Stream.of(provider.getDeclaringClass().getName());

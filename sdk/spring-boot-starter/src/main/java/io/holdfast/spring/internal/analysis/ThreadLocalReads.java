@@ -64,9 +64,10 @@ public final class ThreadLocalReads {
         variables.addAll(own.fieldsOf(entry.method(), ThreadLocal.class));
     }
 
-    /** MyBatis calls some getter of the class. Whatever it returns becomes SQL. */
+    /** MyBatis calls some getter of the class, or lets it bind a parameter. Whatever it returns becomes SQL. */
     private void addBuilder(Class<?> type) {
-        CodeRegion region = code.regionOf(type, signature -> !signature.endsWith(")V"));
+        CodeRegion region = code.regionOf(type,
+                signature -> !signature.endsWith(")V") || signature.contains("(Ljava/sql/PreparedStatement;"));
         List<Field> found = region.fields().flatMap(member -> code.field(member).stream())
                 .filter(field -> Modifier.isStatic(field.getModifiers())
                         && ThreadLocal.class.isAssignableFrom(field.getType()))
@@ -85,12 +86,17 @@ public final class ThreadLocalReads {
                 .anyMatch(member -> code.field(member).equals(Optional.of(variable))));
     }
 
-    /** An accessor that creates a missing container does not assign its content. */
+    /** An accessor that creates a missing value does not assign its content. */
     private boolean isAssigned(Field variable) {
         List<Body> users = usersOf(variable).toList();
         Class<?> content = ResolvableType.forField(variable).as(ThreadLocal.class).getGeneric().toClass();
         if (!Map.class.isAssignableFrom(content) && !Collection.class.isAssignableFrom(content)) {
-            return users.stream().anyMatch(body -> calls(body, THREAD_LOCAL, "set"));
+            return users.stream()
+                    .anyMatch(body -> calls(body, THREAD_LOCAL, "set")
+                            && !(calls(body, THREAD_LOCAL, "get") && isAccessor(body, content)))
+                    || bodies.stream().filter(body -> !body.name().equals("<init>"))
+                            .flatMap(body -> body.assigned().stream())
+                            .anyMatch(field -> field.owner().equals(content.getName()));
         }
         Set<String> accessors = users.stream().map(Body::name).collect(Collectors.toSet());
         Stream<Body> throughAccessor = bodies.stream().filter(body -> body.calls().stream()
@@ -101,6 +107,13 @@ public final class ThreadLocalReads {
                 || Stream.concat(users.stream(), throughAccessor)
                         .anyMatch(body -> calls(body, CONTAINER, "put|push|add(First|Last)?")
                                 && !calls(body, CONTAINER, "get.*|peek.*"));
+    }
+
+    /** Whether it is called without arguments, and returns the content. */
+    private boolean isAccessor(Body user, Class<?> content) {
+        String signature = user.name() + "()" + content.descriptorString();
+        return bodies.stream().flatMap(body -> body.calls().stream())
+                .anyMatch(call -> call.signature().equals(signature));
     }
 
     private static boolean calls(Body body, Pattern owner, String names) {

@@ -64,12 +64,14 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
             return;
         }
         EntityPersister persister = entry.getPersister();
+        @Nullable
+        Object[] loaded = entry.getLoadedState();
         synchronized (known.changed()) {
             Object copy = known.changed().isEmpty() ? null : copies.of(entry);
             if (copy != null) {
                 for (int i : known.changed().stream().toArray()) {
                     if (!EntityState.hasOtherData(entity, copy, persister, i, session)) {
-                        entry.getLoadedState()[i] = persister.getPropertyTypes()[i]
+                        loaded[i] = persister.getPropertyTypes()[i]
                                 .deepCopy(persister.getValue(entity, i), session.getFactory());
                         known.changed().clear(i);
                     }

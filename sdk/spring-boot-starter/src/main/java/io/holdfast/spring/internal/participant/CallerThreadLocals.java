@@ -2,8 +2,10 @@ package io.holdfast.spring.internal.participant;
 
 import io.holdfast.api.Try;
 import io.holdfast.client.Holdfast;
+import io.holdfast.client.internal.caller.Fingerprint;
 import io.holdfast.client.internal.propagation.CallerState;
 import io.holdfast.spring.internal.analysis.AdviceChain;
+import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.ReachableCode.UsedField;
 import io.holdfast.spring.internal.analysis.ThreadLocalReads;
 import io.holdfast.spring.internal.settings.HoldfastSettings;
@@ -12,11 +14,14 @@ import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +39,9 @@ final class CallerThreadLocals {
     private static final Pattern VALUE = Pattern
             .compile("java\\.(lang\\.(String|Boolean|Character|Byte|Short|Integer|Long|Float|Double)"
                     + "|math\\..*|time\\.\\w+|sql\\.(Date|Timestamp)|util\\.(UUID|Date|Locale|Currency)|net\\.URI)");
+
+    private static final int MAX_DEPTH = 3;
+    private static final int MAX_PARTS = 50;
 
     private CallerThreadLocals() {
     }
@@ -78,21 +86,48 @@ final class CallerThreadLocals {
                 : "";
     }
 
-    /** Other objects of the JDK are buffers or formats. */
     private static String describe(@Nullable Object value) {
-        if (value instanceof Map<?, ?> map) {
-            return describe(map.values());
+        return describe(value, MAX_DEPTH);
+    }
+
+    /** Empty for a value without content, such as a context that was only created. Other objects of the JDK are buffers or formats. */
+    private static String describe(@Nullable Object value, int depth) {
+        if (value == null) {
+            return "";
         }
-        if (value instanceof Collection<?> items) {
-            return items.stream().map(item -> item == null ? "" : item.getClass().getName()).sorted().distinct()
-                    .collect(Collectors.joining(" "));
-        }
-        if (value instanceof Optional<?> optional) {
-            return describe(optional.orElse(null));
-        }
-        if (value instanceof Enum || value != null && VALUE.matcher(value.getClass().getName()).matches()) {
+        String type = value.getClass().getName();
+        if (value instanceof Enum || VALUE.matcher(type).matches()) {
             return value.toString();
         }
-        return value == null || value.getClass().getName().startsWith("java.") ? "" : value.getClass().getName();
+        // A collection of Hibernate may not be loaded.
+        Stream<?> parts = depth == 0 || type.startsWith("org.hibernate.") ? null : partsOf(value);
+        if (parts == null) {
+            return type.startsWith("java.") ? "" : type;
+        }
+        return parts.limit(MAX_PARTS).map(part -> describe(part, depth - 1)).filter(text -> !text.isEmpty()).sorted()
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Null unless it is a container, or an object of the application with fields. */
+    private static @Nullable Stream<?> partsOf(Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return map.values().stream();
+        }
+        if (value instanceof Collection<?> items) {
+            return items.stream();
+        }
+        if (value instanceof Object[] items) {
+            return Stream.of(items);
+        }
+        if (value instanceof Optional<?> optional) {
+            return optional.stream();
+        }
+        if (value instanceof AtomicReference<?> reference) {
+            return Stream.ofNullable(reference.get());
+        }
+        List<@Nullable Object> fields = ReachableCode.isApplication(value.getClass())
+                ? Fingerprint.fields(value)
+                : List.of();
+        return fields.isEmpty() ? null : fields.stream();
     }
 }

@@ -41,7 +41,7 @@ public final class MyBatisBatches implements TransactionSynchronization {
     }
 
     /** Runs the statements that the transaction of this thread has queued. */
-    static void runQueued() {
+    public static void runQueued() {
         if (Library.MYBATIS_SPRING.isPresent()) {
             Sessions.flush();
         }
