@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.holdfast.api.Mode;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.Saga;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Watcher;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
@@ -409,6 +411,30 @@ class ListenerSagasTest {
             assertThat(failures.get(0)).isEqualTo("null");
             assertThat(failures.get(1)).contains("row locks of the listener");
             Eventually.holds("the first order", () -> Banks.account(context).equals(Banks.PAID));
+        });
+    }
+
+    @Test
+    void aStartThatFailsAfterItsSubmissionRunsNoAction() {
+        run(context -> {
+            List<String> submitted = new ArrayList<>();
+            context.getBean(ClientRuntime.class).watch(new Watcher() {
+
+                @Override
+                public void ended(Mode mode, Outcome<?> outcome, Duration took) {
+                    submitted.add(outcome.gid());
+                    if (submitted.size() == 1) {
+                        throw new IllegalStateException("the response is lost");
+                    }
+                }
+            });
+
+            inOwnTransaction(context, status -> {
+                assertThatThrownBy(() -> start(context)).hasMessage("the response is lost");
+                start(context);
+            });
+
+            assertThat(submitted).map(gid -> isConfirmed(context, gid)).containsExactly(false, true);
         });
     }
 }

@@ -101,20 +101,23 @@ final class MessagePlan extends CallList<Message> implements Message {
 
     private OutgoingMessage write(Connection transaction, Phase phase, boolean submitsNow) throws SQLException {
         markIfAfterCommit();
-        if (gid == null && !(Scope.current() instanceof BranchScope)) {
+        // In plain Java, the sender rolls back after an exception.
+        if (gid == null && !(Scope.current() instanceof BranchScope)
+                && (!submitsNow || commits.framework().equals(Commits.NONE))) {
             OutgoingMessage message = withUniqueGid(gidFor(null), transaction);
             if (submitsNow) {
                 message.submit();
             }
             return message;
         }
-        // A caller that catches a refusal and commits must not leave a marker for another message with this gid.
+        // A caller that catches a refusal and commits must not leave a marker: for another message with this gid, or for a
+        // submission that arrives after its timeout.
         Savepoint before = transaction.setSavepoint("holdfast_message");
         OutgoingMessage message;
         try {
             message = Scope.current() instanceof BranchScope branch
                     ? fromBranch(branch, transaction, phase)
-                    : withExplicitGid(transaction);
+                    : gid == null ? withUniqueGid(gidFor(null), transaction) : withExplicitGid(transaction);
             if (submitsNow) {
                 message.submit();
             }

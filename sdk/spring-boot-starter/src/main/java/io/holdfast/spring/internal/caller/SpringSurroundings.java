@@ -21,6 +21,7 @@ import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.RereadEntities;
 import io.holdfast.spring.internal.jpa.StaleEntities;
 import io.holdfast.spring.internal.jpa.SuspendedSessions;
+import io.holdfast.spring.internal.listener.PendingConfirms;
 import io.holdfast.spring.internal.listener.RunningListeners;
 import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.participant.ParticipantFences;
@@ -218,6 +219,7 @@ public final class SpringSurroundings extends TenantSurroundings {
         if (Library.HIBERNATE.isPresent()) {
             guardOpenSessions();
             LateBranches.markThread();
+            PendingConfirms.markLate();
         }
     }
 

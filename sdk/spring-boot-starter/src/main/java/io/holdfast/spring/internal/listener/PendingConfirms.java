@@ -18,6 +18,7 @@ public final class PendingConfirms {
     private final @Nullable PendingConfirms outer = OF_THREAD.get();
     private final Thread caller = Thread.currentThread();
     private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean areLate;
 
     private PendingConfirms() {
     }
@@ -33,9 +34,17 @@ public final class PendingConfirms {
         ended.countDown();
     }
 
-    /** Whether this thread works for a listener of a transactional caller. */
+    /** The caller of this thread stops waiting before its Confirms have finished. */
+    public static void markLate() {
+        for (PendingConfirms pending = OF_THREAD.get(); pending != null; pending = pending.outer) {
+            pending.areLate = true;
+        }
+    }
+
+    /** Whether this thread works for a listener of a transactional caller, whose Confirms may not have finished. */
     public static boolean arePossible() {
-        return OF_THREAD.get() != null;
+        PendingConfirms pending = OF_THREAD.get();
+        return pending != null && (pending.ended.getCount() > 0 || pending.areLate || pending.outer != null);
     }
 
     /** Makes a task part of such a listener. An {@code @Async} method also starts only when the caller has waited. */
