@@ -16,6 +16,7 @@ import io.holdfast.spring.TransactionalCallerTest.Shop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
@@ -164,7 +165,7 @@ class ListenerSagasTest {
     private final Post post = new Post();
 
     private void run(ContextConsumer<ApplicationContext> test) {
-        Banks.with(Shipping.class, Audit.class, Listeners.class, Bookkeeping.class, Shop.class, Banks.Bank.class)
+        Banks.with(Shipping.class, Audit.class, Listeners.class, Bookkeeping.class, Shop.class, Publishing.class)
                 .withBean(Post.class, () -> post)
                 .run(test);
     }
@@ -435,6 +436,45 @@ class ListenerSagasTest {
             });
 
             assertThat(submitted).map(gid -> isConfirmed(context, gid)).containsExactly(false, true);
+        });
+    }
+
+    static class Publishing extends Banks.Bank {
+
+        private static volatile Runnable inConfirm = () -> {
+        };
+
+        Publishing(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(amount);
+            inConfirm.run();
+        }
+    }
+
+    @Test
+    void theSagaOfAConfirmsListenerFollowsItsTransactionToo() {
+        run(context -> {
+            List<String> gids = new CopyOnWriteArrayList<>();
+            TransactionTemplate own = template(context, Propagation.REQUIRES_NEW);
+            Publishing.inConfirm = () -> context.publishEvent(new Published(() -> {
+                own.executeWithoutResult(status -> {
+                    gids.add(start(context));
+                    status.setRollbackOnly();
+                });
+                own.executeWithoutResult(status -> gids.add(start(context)));
+            }));
+            try {
+                Banks.hold(context, 30).get();
+            } finally {
+                Publishing.inConfirm = () -> {
+                };
+            }
+
+            assertThat(gids).map(gid -> isConfirmed(context, gid)).containsExactly(false, true);
         });
     }
 }

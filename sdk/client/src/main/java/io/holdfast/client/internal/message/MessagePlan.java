@@ -239,7 +239,8 @@ final class MessagePlan extends CallList<Message> implements Message {
         List<NewBranch> branches = new ArrayList<>();
         branches.add(commits.step(digest, transaction));
         branches.addAll(Steps.of(client, id, stages, List.of(CommitCheck.STEP)));
-        return new NewTransaction(id, true, deadline, labels, branches, ClientRuntime.ANSWER_LIMIT)
+        return new NewTransaction(id, true, DerivedGid.isFromCompensation(id) ? Duration.ZERO : deadline, labels,
+                branches, ClientRuntime.ANSWER_LIMIT)
                 .withCallTimeout(Steps.callTimeout(client, stages));
     }
 }

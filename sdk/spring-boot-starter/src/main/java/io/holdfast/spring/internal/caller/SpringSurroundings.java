@@ -241,13 +241,16 @@ public final class SpringSurroundings extends TenantSurroundings {
         }
     }
 
-    /** A refusal would only be logged there. An operation has its own rules. */
+    /** A refusal would only be logged there. */
     @Override
     public ListenerWork settleListenerWork() {
-        if (!Library.JDBC.isPresent() || CurrentScope.isActive() || ClientRuntime.operation() != null
+        if (!Library.JDBC.isPresent() || CurrentScope.isInBody()
                 || DynamicTransactions.isOpen()
                 || listenerPhase() == ListenerPhase.NONE) {
             return ListenerWork.NONE;
+        }
+        if (CurrentScope.isActive()) {
+            return ListenerSagas.belowOperation(fences.obtain().databaseOfMarkers());
         }
         if (isBetweenTransactions()) {
             return ListenerSagas.outsideMethod(fences.obtain().databaseOfMarkers());

@@ -74,8 +74,8 @@ public final class EntitiesAfterCommit {
             throw new IllegalStateException(
                     "a listener that sends a message or begins a global transaction changes an entity after its JPA"
                             + " transaction has ended, so the entity is never written. Use"
-                            + " @Transactional(propagation = REQUIRES_NEW) on the listener, or the BEFORE_COMMIT"
-                            + " phase");
+                            + " @Transactional(propagation = REQUIRES_NEW) on the listener, or send a message in the"
+                            + " BEFORE_COMMIT phase");
         }
     }
 

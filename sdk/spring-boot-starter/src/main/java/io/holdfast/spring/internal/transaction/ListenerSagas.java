@@ -2,6 +2,8 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.client.internal.participant.ListenerWork;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
+import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
+import io.holdfast.spring.internal.settings.Library;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -35,5 +37,17 @@ public final class ListenerSagas {
             LostListenerWork.refuse();
         }
         return ListenerWork.COMMITTED;
+    }
+
+    /** Below a listener of an operation. Without a transaction of its own, the rules of that operation apply. */
+    public static ListenerWork belowOperation(@Nullable DataSource markers) {
+        DatabaseTransaction own = DatabaseTransaction.current();
+        if (own != null) {
+            return markers != null && own.isOn(markers) ? ListenerWork.UNCOMMITTED : ListenerWork.NONE;
+        }
+        if (Library.HIBERNATE.isPresent() && ListenerCommits.isInEndedTransaction() && !CallAfterCommit.isRunning()) {
+            EntitiesAfterCommit.beforeRemoteEffect();
+        }
+        return ListenerWork.NONE;
     }
 }
