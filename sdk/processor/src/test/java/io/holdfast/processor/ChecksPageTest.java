@@ -63,7 +63,7 @@ class ChecksPageTest {
             | P17 | A workflow depends on a value that it read between steps and that has changed since. |
             | P18 | The fence's database does not flush its log on every commit. |
             | P19 | An XA branch uses a MariaDB database with partitioned tables. |
-            | P20 | A Try reports a failure in its result: a flag such as `isSuccess()`, a status such as `REJECTED`, an error code beside a message, or an update count of 0. Any result counts as a reservation, which Cancel releases; the check cannot know other conventions. |
+            | P20 | A Try reports a failure in its result: a flag such as `isSuccess()`, a status such as `REJECTED`, an error code beside a message, or the unchanged count of an update that matched no row. Any result counts as a reservation, which Cancel releases; the check cannot know other conventions. |
             | T16 | A global transaction, or its web request before it, changes a JPA entity outside a branch, so the change is not saved. |
             | T17 | A [transactional listener](../guides/spring.md#after-commit-listeners) calls `run()` of a Saga inside a `@Transactional` method or a `TransactionTemplate`, starts one in a transaction without the fence table, or writes again after a global transaction has released its locks. Publishing its event fails. It does not follow further events. |
             """;

@@ -70,7 +70,11 @@ class FailedResultsTest {
 
         @Override
         public int hold(int amount) {
-            return holdIfFree(db, amount);
+            int rows = holdIfFree(db, amount);
+            if (Banks.account(db).startsWith("-")) {
+                throw new IllegalStateException("overdrawn");
+            }
+            return rows;
         }
 
         @Override

@@ -153,10 +153,10 @@ class TransactionalMyBatisCallerTest {
     interface Points {
 
         @Try
-        int reserve(Order order);
+        Order reserve(Order order);
 
         @Confirm
-        void grant(int id);
+        void grant(Order order);
 
         @Cancel
         void release(Order order);
@@ -165,13 +165,13 @@ class TransactionalMyBatisCallerTest {
     static class Loyalty implements Points {
 
         @Override
-        public int reserve(Order order) {
-            return order.id;
+        public Order reserve(Order order) {
+            return order;
         }
 
         @Override
-        public void grant(int id) {
-            // Nothing is reserved.
+        public void grant(Order order) {
+            assertThat(order.id).isPositive();
         }
 
         @Override
@@ -181,17 +181,27 @@ class TransactionalMyBatisCallerTest {
     }
 
     @Test
-    void aLocalTryGetsTheKeyOfAQueuedInsert() {
+    void aLocalTryGetsTheKeyOfAQueuedInsertAndALaterKeyIsRefused() {
         DataSource database = Banks.database();
         new JdbcTemplate(database).execute("create table orders (id int auto_increment primary key)");
         SqlSessionFactory sessions = sessionsOn(database);
 
         Banks.on(database, Shop.class, Loyalty.class).withBean(SqlSessionFactory.class, () -> sessions)
-                .run(context -> context.getBean(Shop.class).order(() -> {
-                    Order order = new Order();
-                    new SqlSessionTemplate(sessions, ExecutorType.BATCH).getMapper(Orders.class).create(order);
-                    assertThat(context.getBean(Points.class).reserve(order)).isOne();
-                }));
+                .run(context -> {
+                    Orders batch = new SqlSessionTemplate(sessions, ExecutorType.BATCH).getMapper(Orders.class);
+                    Points points = context.getBean(Points.class);
+
+                    context.getBean(Shop.class).order(() -> {
+                        Order order = new Order();
+                        batch.create(order);
+                        assertThat(points.reserve(order).id).isOne();
+                    });
+                    assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                        Order order = new Order();
+                        points.reserve(order);
+                        batch.create(order);
+                    })).hasMessageContaining("Order.id was assigned after");
+                });
     }
 
     private static SqlSessionFactory sessionsOn(DataSource database) {

@@ -89,10 +89,6 @@ public interface Surroundings {
     default void beforeWaiting() {
     }
 
-    /** Called before a transactional caller serializes the arguments of a local branch. Queued inserts may still assign their keys. */
-    default void beforeLocalPayload() {
-    }
-
     /** Called before a Saga that its caller does not wait for. It may commit the statements of a listener. */
     default ListenerWork settleListenerWork() {
         return ListenerWork.NONE;

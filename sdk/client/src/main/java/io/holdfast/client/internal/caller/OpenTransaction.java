@@ -25,6 +25,7 @@ import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.participant.Offer;
 import io.holdfast.client.internal.propagation.BranchTenant;
 import io.holdfast.client.internal.propagation.CallPath;
 import io.holdfast.client.internal.propagation.JoinHeader;
@@ -293,8 +294,9 @@ public final class OpenTransaction {
         client.surroundings().beforeWaiting();
         String address = client.address(contract);
         client.introspection().recordCall(contract, callingBranch);
-        if (isDecidedHere() && client.offer(contract) != null) {
-            client.surroundings().beforeLocalPayload();
+        Offer local = isDecidedHere() ? client.offer(contract) : null;
+        if (local != null && input != null) {
+            local.beforeCopy(input);
         }
         byte[] payload = contract.input(input).json();
         checks.passed(input);

@@ -135,6 +135,11 @@ public final class Offer implements Participant {
         return advice.target(participant);
     }
 
+    /** See {@link ParticipantAdvice#beforeCopy}. */
+    public void beforeCopy(Object input) {
+        advice.beforeCopy(input);
+    }
+
     List<ThreadLocal<?>> threadLocals() {
         return advice.threadLocals();
     }

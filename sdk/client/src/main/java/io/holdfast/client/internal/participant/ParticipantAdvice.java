@@ -51,6 +51,10 @@ public interface ParticipantAdvice {
         return List.of();
     }
 
+    /** Called before a transactional caller in this process serializes the arguments of a Try. */
+    default void beforeCopy(Object input) {
+    }
+
     /** Whether an undo of the workflow is known to read this field of an object. */
     default boolean isReadByUndo(Field field) {
         return false;

@@ -33,7 +33,6 @@ import io.holdfast.spring.internal.transaction.ListenerConnections;
 import io.holdfast.spring.internal.transaction.ListenerSagas;
 import io.holdfast.spring.internal.transaction.LocalTry;
 import io.holdfast.spring.internal.transaction.LostListenerWork;
-import io.holdfast.spring.internal.transaction.MyBatisBatches;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
 import io.holdfast.spring.internal.transaction.ThreadResources;
 import io.holdfast.spring.internal.transaction.TransactionGuard;
@@ -291,11 +290,6 @@ public final class SpringSurroundings extends TenantSurroundings {
                             : " Send a message, or use the intent fence for this branch. In a workflow, start() a"
                                     + " Saga and query its outcome"));
         }
-    }
-
-    @Override
-    public void beforeLocalPayload() {
-        MyBatisBatches.runQueued();
     }
 
     @Override

@@ -1,14 +1,20 @@
 package io.holdfast.spring.internal.check;
 
 import io.holdfast.api.Try;
-import io.holdfast.spring.internal.analysis.CodeRegion;
 import io.holdfast.spring.internal.analysis.ReachableCode;
+import io.holdfast.spring.internal.analysis.ReachableCode.Call;
+import io.holdfast.spring.internal.analysis.ReturnedCalls;
 import io.holdfast.spring.internal.analysis.WritingCalls;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.asm.Type;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -26,16 +32,17 @@ public final class FailedResultCheck {
         isOn = operation.isAnnotationPresent(Try.class) && CheckSwitches.isOn(definition.beans(), CODE)
                 && definition.operations().stream().anyMatch(ParticipantDefinition::isPhaseTwo);
         returnsUpdateCount = SingletonSupplier
-                .of(() -> onlyWrites(new ReachableCode(definition.beans(), participant), operation));
+                .of(() -> returnsUpdateCount(new ReachableCode(definition.beans(), participant), participant.getClass(),
+                        operation));
     }
 
-    /** A method that neither queries nor rejects has only its result to report a conditional update. */
-    private static boolean onlyWrites(ReachableCode code, Method operation) {
+    private static boolean returnsUpdateCount(ReachableCode code, Class<?> participant, Method operation) {
         try {
-            CodeRegion region = code.regionOf(operation);
-            return region.calls().stream().anyMatch(WritingCalls::includes)
-                    && region.calls().stream().noneMatch(WritingCalls::isQuery)
-                    && region.created().noneMatch(type -> type.endsWith("Exception"));
+            List<Call> calls = code.from(operation);
+            Set<String> returned = ReturnedCalls.of(operation.getName() + Type.getMethodDescriptor(operation),
+                    Stream.concat(Stream.of(participant), calls.stream().<Class<?>>map(Call::type))
+                            .collect(Collectors.toSet()));
+            return calls.stream().anyMatch(call -> returned.contains(call.signature()) && WritingCalls.includes(call));
         } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
             return false;
         }

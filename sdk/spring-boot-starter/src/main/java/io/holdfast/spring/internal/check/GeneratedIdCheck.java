@@ -27,7 +27,7 @@ import org.springframework.beans.DirectFieldAccessor;
 /** Check P14 at run time: a Try or action generates the id of an entity in its payload. Phase 2 would get it without that id. */
 public final class GeneratedIdCheck {
 
-    static final String CODE = "P14";
+    public static final String CODE = "P14";
     private static final OperationWatch<List<Key>> OF_OPERATION = new OperationWatch<>(List::of,
             keys -> keys.forEach(GeneratedIdCheck::requireSame));
 

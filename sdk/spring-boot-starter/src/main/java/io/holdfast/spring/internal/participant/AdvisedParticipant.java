@@ -52,6 +52,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final List<OperationWatch<?>> watches;
     private final List<Method> withEntityPayload;
     private final Map<Method, ArgumentChanges> argumentChanges;
+    private final CallerKeys keys;
     private volatile @Nullable Instance instance;
     private volatile @Nullable Method batched;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -67,6 +68,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
         this.definition = definition;
         this.bean = bean;
         this.proxy = proxy;
+        keys = new CallerKeys(definition, bean);
         watches = watchesOf(definition);
         withEntityPayload = definition.operations().stream()
                 .filter(operation -> GeneratedIdCheck.appliesTo(definition, operation)).toList();
@@ -213,6 +215,11 @@ final class AdvisedParticipant implements ParticipantAdvice {
     @Override
     public boolean mayUseOtherSystems() {
         return definition.isFenceNamed();
+    }
+
+    @Override
+    public void beforeCopy(Object input) {
+        keys.beforeCopy(input);
     }
 
     @Override
