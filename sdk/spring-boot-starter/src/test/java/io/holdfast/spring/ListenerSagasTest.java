@@ -333,6 +333,7 @@ class ListenerSagasTest {
             }
 
             assertThat(isConfirmed(context, "shipment")).isTrue();
+            assertThatThrownBy(() -> saga(context).gid("shipment").start()).hasMessageContaining("Query its status");
             assertThat(post.sent).hasSize(2);
             assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
         });

@@ -148,6 +148,11 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
             if (isWaitedFor && UnansweredSagas.isRuledOut(e)) {
                 return id;
             }
+            if (gid != null && e.code() == ErrorCode.BRANCH_CONFLICT && Lookups.isMessage(client.link(), id)) {
+                throw new IllegalStateException("gid " + id
+                        + " belongs to a message, or to a Saga that follows the commit of a listener. Query its status:"
+                        + " if it is cancelled, start the Saga with another gid", e);
+            }
             throw gid == null && (e.code() == ErrorCode.BRANCH_CONFLICT || e.code() == ErrorCode.MODE_CONFLICT)
                     ? new IllegalStateException(e.getMessage() + ". " + DerivedGid.ADVICE, e)
                     : OpenTransaction.refusedBegin(e);
