@@ -424,7 +424,7 @@ class CallerEntitiesTest extends JpaApplication {
         });
     }
 
-    private static void inView(ApplicationContext context, TransactionalCallerTest.Code request) throws Exception {
+    static void inView(ApplicationContext context, TransactionalCallerTest.Code request) throws Exception {
         EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
         try (EntityManager open = factory.createEntityManager()) {
             TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(open));

@@ -20,6 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.hibernate.Session;
 import org.hibernate.SessionEventListener;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
@@ -30,6 +32,7 @@ import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+
 /** A caller and its local Try share a database transaction, and its session. */
 class TransactionalJpaCallerTest extends JpaApplication {
 
@@ -182,7 +185,10 @@ class TransactionalJpaCallerTest extends JpaApplication {
                         articles.hold(30);
                         article.note = "ordered";
                     });
-                    shop.local(() -> entities.find(Article.class, 1L).note += " and seen");
+                    TransactionalCallerTest.Code addNote = () -> entities.find(Article.class, 1L).note += " and seen";
+                    assertThatThrownBy(() -> shop.local(addNote), "with the version from before the Confirm")
+                            .hasStackTraceContaining("OptimisticLock");
+                    shop.local(addNote);
                     assertThatThrownBy(() -> shop.order(() -> {
                         entities.find(Article.class, 1L).note = "rejected";
                         articles.hold(1);
@@ -239,6 +245,47 @@ class TransactionalJpaCallerTest extends JpaApplication {
                     }
                     assertThat(other.queryForMap("select free, sold, note from Article").values()).containsExactly(60,
                             30, "ordered and seen");
+                });
+    }
+
+    static class Redeeming extends Articles {
+
+        private final EntityManager entities;
+
+        Redeeming(EntityManagerFactory factory) {
+            super(factory);
+            entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
+        }
+
+        @Override
+        public void hold(int id) {
+            entities.find(Article.class, (long) id).note = "used";
+        }
+
+        @Override
+        public void take(int id) {
+            // The Try has done everything.
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void assigningTheValueOfARivalStillChecksTheVersion(int idOfTry) {
+        application(Article.class)
+                .withConfiguration(
+                        AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
+                .withBean(Redeeming.class).withBean(TransactionalCallerTest.Shop.class).run(context -> {
+                    TransactionalCallerTest.Shop shop = context.getBean(TransactionalCallerTest.Shop.class);
+                    JdbcTemplate other = new JdbcTemplate(pool.getDataSource());
+                    other.update(
+                            "insert into Article (id, free, sold, version, note) values (1, 0, 0, 0, ''), (2, 0, 0, 0, '')");
+
+                    assertThatThrownBy(() -> CallerEntitiesTest.inView(context, () -> {
+                        Article coupon = entities(context).find(Article.class, 1L);
+                        other.update("update Article set note = 'used', version = 1 where id = 1");
+                        shop.order(() -> context.getBean(Banks.Money.class).hold(idOfTry));
+                        shop.local(() -> coupon.note = "used");
+                    })).hasStackTraceContaining("OptimisticLock");
                 });
     }
 }

@@ -99,19 +99,20 @@ class VersionedEntitiesInViewTest extends JpaApplication {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theUpdatesOfItsOwnBranchesAreNoConflict(boolean isTransactional) {
+    void itsConfirmIsAConflictForTheRequestButNotForALaterTry(boolean isTransactional) {
         inView((context, credit) -> {
             order(context, isTransactional);
             order(context, isTransactional);
-            transaction(context).executeWithoutResult(status -> credit.note = "paid");
+            assertThatThrownBy(() -> transaction(context).executeWithoutResult(status -> credit.spent = 0))
+                    .isInstanceOf(OptimisticLockingFailureException.class);
 
-            assertThat(row()).containsExactly(80, 20, "paid");
+            assertThat(row()).containsExactly(80, 20, "");
         });
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theUpdateOfAnotherRequestStillIs(boolean isTransactional) {
+    void theUpdateOfAnotherRequestIsAConflict(boolean isTransactional) {
         inView((context, credit) -> {
             new JdbcTemplate(pool.getDataSource()).update("update Credit set note = 'void', version = version + 1");
             if (isTransactional) {
@@ -120,7 +121,7 @@ class VersionedEntitiesInViewTest extends JpaApplication {
                 order(context, false);
             }
 
-            assertThat(credit.note).isEqualTo("void");
+            assertThat(credit.note).isEmpty();
             assertThatThrownBy(() -> transaction(context).executeWithoutResult(status -> credit.note = "paid"))
                     .isInstanceOf(OptimisticLockingFailureException.class);
             assertThat(row()).contains("void");

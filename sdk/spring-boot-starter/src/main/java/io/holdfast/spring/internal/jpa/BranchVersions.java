@@ -1,12 +1,16 @@
 package io.holdfast.spring.internal.jpa;
 
+import io.holdfast.api.Operation;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -22,7 +26,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Keeps the optimistic locks of a session through the refresh that follows a global transaction. An entity takes a newer version only if the
- * branches of that transaction have made every update in between. Otherwise a later write would erase that of another request. Thread-safe.
+ * Trys of that transaction have made every update in between, as called beans would have. Otherwise a later write could erase a Confirm or another
+ * request. Thread-safe.
  */
 public final class BranchVersions implements PostUpdateEventListener {
 
@@ -34,15 +39,22 @@ public final class BranchVersions implements PostUpdateEventListener {
 
     private record Update(String gid, String entityName, Object id, @Nullable Object fromVersion) {}
 
+    private record Result(Object version, boolean isOfTry) {}
+
     /** The versions that the operations of this process have committed most recently. */
-    private static final Map<Update, Object> COMMITTED = Collections.synchronizedMap(new LinkedHashMap<>() {
+    private static final Map<Update, Result> COMMITTED = Collections.synchronizedMap(new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Update, Object> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Update, Result> eldest) {
             return size() > MAX_UPDATES;
         }
     });
+
+    /** @param kept the version that an entity has, although it has the values of the {@code stored} one */
+    private record Withheld(Object kept, Object stored) {}
+
+    private static final WeakIdentityMap<Withheld> WITHHELD = new WeakIdentityMap<>();
 
     private BranchVersions() {
     }
@@ -64,7 +76,7 @@ public final class BranchVersions implements PostUpdateEventListener {
                 && ReflectionUtils.invokeMethod(SESSION, event) instanceof SessionImplementor session) {
             session.getEventListenerManager().addListener(new Pending(
                     new Update(TransactionContext.current().gid(), persister.getEntityName(), event.getId(), before),
-                    after));
+                    new Result(after, ClientRuntime.operation() == Operation.TRY)));
         }
     }
 
@@ -79,17 +91,17 @@ public final class BranchVersions implements PostUpdateEventListener {
         private static final long serialVersionUID = 1L;
 
         private transient @Nullable Update update;
-        private final transient Object version;
+        private final transient Result result;
 
-        Pending(Update update, Object version) {
+        Pending(Update update, Result result) {
             this.update = update;
-            this.version = version;
+            this.result = result;
         }
 
         @Override
         public void transactionCompletion(boolean isCommitted) {
             if (isCommitted && update != null) {
-                COMMITTED.put(update, version);
+                COMMITTED.put(update, result);
             }
             update = null;
         }
@@ -105,21 +117,55 @@ public final class BranchVersions implements PostUpdateEventListener {
         });
         return () -> versions.forEach((entity, version) -> {
             EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
-            if (entry != null && EntityState.isLoaded(entry) && !leadsTo(entry, version, gid)) {
+            if (entry != null && EntityState.isLoaded(entry)
+                    && !leadsTo(entry, version, entry.getVersion(), gid, Result::isOfTry)) {
+                if (leadsTo(entry, version, entry.getVersion(), gid, result -> true)) {
+                    WITHHELD.put(entity, new Withheld(version, entry.getVersion()));
+                }
                 EntityState.setVersion(entity, entry, version);
             }
         });
     }
 
-    private static boolean leadsTo(EntityEntry refreshed, Object before, String gid) {
-        EntityPersister persister = refreshed.getPersister();
+    /** A later Try of the request reads the reloaded values, so it gets their versions. The result restores those that it has not incremented. */
+    static Runnable lendToTry() {
+        List<Runnable> restores = new ArrayList<>(0);
+        OpenSessions.ofThread().forEach(session -> StaleEntities.loadedBy(session).forEach((entity, entry) -> {
+            Withheld versions = WITHHELD.get(entity);
+            if (versions != null && versions.kept().equals(entry.getVersion())) {
+                replace(entity, entry, versions.kept(), versions.stored());
+                restores.add(() -> {
+                    if (entry.equals(session.getPersistenceContextInternal().getEntry(entity))) {
+                        replace(entity, entry, versions.stored(), versions.kept());
+                    }
+                });
+            }
+        }));
+        return () -> restores.forEach(Runnable::run);
+    }
+
+    private static void replace(Object entity, EntityEntry entry, Object expected, Object version) {
+        if (EntityState.isLoaded(entry) && expected.equals(entry.getVersion())) {
+            EntityState.setVersion(entity, entry, version);
+        }
+    }
+
+    /** Whether a row has a newer version that the branches of a transaction are not known to have written. */
+    static boolean hasForeignUpdate(EntityEntry entry, Object copy, String gid) {
+        return entry.getVersion() != null
+                && !leadsTo(entry, entry.getVersion(), entry.getPersister().getVersion(copy), gid, result -> true);
+    }
+
+    private static boolean leadsTo(EntityEntry entry, Object before, Object after, String gid,
+            Predicate<Result> counts) {
+        EntityPersister persister = entry.getPersister();
         Object version = before;
-        while (!persister.getVersionType().isEqual(version, refreshed.getVersion())) {
-            Object next = COMMITTED.get(new Update(gid, persister.getEntityName(), refreshed.getId(), version));
-            if (next == null) {
+        while (!persister.getVersionType().isEqual(version, after)) {
+            Result next = COMMITTED.get(new Update(gid, persister.getEntityName(), entry.getId(), version));
+            if (next == null || !counts.test(next)) {
                 return false;
             }
-            version = next;
+            version = next.version();
         }
         return true;
     }

@@ -58,6 +58,8 @@ public final class CallerEntities {
     /** Null unless a plain query may return older rows than a locking one. */
     private @Nullable SnapshotAssociations snapshot;
     private Supplier<UsedFields> fields = () -> UsedFields.NONE;
+    private Runnable restoreVersions = () -> {
+    };
     private boolean isInTry;
     private boolean hasLocked;
     private boolean isReloading;
@@ -92,6 +94,7 @@ public final class CallerEntities {
         entities.fields = fields;
         entities.snapshot = isRepeatableRead ? new SnapshotAssociations(fields) : null;
         entities.isInTry = true;
+        entities.restoreVersions = BranchVersions.lendToTry();
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries()).map(Map.Entry::getKey)
                     .forEach(entities.earlier::add);
@@ -122,6 +125,7 @@ public final class CallerEntities {
         CallerEntities entities = OF_THREAD.get();
         if (entities != null) {
             entities.isInTry = false;
+            entities.restoreVersions.run();
             entities.earlier.clear();
             entities.seen.clear();
             entities.deleted.clear();
@@ -269,7 +273,10 @@ public final class CallerEntities {
 
     private void takeOver(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
-        IntPredicate isReloaded = attribute -> isWrittenByParticipants(persister, attribute);
+        // Assigning a reloaded value again is no update, so the optimistic lock would never be checked.
+        boolean isVersionStale = EntityState.hasOtherVersion(entry, copy)
+                && !ReachableTypes.isNamed(persister, EntityState.versionIndex(persister), updated);
+        IntPredicate isReloaded = attribute -> !isVersionStale && isWrittenByParticipants(persister, attribute);
         if (entry.getStatus() == Status.READ_ONLY) {
             EntityState.copyPlainValues(copy, entity, persister, isReloaded);
             requireCurrentInputs(entity, entry, copy, session, attribute -> true);
@@ -294,7 +301,7 @@ public final class CallerEntities {
     /** It includes what the database derives from such writes. */
     private boolean isWrittenByParticipants(EntityPersister persister, int attribute) {
         String name = persister.getPropertyNames()[attribute];
-        return fields.get().assigns(persister.getMappedClass(), name,
+        return hasLocked && fields.get().assigns(persister.getMappedClass(), name,
                 persister.getPropertyTypes()[attribute].getReturnedClass())
                 || ReachableTypes.isNamed(persister, attribute, updated)
                 || Timestamps.marksModification(persister, attribute)

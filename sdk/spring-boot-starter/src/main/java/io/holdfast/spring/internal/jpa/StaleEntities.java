@@ -10,6 +10,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
@@ -104,7 +105,8 @@ public final class StaleEntities {
             }
             Runnable keepVersions = BranchVersions.beforeRefresh(session, gid);
             reload(loaded, manager, session, other,
-                    !hasChanges ? null : keepsChanges ? UnsavedChanges.watch(session) : new UnsavedChanges());
+                    !hasChanges ? null : keepsChanges ? UnsavedChanges.watch(session) : new UnsavedChanges(),
+                    (entry, copy) -> BranchVersions.hasForeignUpdate(entry, copy, gid));
             keepVersions.run();
             if (hasChanges && !keepsChanges) {
                 // After the reload, because the request may still merge these entities.
@@ -127,21 +129,24 @@ public final class StaleEntities {
             Runnable keepVersions = BranchVersions.beforeRefresh(session, gid);
             try (StoredCopies other = new StoredCopies(session)) {
                 reload(entities.stream().map(node -> new Loaded(node.entity(), node.entry())).toList(),
-                        (Session) session, session, other, null);
+                        (Session) session, session, other, null, (entry, copy) -> false);
             }
             keepVersions.run();
         }
     }
 
-    /** @param changes null if the session has none */
+    /**
+    * @param changes null if the session has none
+    * @param isLeftToVersion selects entities that keep their values, because assigning a reloaded value again would skip the optimistic lock
+    */
     private static void reload(List<Loaded> loaded, EntityManager manager, SharedSessionContractImplementor session,
-            StoredCopies other, @Nullable UnsavedChanges changes) {
+            StoredCopies other, @Nullable UnsavedChanges changes, BiPredicate<EntityEntry, Object> isLeftToVersion) {
         ReplacedAttributes replaced = new ReplacedAttributes(session, "a global transaction");
         Map<Object, Object> copies = new IdentityHashMap<>();
         other.preload(loaded.stream().map(Loaded::entry).toList());
         List<Loaded> stale = new ArrayList<>();
         Set<Object> deleted = Collections.newSetFromMap(new IdentityHashMap<>());
-        Set<Object> withGaps = Collections.newSetFromMap(new IdentityHashMap<>());
+        Set<Object> neverRefreshed = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Loaded one : loaded) {
             EntityPersister persister = one.entry().getPersister();
             Object copy = other.of(one.entry());
@@ -155,6 +160,8 @@ public final class StaleEntities {
             } else if (copy == null) {
                 stale.add(one);
                 deleted.add(one.entity());
+            } else if (isLeftToVersion.test(one.entry(), copy)) {
+                neverRefreshed.add(one.entity());
             } else {
                 StaleAssociations associations = new StaleAssociations(one.entity(), copy, persister, session);
                 if (associations.exist()
@@ -162,16 +169,16 @@ public final class StaleEntities {
                     stale.add(one);
                 }
                 if (associations.haveGaps()) {
-                    withGaps.add(one.entity());
+                    neverRefreshed.add(one.entity());
                 }
                 copies.put(one.entity(), copy);
             }
         }
         // A refresh replaces every collection, also by cascade.
-        if (!withGaps.isEmpty()
-                && stale.removeIf(one -> !deleted.contains(one.entity()) && (withGaps.contains(one.entity())
+        if (!neverRefreshed.isEmpty()
+                && stale.removeIf(one -> !deleted.contains(one.entity()) && (neverRefreshed.contains(one.entity())
                         || one.entry().getPersister().hasCascades() && EntityGraph.from(List.of(one.entity()), session)
-                                .stream().anyMatch(node -> withGaps.contains(node.entity()))))) {
+                                .stream().anyMatch(node -> neverRefreshed.contains(node.entity()))))) {
             RacingEntities.guard(session);
         }
         if (changes == null && !deleted.isEmpty()) {
