@@ -3,6 +3,7 @@ package io.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.testkit.component.MariaDbServer;
+import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 class BranchTimeoutIT {
 
     private static final int IN_OPERATION = 1;
-    private static final String SLOW_WRITE = "update account set held = 1 + (select count(*) from (select sleep(1.2)) pause)";
+    private static final String SLOW_WRITE = "update account set held = 1 + (select count(*) from (select sleep(?)) pause)";
 
     static class Slow extends Banks.Till {
 
@@ -44,7 +45,7 @@ class BranchTimeoutIT {
 
         private void writeIfPossible() {
             try {
-                new JdbcTemplate(db).update(SLOW_WRITE);
+                new JdbcTemplate(db).batchUpdate(SLOW_WRITE, List.of(new Object[]{1.2}, new Object[]{0.0}));
             } catch (DataAccessException ignored) {
                 // Existing code treats this write as optional.
             }

@@ -28,7 +28,7 @@ final class BranchTimeout implements CallObserver, TransactionSynchronization {
     private static final int INTERRUPTED = 1317;
 
     private final ConnectionHolder holder;
-    private boolean hasLateRollback;
+    private boolean hasLateFailure;
 
     private BranchTimeout(ConnectionHolder holder) {
         this.holder = holder;
@@ -57,20 +57,36 @@ final class BranchTimeout implements CallObserver, TransactionSynchronization {
         // After the deadline, Spring refuses it and marks the transaction.
     }
 
+    /** A batch of MariaDB continues after the aborted statement, which clears its error. */
+    @Override
+    public boolean watchesMisses() {
+        try {
+            return DialectDetection.of(holder.getConnection()) == Dialect.MARIADB;
+        } catch (SQLException reportedByFirstStatement) {
+            return false;
+        }
+    }
+
+    @Override
+    public void afterMiss() {
+        hasLateFailure |= hasExpired();
+    }
+
     /** Only this lets PostgreSQL continue after an error. */
     @Override
     public void savepointRollback(Object savepoint) {
-        hasLateRollback |= hasExpired();
+        hasLateFailure |= hasExpired();
     }
 
     @Override
     public void requireNoFinding() {
-        if (hasLateRollback || hasExpired() && hasAbortedLastStatement()) {
+        if (hasLateFailure || hasExpired() && hasAbortedLastStatement()) {
             throw new QueryTimeoutException(
                     "the timeout of this branch has aborted a statement. If it needs more time, set holdfast.branches.NAME.timeout");
         }
     }
 
+    /** Hibernate bypasses the observed connection. */
     private boolean hasAbortedLastStatement() {
         try {
             Connection connection = holder.getConnection();

@@ -30,6 +30,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -117,7 +118,9 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     private static RuntimeException staleSnapshot() {
         return new IllegalStateException(
                 "this Try runs a query after or within a lock or write, and would read the older snapshot of its"
-                        + " caller's transaction. Use @Transactional(isolation = Isolation.READ_COMMITTED) on the caller");
+                        + " caller's transaction. Use @Transactional(isolation = Isolation.READ_COMMITTED) on the caller"
+                        + Optional.ofNullable(TransactionSynchronizationManager.getCurrentTransactionName())
+                                .map(name -> ", " + name).orElse(""));
     }
 
     void failed(Throwable cause) {
