@@ -2,6 +2,7 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.api.RejectedException;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
@@ -15,6 +16,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.LockModeType;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
+import jakarta.persistence.PrePersist;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -89,6 +91,14 @@ class CallerEntitiesTest extends JpaApplication {
         @ManyToOne
         public Hall hall;
         public int seats = 3;
+        @Column(updatable = false)
+        public Integer price;
+        public Integer total;
+
+        @PrePersist
+        void computeTotal() {
+            total = 10 * seats;
+        }
     }
 
     @Entity(name = "Attendance")
@@ -527,5 +537,30 @@ class CallerEntitiesTest extends JpaApplication {
             assertThat(other().queryForList("select note from Hall where id = 2", String.class))
                     .containsExactly("mailed1");
         }));
+    }
+
+    @Test
+    void whatTheFlushOfATryHasMadeIneffectiveIsRefused() {
+        run(Style.ENTITY, Counting.class, context -> {
+            EntityManager entities = entities(context);
+            Function<Consumer<Booking>, Throwable> afterTry = change -> catchThrowable(
+                    () -> context.getBean(Shop.class).order(() -> {
+                        Booking booking = new Booking();
+                        booking.hall = entities.find(Hall.class, 2L);
+                        booking.hall.bookings.add(booking);
+                        booking.hall.note = "tentative";
+                        context.getBean(Banks.Money.class).hold(1);
+                        change.accept(booking);
+                    }));
+
+            assertThat(afterTry.apply(booking -> booking.price = 10)).hasMessageContaining("Booking.price has changed");
+            assertThat(afterTry.apply(booking -> booking.seats = 1)).hasMessageContaining("Booking.seats has changed");
+            assertThat(afterTry.apply(booking -> entities.refresh(booking.hall)))
+                    .hasMessageContaining("cannot be discarded");
+            assertThat(afterTry.apply(booking -> {
+                entities.flush();
+                entities.refresh(booking.hall);
+            })).isNull();
+        });
     }
 }

@@ -1,11 +1,14 @@
 package io.holdfast.spring.internal.analysis;
 
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.asm.Type;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * The fields of the application that a participant touches.
@@ -44,5 +47,15 @@ public record UsedFields(Set<Field> ofOperation, Set<Field> assigned) {
     private static boolean includes(Set<Field> fields, Class<?> owner, String name) {
         return fields.stream()
                 .anyMatch(field -> field.getName().equals(name) && field.getDeclaringClass().isAssignableFrom(owner));
+    }
+
+    /** The names of the fields that the annotated methods of a class only read. */
+    public static Set<String> ofCallbacks(Class<?> type, Class<? extends Annotation> mark) {
+        List<String> callbacks = Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type))
+                .filter(method -> method.isAnnotationPresent(mark))
+                .map(method -> method.getName() + Type.getMethodDescriptor(method)).toList();
+        return new ClassCode(type.getClassLoader()).closure(type, callbacks).stream()
+                .flatMap(body -> body.fields().stream().filter(field -> !body.assigned().contains(field)))
+                .map(ClassCode.Member::signature).collect(Collectors.toSet());
     }
 }

@@ -8,6 +8,7 @@ import io.holdfast.spring.internal.jpa.BranchVersions;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.spring.internal.jpa.CallerEntities;
 import io.holdfast.spring.internal.jpa.DetachedEntities;
+import io.holdfast.spring.internal.jpa.EarlyFlush;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.jpa.EntitiesBetweenSteps;
 import io.holdfast.spring.internal.jpa.EntitiesInBody;
@@ -73,6 +74,7 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
             EntitiesBetweenCalls.watch(events);
             LateLocks.watch(events);
             CallerEntities.watch(events);
+            EarlyFlush.watch(events);
             RereadEntities.watch(events);
             BypassedEntities.watch(events);
             BranchVersions.watch(events);

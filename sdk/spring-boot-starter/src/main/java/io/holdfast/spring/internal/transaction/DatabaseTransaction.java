@@ -14,6 +14,7 @@ import io.holdfast.spring.internal.jdbc.CheckingTransaction;
 import io.holdfast.spring.internal.jdbc.CommittingProcedures;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.DetachedEntities;
+import io.holdfast.spring.internal.jpa.EarlyFlush;
 import io.holdfast.spring.internal.jpa.SessionConnections;
 import io.holdfast.spring.internal.listener.PendingConfirms;
 import io.holdfast.spring.internal.settings.Library;
@@ -48,6 +49,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+
 /** Follows a read-write transaction of a JDBC or JPA manager, for the global transactions that depend on it. For its thread. */
 public final class DatabaseTransaction implements LocalTransaction, CheckingTransaction {
 
@@ -260,9 +262,17 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         status.flush();
     }
 
+    void flushBeforeTry() {
+        if (Library.HIBERNATE.isPresent()) {
+            EarlyFlush.run(this, this::runQueued);
+        } else {
+            runQueued();
+        }
+    }
+
     /** Runs a branch, which may write where its caller may not. */
     <T extends @Nullable Object> T runBranch(Callable<T> branch) throws Exception {
-        runQueued();
+        flushBeforeTry();
         clearMapperCaches();
         // The fence has its own rule for other databases.
         OtherConnections suspended = others;
