@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -14,6 +15,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -242,6 +244,30 @@ class PoolOfBootTest {
 
             Eventually.holds("the independent charge",
                     () -> Banks.account(context.getBean(DataSource.class)).equals(Banks.PAID));
+        });
+    }
+
+    @Test
+    void aTaskCannotWriteAfterItsRequestIsCancelled() {
+        run(context -> {
+            CompletableFuture<Boolean> responded = new CompletableFuture<>();
+            CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+            List<Future<?>> tasks = new ArrayList<>();
+
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                tasks.add(inTask(() -> {
+                    Objects.requireNonNull(OutgoingRequest.begin()).answered();
+                    responded.complete(true);
+                    cancelled.join();
+                    jdbc(context).update("insert into note values (1)");
+                }));
+                assertThat(responded).succeedsWithin(LIMIT);
+                throw new ArithmeticException();
+            })).isInstanceOf(ArithmeticException.class);
+            cancelled.complete(true);
+
+            assertThatThrownBy(tasks.get(0)::get).hasMessageContaining("T13");
+            assertThat(jdbc(context).queryForList("select id from note")).isEmpty();
         });
     }
 }

@@ -22,6 +22,8 @@ public final class BodyScope extends Scope {
     private final @Nullable Thread taskThread;
     /** Whether the task has called a branch directly, so that the transaction is incomplete until it returns. For its thread only. */
     private boolean isUnitOfWork;
+    /** Whether a request of the task has joined, so that a cancellation may revert what the task takes for done. */
+    private volatile boolean hasJoinedRequest;
 
     public BodyScope(OpenTransaction transaction) {
         this(transaction, null, null);
@@ -128,17 +130,25 @@ public final class BodyScope extends Scope {
     @Override
     public boolean isOver() {
         return transaction.activity().isOver() && (attempt == null || !attempt.isAbandoned())
-                && !(transaction.isDiscarded() && transaction.activity().isHandlingHere());
+                && !(transaction.isDiscarded() && transaction.activity().isHandlingHere())
+                && !(hasJoinedRequest && isJustCancelled());
     }
 
     public boolean sendsHeader() {
-        return !isOver() || transaction.isDiscarded() && transaction.activity().sinceEnd().compareTo(LATE_REQUESTS) < 0;
+        return !isOver() || isJustCancelled();
+    }
+
+    private boolean isJustCancelled() {
+        return transaction.isDiscarded() && transaction.activity().sinceEnd().compareTo(LATE_REQUESTS) < 0;
     }
 
     /** A new request to another service; null if it has nothing to do with the transaction any more. */
     public @Nullable OutgoingRequest request() {
         if (!sendsHeader()) {
             return null;
+        }
+        if (taskThread != null && !isOver()) {
+            hasJoinedRequest = true;
         }
         return attempt == null ? transaction.outgoing() : attempt.send(transaction::outgoing);
     }
