@@ -9,6 +9,7 @@ import io.holdfast.spring.TransactionalCallerTest.Shop;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
+import jakarta.persistence.EntityListeners;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.FetchType;
@@ -19,7 +20,9 @@ import jakarta.persistence.OneToMany;
 import jakarta.persistence.PrePersist;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.hibernate.Session;
@@ -29,6 +32,7 @@ import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.Subselect;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +70,8 @@ class CallerEntitiesTest extends JpaApplication {
         public int booked;
         @OneToMany(mappedBy = "hall", cascade = CascadeType.ALL, orphanRemoval = true)
         public List<Booking> bookings = new ArrayList<>();
+        @OneToMany(cascade = CascadeType.PERSIST)
+        public Set<Usher> ushers = new HashSet<>();
         public String note = "";
         @ManyToOne(fetch = FetchType.LAZY)
         public Quota quota;
@@ -85,6 +91,7 @@ class CallerEntitiesTest extends JpaApplication {
     }
 
     @Entity(name = "Booking")
+    @EntityListeners(Totals.class)
     static class Booking {
         @Id
         public long id = System.nanoTime();
@@ -95,9 +102,34 @@ class CallerEntitiesTest extends JpaApplication {
         public Integer price;
         public Integer total;
 
+        int getSeats() {
+            return seats;
+        }
+    }
+
+    public static class Totals {
+
         @PrePersist
-        void computeTotal() {
-            total = 10 * seats;
+        void compute(Booking booking) {
+            booking.total = 10 * booking.getSeats();
+        }
+    }
+
+    @Entity(name = "Usher")
+    static class Usher {
+
+        @Id
+        public long id = 1;
+        public int shifts;
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Usher usher && id == usher.id && shifts == usher.shifts;
+        }
+
+        @Override
+        public int hashCode() {
+            return shifts;
         }
     }
 
@@ -233,7 +265,7 @@ class CallerEntitiesTest extends JpaApplication {
     private void run(Style style, Class<?> participant, ContextConsumer<ApplicationContext> test) {
         Seats.style = style;
         Seats.beforeLock = EntityManager::isOpen;
-        application(Hall.class, Booking.class, Quota.class, Attendance.class)
+        application(Hall.class, Booking.class, Quota.class, Attendance.class, Usher.class)
                 .withConfiguration(
                         AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
                 .withPropertyValues("holdfast.wait=30s").withBean(participant).withBean(Shop.class).run(context -> {
@@ -562,5 +594,29 @@ class CallerEntitiesTest extends JpaApplication {
                 entities.refresh(booking.hall);
             })).isNull();
         });
+    }
+
+    @Test
+    void aSetStillFindsItsElementAfterTheRefresh() {
+        run(Style.ENTITY, Counting.class, context -> inView(context, () -> {
+            Hall hall = entities(context).find(Hall.class, 2L);
+            Usher usher = new Usher();
+            context.getBean(Shop.class).local(() -> hall.ushers.add(usher));
+            other().update("update Usher set shifts = 1");
+
+            context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(1));
+
+            assertThat(hall.ushers.remove(usher)).isTrue();
+        }));
+    }
+
+    @Test
+    void aNewElementCannotBeDroppedAfterATryHasFlushedIt() {
+        run(Style.ENTITY, Counting.class, context -> assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+            Hall hall = entities(context).find(Hall.class, 2L);
+            hall.ushers.add(new Usher());
+            context.getBean(Banks.Money.class).hold(1);
+            hall.ushers.clear();
+        })).hasMessageContaining("has left its collection"));
     }
 }

@@ -49,12 +49,16 @@ public record UsedFields(Set<Field> ofOperation, Set<Field> assigned) {
                 .anyMatch(field -> field.getName().equals(name) && field.getDeclaringClass().isAssignableFrom(owner));
     }
 
-    /** The names of the fields that the annotated methods of a class only read. */
-    public static Set<String> ofCallbacks(Class<?> type, Class<? extends Annotation> mark) {
+    /** The names of the fields that the annotated methods of a class only read, also through the methods of an entity. */
+    public static Set<String> ofCallbacks(Class<?> type, Class<? extends Annotation> mark, Class<?> entity) {
         List<String> callbacks = Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type))
                 .filter(method -> method.isAnnotationPresent(mark))
                 .map(method -> method.getName() + Type.getMethodDescriptor(method)).toList();
-        return new ClassCode(type.getClassLoader()).closure(type, callbacks).stream()
+        ClassCode code = new ClassCode(entity.getClassLoader());
+        List<ClassCode.Body> own = code.closure(type, callbacks);
+        List<String> called = own.stream().flatMap(body -> body.calls().stream())
+                .filter(call -> !ReachableCode.isLibrary(call.owner())).map(ClassCode.Member::signature).toList();
+        return Stream.concat(own.stream(), code.closure(entity, called).stream())
                 .flatMap(body -> body.fields().stream().filter(field -> !body.assigned().contains(field)))
                 .map(ClassCode.Member::signature).collect(Collectors.toSet());
     }

@@ -3,8 +3,10 @@ package io.holdfast.spring.internal.jpa;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.spring.internal.analysis.UsedFields;
+import jakarta.persistence.EntityListeners;
 import jakarta.persistence.PrePersist;
 import jakarta.persistence.PreUpdate;
+import java.lang.annotation.Annotation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -24,6 +27,7 @@ import org.hibernate.event.spi.RefreshEvent;
 import org.hibernate.event.spi.RefreshEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
  * Refuses what the flush before a local Try has made ineffective: completing a new entity in a way that only its insert would store, and
@@ -36,8 +40,8 @@ public final class EarlyFlush implements LocalTransaction.Member {
 
         @Override
         protected Set<String> computeValue(Class<?> type) {
-            Set<String> recomputed = UsedFields.ofCallbacks(type, PreUpdate.class);
-            return UsedFields.ofCallbacks(type, PrePersist.class).stream().filter(name -> !recomputed.contains(name))
+            Set<String> recomputed = inputsOf(type, PreUpdate.class);
+            return inputsOf(type, PrePersist.class).stream().filter(name -> !recomputed.contains(name))
                     .collect(Collectors.toSet());
         }
     };
@@ -48,6 +52,14 @@ public final class EarlyFlush implements LocalTransaction.Member {
     private boolean isFlushing;
 
     private EarlyFlush() {
+    }
+
+    private static Set<String> inputsOf(Class<?> entity, Class<? extends Annotation> event) {
+        Stream<Class<?>> listeners = Stream
+                .ofNullable(AnnotatedElementUtils.findMergedAnnotation(entity, EntityListeners.class))
+                .<Class<?>>flatMap(declared -> Stream.<Class<?>>of(declared.value()));
+        return Stream.concat(Stream.of(entity), listeners)
+                .flatMap(owner -> UsedFields.ofCallbacks(owner, event, entity).stream()).collect(Collectors.toSet());
     }
 
     public static void watch(EventListenerRegistry events) {
@@ -102,11 +114,29 @@ public final class EarlyFlush implements LocalTransaction.Member {
             isFlushing = false;
         }
         // An explicit persist has already taken the values for its insert.
-        sessions.forEach(session -> StaleEntities.loadedBy(session).forEach((entity, entry) -> {
-            if (!managed.contains(entity)) {
-                watchCascaded(entity, entry.getPersister(), session);
+        for (SharedSessionContractImplementor session : sessions) {
+            Map<Object, EntityEntry> cascaded = StaleEntities.loadedBy(session);
+            cascaded.keySet().removeIf(managed::contains);
+            if (!cascaded.isEmpty()) {
+                cascaded.forEach((entity, entry) -> watchCascaded(entity, entry.getPersister(), session));
+                watchMembership(cascaded.keySet(), session);
             }
-        }));
+        }
+    }
+
+    private void watchMembership(Set<Object> cascaded, SharedSessionContractImplementor session) {
+        List<Object> elements = EntityGraph.elementsOfLoaded(Object.class, session).stream().filter(cascaded::contains)
+                .toList();
+        checksOfInserts.add(() -> {
+            Set<Object> remaining = EntityGraph.elementsOfLoaded(Object.class, session);
+            for (Object element : elements) {
+                if (!remaining.contains(element) && session.getPersistenceContextInternal().isEntryFor(element)) {
+                    throw new IllegalStateException("a new " + element.getClass().getSimpleName()
+                            + " has left its collection after a local Try"
+                            + " flushed it, so its row would remain. Delete it, or add it only after you call the branch");
+                }
+            }
+        });
     }
 
     private void watchCascaded(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {

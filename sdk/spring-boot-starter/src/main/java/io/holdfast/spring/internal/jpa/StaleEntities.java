@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.jpa;
 
+import io.holdfast.client.internal.caller.Fingerprint;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityNotFoundException;
 import jakarta.persistence.PersistenceException;
@@ -144,6 +145,7 @@ public final class StaleEntities {
         ReplacedAttributes replaced = new ReplacedAttributes(session, "a global transaction");
         Map<Object, Object> copies = new IdentityHashMap<>();
         other.preload(loaded.stream().map(Loaded::entry).toList());
+        Set<Object> inSets = EntityGraph.elementsOfLoaded(Set.class, session);
         List<Loaded> stale = new ArrayList<>();
         Set<Object> deleted = Collections.newSetFromMap(new IdentityHashMap<>());
         Set<Object> neverRefreshed = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -162,6 +164,9 @@ public final class StaleEntities {
                 deleted.add(one.entity());
             } else if (isLeftToVersion.test(one.entry(), copy)) {
                 neverRefreshed.add(one.entity());
+            } else if (inSets.contains(one.entity()) && wouldChangeHash(one, copy, session)) {
+                neverRefreshed.add(one.entity());
+                RacingEntities.guard(session);
             } else {
                 StaleAssociations associations = new StaleAssociations(one.entity(), copy, persister, session);
                 if (associations.exist()
@@ -193,6 +198,13 @@ public final class StaleEntities {
         }
         stale.forEach(one -> refresh(one.entity(), manager, session));
         replaced.watch();
+    }
+
+    /** Its set would no longer find it. */
+    private static boolean wouldChangeHash(Loaded one, Object copy, SharedSessionContractImplementor session) {
+        return Fingerprint.hasEquals(copy.getClass())
+                && !EntityState.isSame(one.entity(), copy, one.entry().getPersister(), session)
+                && one.entity().hashCode() != copy.hashCode();
     }
 
     /** Unlike a refresh, this leaves the collections of the entity as the application has arranged them. */
