@@ -53,7 +53,7 @@ final class SimResources {
             receiver = () -> complete(transaction, call);
         }
         participants.make(node, "node " + node, call, call.url(), receiver, result -> {
-            if (result instanceof Result.Ongoing) {
+            if (result instanceof Result.Ongoing || result instanceof Result.Failure) {
                 declined.add(call.epoch());
             }
             whenDone.accept(result);
