@@ -262,6 +262,9 @@ public final class Dispatcher {
     private void withdraw(Task task) {
         stopWaiting(task);
         task.phase = Task.Phase.WITHDRAWN;
+        if (task.attempts == 0 && !busy.contains(task.lane)) {
+            wakeLane(task.lane);
+        }
         task.endpoint.released();
         forgetIfUnused(task);
     }
@@ -496,8 +499,25 @@ public final class Dispatcher {
         }
     }
 
+    /** A participant's Cancels begin in the reverse order of its Trys. One that has failed holds up no other. */
+    private boolean followsQueuedCancel(Task task) {
+        return task.operation == Operation.CANCEL && !(task.lane instanceof Lane.OfBranch)
+                && byGid.getOrDefault(task.gid(), List.of()).reversed().stream()
+                        .anyMatch(other -> other.branchIndex > task.branchIndex
+                                && other.attempts == 0 && other.target.equals(task.target)
+                                && other.lane.equals(task.lane)
+                                && (other.phase == Task.Phase.QUEUED || other.phase == Task.Phase.BEHIND));
+    }
+
+    private void wakeLane(Lane lane) {
+        List<Task> next = behind.remove(lane);
+        if (next != null) {
+            next.forEach(this::enqueue);
+        }
+    }
+
     private boolean start(Task task) {
-        if (!busy.add(task.lane)) {
+        if (followsQueuedCancel(task) || !busy.add(task.lane)) {
             task.phase = Task.Phase.BEHIND;
             behind.computeIfAbsent(task.lane, lane -> new ArrayList<>(1)).add(task);
             return false;
@@ -548,10 +568,7 @@ public final class Dispatcher {
             task.target.concurrencyLimit.ended(this::enterRound);
         }
         busy.remove(task.lane);
-        List<Task> next = behind.remove(task.lane);
-        if (next != null) {
-            next.forEach(this::enqueue);
-        }
+        wakeLane(task.lane);
         // Wakes the others before this task begins to wait: it has had its turn.
         if (tellTarget(task, result)) {
             wakeAll(task.target);

@@ -9,12 +9,18 @@ import static io.holdfast.engine.dispatch.Bench.OK;
 import static io.holdfast.engine.dispatch.Bench.STATUS_500;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.api.Mode;
+import io.holdfast.api.Operation;
 import io.holdfast.api.State;
-import io.holdfast.core.Branch;
+import io.holdfast.core.Attributes;
 import io.holdfast.core.CallPolicy;
+import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Outcome.Obligation;
+import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.TransactionSpec;
 import io.holdfast.engine.Participants;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.dispatch.Bench.Answer;
@@ -78,13 +84,8 @@ class DispatcherTest {
 
     @Test
     void theConfirmsOfOneTransactionToOneParticipantRunInSequence() {
-        List<Branch> branches = Stream.of("branch:stock@a", "branch:stock", "branch:stock@a/b", "branch:money@a")
-                .map(url -> Bench.obligationAt(url, "g", CONFIRM, CallPolicy.NATIVE).branch()).toList();
-        Transaction order = new Transaction(
-                Bench.obligation("p:1", "g", CONFIRM, CallPolicy.NATIVE).transaction().terms(), State.CONFIRMING,
-                branches, "", 0, 0, 0, 0, 0, "", "", List.of());
-        List<Obligation> confirms = IntStream.range(0, 4).mapToObj(i -> new Obligation(order, i, CONFIRM)).toList();
-        bench.dispatcher.owe(confirms);
+        List<Obligation> confirms = oweAll(KindTerms.TCC, CONFIRM, "branch:stock@a", "branch:stock", "branch:stock@a/b",
+                "branch:money@a");
         bench.settle();
         assertThat(bench.started).as("one for stock, one for money").hasSize(2);
 
@@ -97,6 +98,48 @@ class DispatcherTest {
         assertThat(bench.proposed(Command.Answered.class)).extracting(Command.Answered::branchIndex)
                 .containsExactlyInAnyOrder(0, 1, 3);
         bench.dispatcher.withdraw(confirms);
+        assertThat(bench.dispatcher.remembersNothing()).isTrue();
+    }
+
+    private List<Obligation> oweAll(KindTerms kind, Operation operation, String... urls) {
+        Transaction order = new Transaction(
+                new TransactionSpec("g", Mode.TCC, 1, 0, 0, 0, CallPolicy.NATIVE, SagaOrder.SEQUENTIAL, Attributes.NONE,
+                        kind),
+                operation == CONFIRM ? State.CONFIRMING : State.CANCELLING,
+                Stream.of(urls).map(url -> Bench.obligationAt(url, "g", operation, CallPolicy.NATIVE).branch())
+                        .toList(),
+                "", 0, 0, 0, 0, 0, "", "", List.of());
+        List<Obligation> all = IntStream.range(0, urls.length).mapToObj(i -> new Obligation(order, i, operation))
+                .toList();
+        bench.dispatcher.owe(all);
+        return all;
+    }
+
+    @Test
+    void theConfirmsOfATransactionalCallerOnOneDatabaseRunInSequence() {
+        oweAll(new KindTerms.PreparedTcc(new Callback("branch:holdfast-commit@a", 1)), CONFIRM, "branch:stock@a",
+                "branch:money@a", "branch:seat@b");
+        bench.settle();
+        assertThat(bench.started).as("one for each database").hasSize(2);
+
+        bench.started.getFirst().end(OK);
+        bench.settle();
+        assertThat(bench.started).hasSize(3);
+    }
+
+    @Test
+    void theCancelsToOneParticipantBeginWithTheLastBranch() {
+        List<Obligation> cancels = oweAll(KindTerms.TCC, Operation.CANCEL, "branch:stock@a", "branch:stock@a",
+                "branch:stock@a");
+        for (int call = 0; call < 3; call++) {
+            bench.settle();
+            bench.started.get(call).end(OK);
+        }
+        bench.settle();
+
+        assertThat(bench.proposed(Command.Answered.class)).extracting(Command.Answered::branchIndex).containsExactly(2,
+                1, 0);
+        bench.dispatcher.withdraw(cancels);
         assertThat(bench.dispatcher.remembersNothing()).isTrue();
     }
 
