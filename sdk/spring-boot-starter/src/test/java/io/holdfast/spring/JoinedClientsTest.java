@@ -357,7 +357,9 @@ class JoinedClientsTest {
     void anIndependentRequestLosesACopiedHeader() {
         inApplication(
                 context -> context.getBean(Holdfast.class).tcc().run(() -> TransactionContext.independently(() -> {
-                    context.getBean(RestClient.class).get().uri(url).header("Holdfast-Context", "copied").retrieve()
+                    context.getBean(RestClient.class).post().uri(url).header("Holdfast-Context", "copied").body("text")
+                            .httpRequest(request -> assertThat(request).isInstanceOf(StreamingHttpOutputMessage.class))
+                            .retrieve()
                             .toBodilessEntity();
                     context.getBean(WebClient.class).get().uri(url).header("Holdfast-Context", "copied").retrieve()
                             .toBodilessEntity().block();

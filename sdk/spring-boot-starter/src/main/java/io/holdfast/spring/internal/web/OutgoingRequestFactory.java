@@ -6,7 +6,9 @@ import java.lang.reflect.Field;
 import java.net.URI;
 import java.util.List;
 import java.util.function.Consumer;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequest;
 import org.springframework.http.client.ClientHttpRequestFactory;
@@ -85,15 +87,27 @@ final class OutgoingRequestFactory extends InterceptingClientHttpRequestFactory 
 
     @Override
     protected ClientHttpRequest createRequest(URI uri, HttpMethod method, ClientHttpRequestFactory factory) {
-        if (!interceptors.stream().allMatch(OutgoingRequests.class::isInstance) || OutgoingRequest.isPossible()
-                || OutgoingRequest.dropsHeader()) {
+        if (!interceptors.stream().allMatch(OutgoingRequests.class::isInstance) || OutgoingRequest.isPossible()) {
             return super.createRequest(uri, method, factory);
         }
         try {
-            return factory.createRequest(uri, method);
+            ClientHttpRequest request = factory.createRequest(uri, method);
+            return OutgoingRequest.dropsHeader() ? withoutContext(request) : request;
         } catch (IOException e) {
             // This method cannot throw it. The intercepting request tries again when it is executed, and can.
             return super.createRequest(uri, method, factory);
         }
+    }
+
+    /** A proxy keeps the interface by which Spring recognizes a streaming request. */
+    private static ClientHttpRequest withoutContext(ClientHttpRequest request) {
+        ProxyFactory proxy = new ProxyFactory(request);
+        proxy.addAdvice((MethodInterceptor) call -> {
+            if (call.getMethod().getName().equals("execute")) {
+                OutgoingRequests.removeContext(request.getHeaders());
+            }
+            return call.proceed();
+        });
+        return (ClientHttpRequest) proxy.getProxy(request.getClass().getClassLoader());
     }
 }
