@@ -215,6 +215,10 @@ class StoredRoutinesIT {
                             context.getBean(Banks.Money.class).hold(1);
                             jdbc.queryForList("select row_count()");
                         })).hasMessageContaining("directly after its statement");
+                        assertThatThrownBy(() -> shop.order(() -> {
+                            jdbc.execute("set @clerk = 'a'");
+                            context.getBean(Banks.Money.class).hold(1);
+                        })).hasMessageContaining("a value of @clerk");
                         shop.order(() -> jdbc.execute("call plain()"));
 
                         assertThat(jdbc.queryForList("select id from orders", Integer.class)).containsExactly(3);

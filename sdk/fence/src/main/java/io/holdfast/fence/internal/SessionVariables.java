@@ -49,9 +49,22 @@ final class SessionVariables {
 
     private record Names(List<String> all, long readNanos) {}
 
-    SessionVariables(Dialect dialect, Connection pooled) throws SQLException {
+    /** For pools that are assumed to set none. */
+    SessionVariables(Dialect dialect) {
         isPostgres = dialect == Dialect.POSTGRESQL;
-        names = read(pooled);
+        names = new Names(List.of(), System.nanoTime() - VALID_NANOS);
+    }
+
+    SessionVariables(Dialect dialect, Connection pooled) throws SQLException {
+        this(dialect);
+        try {
+            names = read(pooled);
+        } catch (SQLException e) {
+            // A proxy for MySQL may lack these views. Only a transactional caller needs them, and then gets the error.
+            if (isPostgres) {
+                throw e;
+            }
+        }
         for (String name : names.all()) {
             ofPool.put(name, valueOf(name, pooled));
         }

@@ -69,7 +69,13 @@ final class TableLocation {
         if (!Objects.equals(used, session)) {
             throw otherRows(used, session);
         }
-        String setting = variables == null ? null : variables.changedIn(transaction).orElse(null);
+        if (variables != null) {
+            requireUnchanged(variables, transaction);
+        }
+    }
+
+    static void requireUnchanged(SessionVariables variables, Connection transaction) throws SQLException {
+        String setting = variables.changedIn(transaction).orElse(null);
         if (setting != null) {
             throw otherRows("a value of " + setting + ", which a policy, view, trigger or routine reads",
                     "another value");

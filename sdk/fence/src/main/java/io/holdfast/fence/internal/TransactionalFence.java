@@ -15,8 +15,10 @@ import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.workflow.StepProgress;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -27,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionalFence extends InDatabase<BranchRows> implements Fence, Routed {
     private final String kind;
     private final Transactions transactions;
+    private final Map<String, SessionVariables> variablesByRoute = new ConcurrentHashMap<>();
 
     public TransactionalFence(String kind, FenceDatabase<BranchRows> database, Transactions transactions) {
         super(database);
@@ -134,6 +137,14 @@ public final class TransactionalFence extends InDatabase<BranchRows> implements 
         TableLocation location = database.location();
         if (location != null) {
             location.requireSessionOfPool(caller);
+            return;
+        }
+        Routes routes = routes();
+        Dialect dialect = DialectDetection.of(caller);
+        if (routes != null && routes.isSelectable() && dialect != Dialect.H2 && !ShardedConnections.isSharded(caller)) {
+            TableLocation.requireUnchanged(
+                    variablesByRoute.computeIfAbsent(routes.routeOf(caller), route -> new SessionVariables(dialect)),
+                    caller);
         }
     }
 
