@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import javax.sql.DataSource;
+import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Filter;
@@ -215,6 +217,30 @@ class CallerEntitiesTest extends JpaApplication {
 
         @Override
         public void release(int lock) {
+            // A rollback reverts the Try.
+        }
+    }
+
+    static class Taking implements Banks.Money {
+        private final EntityManager entities;
+
+        Taking(EntityManagerFactory factory) {
+            entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
+        }
+
+        @Override
+        public void hold(int seats) {
+            Seats.beforeLock.accept(entities);
+            entities.find(Hall.class, 1L).free -= seats;
+        }
+
+        @Override
+        public void take(int seats) {
+            // The tests look at the Try only.
+        }
+
+        @Override
+        public void release(int seats) {
             // A rollback reverts the Try.
         }
     }
@@ -572,31 +598,6 @@ class CallerEntitiesTest extends JpaApplication {
     }
 
     @Test
-    void whatTheFlushOfATryHasMadeIneffectiveIsRefused() {
-        run(Style.ENTITY, Counting.class, context -> {
-            EntityManager entities = entities(context);
-            Function<Consumer<Booking>, Throwable> afterTry = change -> catchThrowable(
-                    () -> context.getBean(Shop.class).order(() -> {
-                        Booking booking = new Booking();
-                        booking.hall = entities.find(Hall.class, 2L);
-                        booking.hall.bookings.add(booking);
-                        booking.hall.note = "tentative";
-                        context.getBean(Banks.Money.class).hold(1);
-                        change.accept(booking);
-                    }));
-
-            assertThat(afterTry.apply(booking -> booking.price = 10)).hasMessageContaining("Booking.price has changed");
-            assertThat(afterTry.apply(booking -> booking.seats = 1)).hasMessageContaining("Booking.seats has changed");
-            assertThat(afterTry.apply(booking -> entities.refresh(booking.hall)))
-                    .hasMessageContaining("cannot be discarded");
-            assertThat(afterTry.apply(booking -> {
-                entities.flush();
-                entities.refresh(booking.hall);
-            })).isNull();
-        });
-    }
-
-    @Test
     void aSetStillFindsItsElementAfterTheRefresh() {
         run(Style.ENTITY, Counting.class, context -> inView(context, () -> {
             Hall hall = entities(context).find(Hall.class, 2L);
@@ -611,12 +612,93 @@ class CallerEntitiesTest extends JpaApplication {
     }
 
     @Test
-    void aNewElementCannotBeDroppedAfterATryHasFlushedIt() {
-        run(Style.ENTITY, Counting.class, context -> assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
-            Hall hall = entities(context).find(Hall.class, 2L);
-            hall.ushers.add(new Usher());
+    void aCallerCanCompleteAndDiscardItsChangesAfterItsTrys() {
+        run(Style.ENTITY, Taking.class, context -> {
+            context.getBean(Shop.class).order(() -> {
+                Booking booking = new Booking();
+                booking.hall = entities(context).find(Hall.class, 2L);
+                booking.hall.bookings.add(booking);
+                booking.hall.ushers.add(new Usher());
+                Quota quota = (Quota) Hibernate.unproxy(booking.hall.quota);
+                quota.free = 0;
+                context.getBean(Banks.Money.class).hold(1);
+                context.getBean(Banks.Money.class).hold(2);
+                booking.price = 7;
+                booking.seats = 1;
+                booking.hall.ushers.clear();
+                entities(context).refresh(quota);
+            });
+            assertThat(other()
+                    .queryForMap(
+                            "select price, total, (select free from Quota), (select max(id) from Usher) from Booking")
+                    .values()).containsExactly(7, 10, 5, null);
+            assertThat(freeSeats()).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void theUnflushedReservationOfATryIsNeverDiscarded() {
+        run(Style.ENTITY, Taking.class, context -> {
+            EntityManager entities = entities(context);
+            Function<Consumer<Hall>, Throwable> afterTry = discard -> catchThrowable(
+                    () -> context.getBean(Shop.class).order(() -> {
+                        context.getBean(Banks.Money.class).hold(1);
+                        discard.accept(entities.find(Hall.class, 1L));
+                    }));
+            assertThat(afterTry.apply(hall -> entities.clear())).hasMessageContaining("clear() has discarded");
+            assertThat(afterTry.apply(hall -> {
+                hall.note = "tentative";
+                entities.refresh(hall);
+            })).hasMessageContaining("would discard");
+            assertThat(freeSeats()).isEqualTo(5);
+            assertThat(afterTry.apply(entities::refresh)).isNull();
+            assertThat(afterTry.apply(entities::detach)).isNull();
+            assertThat(afterTry.apply(hall -> {
+                entities.flush();
+                entities.clear();
+            })).isNull();
+            assertThat(freeSeats()).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void aTryCannotClearTheUnflushedOrderOfItsCaller() {
+        run(Style.ENTITY, Taking.class, context -> {
+            Seats.beforeLock = EntityManager::clear;
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                entities(context).persist(new Booking());
+                context.getBean(Banks.Money.class).hold(1);
+            })).hasMessageContaining("clear() has discarded");
+            assertThat(freeSeats()).isEqualTo(5);
+        });
+    }
+
+    @Test
+    void theSqlOfATrySeesTheUnflushedReservationOfAnEarlierOne() {
+        run(Style.ENTITY, Taking.class, context -> {
+            List<Integer> seen = new ArrayList<>();
+            Seats.beforeLock = entities -> seen.add(new JdbcTemplate(context.getBean(DataSource.class))
+                    .queryForObject("select free from Hall where id = 1", Integer.class));
+            context.getBean(Shop.class).order(() -> {
+                context.getBean(Banks.Money.class).hold(1);
+                context.getBean(Banks.Money.class).hold(1);
+            });
+            assertThat(seen).containsExactly(5, 4);
+        });
+    }
+
+    @Test
+    void aBodyWithChangesRereadsTheWritesOfItsTrys() {
+        run(Style.ENTITY, Counting.class, context -> inView(context, () -> context.getBean(Shop.class).global(() -> {
+            Hall hall = entities(context).find(Hall.class, 1L);
             context.getBean(Banks.Money.class).hold(1);
-            hall.ushers.clear();
-        })).hasMessageContaining("has left its collection"));
+            hall.note = "tentative";
+            assertThat(entities(context).find(Hall.class, 1L).free).isEqualTo(2);
+            hall.note = "";
+        })));
+    }
+
+    private int freeSeats() {
+        return other().queryForList("select free from Hall where id = 1", Integer.class).get(0);
     }
 }

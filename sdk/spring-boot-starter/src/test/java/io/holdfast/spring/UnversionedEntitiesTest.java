@@ -279,6 +279,7 @@ class UnversionedEntitiesTest extends JpaApplication {
                 Tally tally = new Tally();
                 entities(context).persist(tally);
                 context.getBean(Banks.Money.class).hold(30);
+                entities(context).flush();
                 tally.balance -= 1;
             })).hasStackTraceContaining("could erase the write of a branch");
         });

@@ -1,14 +1,11 @@
 package io.holdfast.spring.internal.analysis;
 
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.springframework.asm.Type;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * The fields of the application that a participant touches.
@@ -47,19 +44,5 @@ public record UsedFields(Set<Field> ofOperation, Set<Field> assigned) {
     private static boolean includes(Set<Field> fields, Class<?> owner, String name) {
         return fields.stream()
                 .anyMatch(field -> field.getName().equals(name) && field.getDeclaringClass().isAssignableFrom(owner));
-    }
-
-    /** The names of the fields that the annotated methods of a class only read, also through the methods of an entity. */
-    public static Set<String> ofCallbacks(Class<?> type, Class<? extends Annotation> mark, Class<?> entity) {
-        List<String> callbacks = Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type))
-                .filter(method -> method.isAnnotationPresent(mark))
-                .map(method -> method.getName() + Type.getMethodDescriptor(method)).toList();
-        ClassCode code = new ClassCode(entity.getClassLoader());
-        List<ClassCode.Body> own = code.closure(type, callbacks);
-        List<String> called = own.stream().flatMap(body -> body.calls().stream())
-                .filter(call -> !ReachableCode.isLibrary(call.owner())).map(ClassCode.Member::signature).toList();
-        return Stream.concat(own.stream(), code.closure(entity, called).stream())
-                .flatMap(body -> body.fields().stream().filter(field -> !body.assigned().contains(field)))
-                .map(ClassCode.Member::signature).collect(Collectors.toSet());
     }
 }

@@ -249,7 +249,7 @@ public final class SpringSurroundings extends TenantSurroundings {
             return ListenerWork.NONE;
         }
         if (CurrentScope.isActive()) {
-            return ListenerSagas.belowOperation(fences.obtain().databaseOfMarkers());
+            return ListenerSagas.belowOperation();
         }
         if (isBetweenTransactions()) {
             return ListenerSagas.outsideMethod(fences.obtain().databaseOfMarkers());

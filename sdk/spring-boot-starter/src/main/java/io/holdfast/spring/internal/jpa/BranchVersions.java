@@ -127,15 +127,17 @@ public final class BranchVersions implements PostUpdateEventListener {
         });
     }
 
-    /** A later Try of the request reads the reloaded values, so it gets their versions. The result restores those that it has not incremented. */
+    /** A later Try of the request reads the reloaded values, so it gets their versions. The result restores those that it has not changed. */
     static Runnable lendToTry() {
         List<Runnable> restores = new ArrayList<>(0);
         OpenSessions.ofThread().forEach(session -> StaleEntities.loadedBy(session).forEach((entity, entry) -> {
             Withheld versions = WITHHELD.get(entity);
-            if (versions != null && versions.kept().equals(entry.getVersion())) {
+            if (versions != null && versions.kept().equals(entry.getVersion())
+                    && !EntityState.isChanged(entity, entry, session)) {
                 replace(entity, entry, versions.kept(), versions.stored());
                 restores.add(() -> {
-                    if (entry.equals(session.getPersistenceContextInternal().getEntry(entity))) {
+                    if (entry.equals(session.getPersistenceContextInternal().getEntry(entity))
+                            && PendingWrite.of(entity, session) == null) {
                         replace(entity, entry, versions.stored(), versions.kept());
                     }
                 });
@@ -154,6 +156,14 @@ public final class BranchVersions implements PostUpdateEventListener {
     static boolean hasForeignUpdate(EntityEntry entry, Object copy, String gid) {
         return entry.getVersion() != null
                 && !leadsTo(entry, entry.getVersion(), entry.getPersister().getVersion(copy), gid, result -> true);
+    }
+
+    /** Whether a branch of a transaction is known to have updated an entity. It takes linear time. */
+    static boolean hasUpdated(String gid, EntityEntry entry) {
+        synchronized (COMMITTED) {
+            return COMMITTED.keySet().stream().anyMatch(update -> update.gid().equals(gid)
+                    && update.id().equals(entry.getId()) && update.entityName().equals(entry.getEntityName()));
+        }
     }
 
     private static boolean leadsTo(EntityEntry entry, Object before, Object after, String gid,

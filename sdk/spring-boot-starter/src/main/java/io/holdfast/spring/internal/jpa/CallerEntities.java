@@ -91,9 +91,12 @@ public final class CallerEntities {
             OF_THREAD.set(entities);
             caller.enlist(ending -> OF_THREAD.remove());
         }
+        entities.requireNoStaleChange();
+        UnflushedChanges.beginTry(caller);
         entities.fields = fields;
         entities.snapshot = isRepeatableRead ? new SnapshotAssociations(fields) : null;
         entities.isInTry = true;
+        UnflushedChanges.flushForDerivedValues(fields);
         entities.restoreVersions = BranchVersions.lendToTry();
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries()).map(Map.Entry::getKey)
@@ -106,8 +109,7 @@ public final class CallerEntities {
         if (entities != null) {
             Set<String> words = SqlText.words(sql);
             entities.written.addAll(words);
-            if (OpenSessions.ofThread().stream()
-                    .noneMatch(session -> session.getPersistenceContextInternal().isFlushing())) {
+            if (!OpenSessions.isFlushing()) {
                 entities.updated.addAll(words);
             }
         }
@@ -126,6 +128,7 @@ public final class CallerEntities {
         if (entities != null) {
             entities.isInTry = false;
             entities.restoreVersions.run();
+            UnflushedChanges.endTry();
             entities.earlier.clear();
             entities.seen.clear();
             entities.deleted.clear();
@@ -238,13 +241,21 @@ public final class CallerEntities {
                 }
                 if (entry != null && copy != null && !EntityState.isSame(entity, copy, entry.getPersister(), session)
                         && (mayBeOutdated.test(entity) || !EntityState.isLoaded(entry)
-                                || EntityState.outdatedAttribute(entry, copy, session).isEmpty())) {
+                                || EntityState.outdatedAttribute(entry, copy, session).isEmpty())
+                        && !differsOnlyUntilFlush(entity, entry, copy, session)) {
                     reload(entity, entry, copy, session);
                 }
             }
         } finally {
             isReloading = false;
         }
+    }
+
+    private boolean differsOnlyUntilFlush(Object entity, EntityEntry entry, Object copy,
+            SharedSessionContractImplementor session) {
+        return EntityState.isLoaded(entry) && EntityState.isChanged(entity, entry, session)
+                && EntityState.outdatedAttribute(entry, copy, session).isEmpty()
+                && (!hasLocked || EntityState.hasSameAssociations(entity, copy, entry.getPersister(), session));
     }
 
     /** A locking query of the caller may have found a row that is newer than the snapshot. */
@@ -282,14 +293,16 @@ public final class CallerEntities {
             requireCurrentInputs(entity, entry, copy, session, attribute -> true);
         } else if (EntityState.isLoaded(entry)) {
             BitSet attributes = EntityState.changedByOthers(entry, copy, session);
-            boolean hasOwnChanges = EntityState.isChanged(entity, entry, session);
+            BitSet unflushed = EntityState.changedHere(entity, entry, session);
             ReplacedAttributes replaced = new ReplacedAttributes(session, "a Try");
             replaced.note(entity, persister);
             EntityState.merge(entity, entry, copy, session, isReloaded);
             replaced.watch();
             requireCurrentInputs(entity, entry, copy, session,
                     attribute -> attributes.get(attribute)
-                            || !hasOwnChanges && persister.getPropertyTypes()[attribute].isAssociationType());
+                            || !unflushed.get(attribute) && persister.getPropertyTypes()[attribute].isAssociationType()
+                                    && !EntityState.isChangedCollection(persister.getValue(entity, attribute),
+                                            persister.getPropertyTypes()[attribute], session));
             Reloaded previous = markOf(entity, entry);
             if (previous != null) {
                 attributes.or(previous.attributes());
@@ -339,12 +352,19 @@ public final class CallerEntities {
         return mark != null && mark.entry() == entry ? mark : null;
     }
 
+    private void requireNoStaleChange() {
+        if (!reloaded.isEmpty()) {
+            OpenSessions.ofThread().forEach(session -> StaleEntities.loadedBy(session)
+                    .forEach((entity, entry) -> beforeUpdate(entity, entry, session)));
+        }
+    }
+
     private void beforeUpdate(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
         Reloaded mark = markOf(entity, entry);
         if (mark == null || !EntityState.isLoaded(entry) || !EntityState.isChanged(entity, entry, session)) {
             return;
         }
-        if (!isInTry && EntityState.changedHere(entity, entry, session).intersects(mark.attributes())) {
+        if (!isInTry && UnflushedChanges.ownAttributes(entity, entry, session).intersects(mark.attributes())) {
             throw new OptimisticLockingFailureException(entry.getEntityName() + " " + entry.getId()
                     + " has changed in the database since this transaction loaded it, and a Try has reloaded it. Saving"
                     + " it could erase that change: refresh the entity before you compute its new values");

@@ -46,14 +46,10 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
                         session)));
     }
 
-    /** Called when a Try has failed in the transaction of its caller. Its changes remain in the entities, and no Cancel would revert them. */
-    public static void rememberUnsavedChanges() {
-        OpenSessions.ofThread().forEach(session -> StaleEntities.loadedBy(session).forEach((entity, entry) -> {
-            if (EntityState.isChanged(entity, entry, session)) {
-                KNOWN.remove(entity);
-                rememberLoaded(entity, entry.getPersister(), session);
-            }
-        }));
+    /** The changes of a Try remain in its entities after the caller's rollback, and no Cancel would revert them. */
+    static void rememberUnsaved(Object entity, EntityPersister persister, SharedSessionContractImplementor session) {
+        KNOWN.remove(entity);
+        rememberLoaded(entity, persister, session);
     }
 
     /** A listener has saved the entity through another session, so its own one must no longer take those attributes for unsaved. */

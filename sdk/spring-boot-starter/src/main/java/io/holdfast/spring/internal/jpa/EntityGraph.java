@@ -89,11 +89,11 @@ public final class EntityGraph {
                 : collection instanceof Collection<?> elements ? elements : List.of();
     }
 
-    /** The elements of a session's loaded collections of one kind, by identity. */
-    static Set<Object> elementsOfLoaded(Class<?> kind, SharedSessionContractImplementor session) {
+    /** The elements of a session's loaded sets, by identity. */
+    static Set<Object> elementsOfSets(SharedSessionContractImplementor session) {
         Set<Object> all = Collections.newSetFromMap(new IdentityHashMap<>());
         StaleEntities.loadedBy(session).forEach((entity, entry) -> Arrays.stream(entry.getPersister().getValues(entity))
-                .filter(value -> kind.isInstance(value) && Hibernate.isInitialized(value))
+                .filter(value -> value instanceof Set && Hibernate.isInitialized(value))
                 .flatMap(value -> elementsOf(value).stream())
                 .filter(element -> element != null && Hibernate.isInitialized(element)).map(Hibernate::unproxy)
                 .forEach(all::add));

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
+import org.hibernate.TransientObjectException;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -40,15 +41,17 @@ public final class EntityState {
         Object[] values = entry.getPersister().getValues(entity);
         Type[] types = entry.getPersister().getPropertyTypes();
         for (int i = 0; i < values.length; i++) {
-            if (types[i].isCollectionType() && values[i] != null
-                    && !(values[i] instanceof PersistentCollection<?> collection
-                            && !isChanged(collection, types[i], session))) {
+            if (isChangedCollection(values[i], types[i], session)) {
                 return true;
             }
         }
-        int[] dirty = entry.getPersister().findDirty(values, entry.getLoadedState(), entity, session);
-        return dirty != null && IntStream.of(dirty).anyMatch(
+        return changedHere(entity, entry, session).stream().anyMatch(
                 i -> !isPlain(types[i]) || !hasSameContent(types[i], values[i], entry.getLoadedState()[i], session));
+    }
+
+    static boolean isChangedCollection(@Nullable Object value, Type type, SharedSessionContractImplementor session) {
+        return type.isCollectionType() && value != null
+                && !(value instanceof PersistentCollection<?> collection && !isChanged(collection, type, session));
     }
 
     /** A change to an element in place does not mark its collection. */
@@ -152,10 +155,16 @@ public final class EntityState {
 
     /** The attributes that the application has changed since the entity was loaded. */
     static BitSet changedHere(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
-        int[] dirty = entry.getPersister().findDirty(entry.getPersister().getValues(entity), entry.getLoadedState(),
-                entity, session);
+        Object[] values = entry.getPersister().getValues(entity);
         BitSet changed = new BitSet();
-        Stream.ofNullable(dirty).flatMapToInt(IntStream::of).forEach(changed::set);
+        try {
+            Stream.ofNullable(entry.getPersister().findDirty(values, entry.getLoadedState(), entity, session))
+                    .flatMapToInt(IntStream::of).forEach(changed::set);
+        } catch (TransientObjectException notCascadedYet) {
+            Type[] types = entry.getPersister().getPropertyTypes();
+            IntStream.range(0, types.length).filter(i -> !types[i].isSame(entry.getLoadedState()[i], values[i]))
+                    .forEach(changed::set);
+        }
         return changed;
     }
 

@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.LockMode;
+import org.hibernate.Session;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.jdbc.spi.LogicalConnectionImplementor;
 import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
 import org.jspecify.annotations.Nullable;
+import org.springframework.dao.support.DataAccessUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -61,7 +64,7 @@ public final class OpenSessions {
     }
 
     /** The sessions of Hibernate that Spring has bound to this thread. */
-    static List<SharedSessionContractImplementor> ofThread() {
+    public static List<SharedSessionContractImplementor> ofThread() {
         return TransactionSynchronizationManager.getResourceMap().values().stream()
                 .filter(EntityManagerHolder.class::isInstance)
                 .map(holder -> ((EntityManagerHolder) holder).getEntityManager()).filter(EntityManager::isOpen)
@@ -100,4 +103,27 @@ public final class OpenSessions {
                 .anyMatch(session -> session.getPersistenceContextInternal().getNumberOfManagedEntities() > 0);
     }
 
+    public static boolean isFlushing() {
+        return ofThread().stream().anyMatch(session -> session.getPersistenceContextInternal().isFlushing());
+    }
+
+    /** Skips a session that has more entities, or cannot be flushed now. */
+    public static void flush(int maxEntities) {
+        for (SharedSessionContractImplementor session : ofThread()) {
+            int entities = session.getPersistenceContextInternal().getNumberOfManagedEntities();
+            if (entities > 0 && entities <= maxEntities && session.isTransactionInProgress()
+                    && !TransactionSynchronizationManager.isCurrentTransactionReadOnly() && !isInEntityCallback()) {
+                try {
+                    ((Session) session).flush();
+                } catch (RuntimeException e) {
+                    throw DataAccessUtils.translateIfNecessary(e, new HibernateJpaDialect());
+                }
+            }
+        }
+    }
+
+    private static boolean isInEntityCallback() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("org.hibernate.")));
+    }
 }

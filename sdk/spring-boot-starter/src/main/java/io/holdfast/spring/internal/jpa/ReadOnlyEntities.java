@@ -25,7 +25,7 @@ public final class ReadOnlyEntities {
                 .limit(LoadedEntity.MAX_WATCHED).toList());
     }
 
-    /** Called after the Try has been flushed. */
+    /** Called when the Try has returned. */
     public void requireNoLostChange() {
         entities.stream().flatMap(entity -> entity.unwrittenAttribute().stream()).findFirst().ifPresent(attribute -> {
             throw new IllegalStateException("this Try has changed " + attribute + ", which would not be saved, because"

@@ -1,7 +1,9 @@
 package io.holdfast.spring.internal.jpa;
 
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -85,6 +87,12 @@ public final class RereadEntities implements SessionEventListener {
         try {
             StaleEntities.reloadSome(due, session, TransactionContext.current().gid());
             due.forEach(node -> loadedBeforeTry.remove(node.entity()));
+        } catch (RuntimeException e) {
+            // After a query, the exception does not reach the body.
+            if (Scope.current() instanceof BodyScope body) {
+                body.transaction().abort(e);
+            }
+            throw e;
         } finally {
             isReloading = false;
         }

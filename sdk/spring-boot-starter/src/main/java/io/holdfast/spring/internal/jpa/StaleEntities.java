@@ -126,14 +126,24 @@ public final class StaleEntities {
 
     /** As {@link #reload}, for some entities of a session. It leaves unsaved changes to check T16. */
     static void reloadSome(List<EntityGraph.Node> entities, SharedSessionContractImplementor session, String gid) {
-        if (!hasChanges(session)) {
-            Runnable keepVersions = BranchVersions.beforeRefresh(session, gid);
-            try (StoredCopies other = new StoredCopies(session)) {
-                reload(entities.stream().map(node -> new Loaded(node.entity(), node.entry())).toList(),
-                        (Session) session, session, other, null, (entry, copy) -> false);
+        Runnable keepVersions = BranchVersions.beforeRefresh(session, gid);
+        try (StoredCopies other = new StoredCopies(session)) {
+            boolean hasChanges = hasChanges(session);
+            other.preload(entities.stream().map(EntityGraph.Node::entry).toList());
+            for (EntityGraph.Node node : entities) {
+                Object copy = other.of(node.entry());
+                // It would be left to its version, and the body would decide on values from before its own Try.
+                if (copy != null && EntityState.hasOtherVersion(node.entry(), copy)
+                        && (hasChanges || BranchVersions.hasForeignUpdate(node.entry(), copy, gid))
+                        && BranchVersions.hasUpdated(gid, node.entry())) {
+                    throw RacingEntities.conflict(node.entry());
+                }
             }
-            keepVersions.run();
+            reload(entities.stream().map(node -> new Loaded(node.entity(), node.entry())).toList(), (Session) session,
+                    session, other, hasChanges ? new UnsavedChanges() : null,
+                    (entry, copy) -> BranchVersions.hasForeignUpdate(entry, copy, gid));
         }
+        keepVersions.run();
     }
 
     /**
@@ -145,7 +155,7 @@ public final class StaleEntities {
         ReplacedAttributes replaced = new ReplacedAttributes(session, "a global transaction");
         Map<Object, Object> copies = new IdentityHashMap<>();
         other.preload(loaded.stream().map(Loaded::entry).toList());
-        Set<Object> inSets = EntityGraph.elementsOfLoaded(Set.class, session);
+        Set<Object> inSets = EntityGraph.elementsOfSets(session);
         List<Loaded> stale = new ArrayList<>();
         Set<Object> deleted = Collections.newSetFromMap(new IdentityHashMap<>());
         Set<Object> neverRefreshed = Collections.newSetFromMap(new IdentityHashMap<>());

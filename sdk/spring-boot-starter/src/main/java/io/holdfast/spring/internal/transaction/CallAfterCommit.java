@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.spring.internal.jpa.OpenSessions;
 import java.util.List;
 import org.hibernate.Transaction;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -27,7 +28,7 @@ final class CallAfterCommit {
     }
 
     static @Nullable Object run(Call call) throws Throwable {
-        List<SharedSessionContractImplementor> sessions = EntitiesBetweenCalls.sessions();
+        List<SharedSessionContractImplementor> sessions = OpenSessions.ofThread();
         if (sessions.size() != 1 || sessions.get(0).isTransactionInProgress()
                 || !TransactionSynchronizationManager.isActualTransactionActive()) {
             return call.run();

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.transaction;
 import io.holdfast.fence.Transactions.Body;
 import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.SqlText;
+import io.holdfast.spring.internal.jpa.UnflushedChanges;
 import io.holdfast.spring.internal.settings.Library;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -122,6 +123,9 @@ public final class CalledTransactions implements AutoCloseable {
         if (calls != null && calls.stage == Stage.OPEN) {
             if (calls.templateOfEntities != null && !calls.isInCall) {
                 calls.followTemplate();
+            }
+            if (calls.entities != null) {
+                UnflushedChanges.beforeStatement(sql);
             }
             calls.follow(sql);
             if (calls.entities != null && !calls.isOneCall) {
@@ -258,7 +262,7 @@ public final class CalledTransactions implements AutoCloseable {
     }
 
     private @Nullable Object runOutermost(TransactionalCall kind, MethodInvocation call) throws Throwable {
-        EntitiesBetweenCalls ofCall = followTemplate() ? null : entities;
+        EntitiesBetweenCalls ofCall = followTemplate() || LocalTry.isJoining() ? null : entities;
         isInCall = true;
         try {
             if (Library.MYBATIS_SPRING.isPresent() && !isOneCall && !continuesTemplate()) {
@@ -329,6 +333,9 @@ public final class CalledTransactions implements AutoCloseable {
             return call -> {
                 CalledTransactions calls = CURRENT.get();
                 try {
+                    if (Library.HIBERNATE.isPresent()) {
+                        UnflushedChanges.beforeCall(call.getMethod());
+                    }
                     return calls == null ? call.proceed() : calls.run(TransactionalCall.of(call, transactions), call);
                 } catch (Throwable e) {
                     if (Library.JDBC.isPresent()) {

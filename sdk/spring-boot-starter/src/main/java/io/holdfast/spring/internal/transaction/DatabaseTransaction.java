@@ -14,7 +14,6 @@ import io.holdfast.spring.internal.jdbc.CheckingTransaction;
 import io.holdfast.spring.internal.jdbc.CommittingProcedures;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.DetachedEntities;
-import io.holdfast.spring.internal.jpa.EarlyFlush;
 import io.holdfast.spring.internal.jpa.SessionConnections;
 import io.holdfast.spring.internal.listener.PendingConfirms;
 import io.holdfast.spring.internal.settings.Library;
@@ -257,14 +256,15 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
     }
 
     /** Runs the statements that JPA and MyBatis have queued. */
-    void runQueued() {
+    private void runQueued() {
         MyBatisBatches.runQueued();
         status.flush();
     }
 
-    void flushBeforeTry() {
-        if (Library.HIBERNATE.isPresent()) {
-            EarlyFlush.run(this, this::runQueued);
+    /** An early flush of JPA would change the caller's results. Only a caller that may not write needs one, to tell its writes from the Try's. */
+    void runQueuedAroundTry() {
+        if (decides() && Library.HIBERNATE.isPresent()) {
+            MyBatisBatches.runQueued();
         } else {
             runQueued();
         }
@@ -272,7 +272,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
 
     /** Runs a branch, which may write where its caller may not. */
     <T extends @Nullable Object> T runBranch(Callable<T> branch) throws Exception {
-        flushBeforeTry();
+        runQueuedAroundTry();
         clearMapperCaches();
         // The fence has its own rule for other databases.
         OtherConnections suspended = others;

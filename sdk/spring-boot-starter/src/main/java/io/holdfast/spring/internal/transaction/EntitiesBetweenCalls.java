@@ -5,6 +5,7 @@ import io.holdfast.spring.internal.jpa.AfterStatement;
 import io.holdfast.spring.internal.jpa.EntityGraph;
 import io.holdfast.spring.internal.jpa.EntityReloads;
 import io.holdfast.spring.internal.jpa.EntityState;
+import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.ReadOnlyCall;
 import io.holdfast.spring.internal.jpa.RepositoryRows;
 import io.holdfast.spring.internal.jpa.StoredCopies;
@@ -34,10 +35,6 @@ import org.hibernate.event.spi.MergeEvent;
 import org.hibernate.event.spi.MergeEventListener;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
-import org.springframework.dao.support.DataAccessUtils;
-import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Gives the {@link CalledTransactions calls of an operation} the rows that they would see in sessions of their own: a call that writes is
@@ -49,7 +46,6 @@ public final class EntitiesBetweenCalls {
     private static final int MAX_FLUSHED_BY_SAVE = 500;
     /** Each costs a query. */
     private static final int MAX_RELOADED_BEFORE_QUERY = 32;
-    private static final StackWalker STACK = StackWalker.getInstance();
 
     /** The call in which each entity was last read or inserted. */
     private final Map<Object, Long> readIn = new IdentityHashMap<>();
@@ -145,7 +141,7 @@ public final class EntitiesBetweenCalls {
     void before(TransactionalCall kind) {
         if (kind.bypassesEntities()) {
             // The call may clear the session, or read the rows with SQL.
-            flush(Integer.MAX_VALUE);
+            OpenSessions.flush(Integer.MAX_VALUE);
             lastBypassingCall = call + 1;
         }
         call++;
@@ -155,10 +151,10 @@ public final class EntitiesBetweenCalls {
     /** If the call has returned. */
     void after(TransactionalCall kind) {
         if (readOnly != null) {
-            sessions().forEach(readOnly::requireUnchanged);
+            OpenSessions.ofThread().forEach(readOnly::requireUnchanged);
         }
         if (kind.writes()) {
-            flush(kind == TransactionalCall.ENTITY_WRITE ? MAX_FLUSHED_BY_SAVE : Integer.MAX_VALUE);
+            OpenSessions.flush(kind == TransactionalCall.ENTITY_WRITE ? MAX_FLUSHED_BY_SAVE : Integer.MAX_VALUE);
         }
     }
 
@@ -186,13 +182,9 @@ public final class EntitiesBetweenCalls {
 
     /** For a statement of Hibernate, which bypasses the entities if it is an update query. */
     void beforeOwnStatement(String sql) {
-        if (SqlText.mayChangeExistingRows(sql) && !isFlushing()) {
+        if (SqlText.mayChangeExistingRows(sql) && !OpenSessions.isFlushing()) {
             overwritten.beforeWrite(sql);
         }
-    }
-
-    private static boolean isFlushing() {
-        return sessions().stream().anyMatch(session -> session.getPersistenceContextInternal().isFlushing());
     }
 
     /** The number of statements that have written behind the entities. */
@@ -202,21 +194,21 @@ public final class EntitiesBetweenCalls {
 
     /** A template has begun or ended. It counts as a writing call, whose commit would have flushed. */
     void betweenTemplates() {
-        flush(MAX_FLUSHED_BY_SAVE);
+        OpenSessions.flush(MAX_FLUSHED_BY_SAVE);
         outdate();
     }
 
     /** For a locking statement of Hibernate, whose rows may change while it waits. */
     void reloadAfter(String sql) {
         // The lock of a flush is that of a safeguard, which compares the row itself.
-        if (!hasEarlierCalls() || isFlushing()) {
+        if (!hasEarlierCalls() || OpenSessions.isFlushing()) {
             return;
         }
         Set<String> words = SqlText.words(sql);
         Predicate<EntityEntry> mayWaitFor = entry -> entry.getLockMode().lessThan(LockMode.PESSIMISTIC_READ)
                 && Stream.of(entry.getPersister().getPropertySpaces())
                         .map(SqlText::tableName).anyMatch(words::contains);
-        for (SharedSessionContractImplementor session : sessions()) {
+        for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             afterLocks.computeIfAbsent(session, AfterStatement::new)
                     .run(() -> reloadAll(mayWaitFor, IfOverwritten.RELOAD, session));
         }
@@ -231,35 +223,6 @@ public final class EntitiesBetweenCalls {
         afterLocks.values().forEach(AfterStatement::requireNoFailure);
         overwritten.requireNoLostChange();
         immutables.requireNoLostChange();
-    }
-
-    static List<SharedSessionContractImplementor> sessions() {
-        List<SharedSessionContractImplementor> sessions = new ArrayList<>(1);
-        for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
-            if (resource instanceof EntityManagerHolder holder && holder.getEntityManager().isOpen()
-                    && holder.getEntityManager().getDelegate() instanceof SharedSessionContractImplementor session) {
-                sessions.add(session);
-            }
-        }
-        return sessions;
-    }
-
-    private static void flush(int maxEntities) {
-        for (SharedSessionContractImplementor session : sessions()) {
-            int entities = session.getPersistenceContextInternal().getNumberOfManagedEntities();
-            if (entities > 0 && entities <= maxEntities && session.isTransactionInProgress()
-                    && !TransactionSynchronizationManager.isCurrentTransactionReadOnly() && !isInEntityCallback()) {
-                try {
-                    ((Session) session).flush();
-                } catch (RuntimeException e) {
-                    throw DataAccessUtils.translateIfNecessary(e, new HibernateJpaDialect());
-                }
-            }
-        }
-    }
-
-    private static boolean isInEntityCallback() {
-        return STACK.walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("org.hibernate.")));
     }
 
     /** Whether the application may get an entity of an earlier call. */
@@ -289,10 +252,10 @@ public final class EntitiesBetweenCalls {
         }
         if (writes() > 0) {
             // An entity with a pending write cannot be detached.
-            flush(Integer.MAX_VALUE);
+            OpenSessions.flush(Integer.MAX_VALUE);
         }
         Object current = result;
-        for (SharedSessionContractImplementor session : sessions()) {
+        for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             List<EntityGraph.Node> before = writes() > 0 ? EntityGraph.from(rows, session) : List.of();
             if (reload(rows, IfOverwritten.DETACH, session).hasDetached()) {
                 current = OverwrittenEntities.replacedIn(current, before, session);

@@ -21,10 +21,10 @@ import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.WritingFunctions;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.spring.internal.jpa.CallerEntities;
-import io.holdfast.spring.internal.jpa.DetachedEntities;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.ReadOnlyEntities;
+import io.holdfast.spring.internal.jpa.UnflushedChanges;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -150,7 +150,8 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     @Override
     public void beforeStatement(String sql) {
         if (!WritingFunctions.mayBeCalledBy(sql)
-                || Library.HIBERNATE.isPresent() && (CallerEntities.isReloading() || RacingEntities.isMerging())) {
+                || Library.HIBERNATE.isPresent() && (CallerEntities.isReloading() || RacingEntities.isMerging()
+                        || UnflushedChanges.isFlushingForOthers())) {
             return;
         }
         statements++;
@@ -227,9 +228,10 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     @Override
     public void commit(TransactionStatus status) {
-        caller.runQueued();
+        caller.runQueuedAroundTry();
         if (readOnly != null) {
             CallerEntities.requireNoFailure();
+            LateLocks.checkSessions();
             readOnly.requireNoLostChange();
         }
         checks().forEach(check -> check.beforeCommit(false));
@@ -245,9 +247,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     @Override
     public void rollback(TransactionStatus status) {
         handOver(status);
-        if (Library.HIBERNATE.isPresent()) {
-            DetachedEntities.rememberUnsavedChanges();
-        }
+
     }
 
     private void handOver(TransactionStatus status) {

@@ -94,7 +94,7 @@ public final class LocalTry {
     private <T extends @Nullable Object> T beside(Callable<T> work) throws Exception {
         DatabaseTransaction caller = DatabaseTransaction.current();
         if (caller != null) {
-            caller.flushBeforeTry();
+            caller.runQueuedAroundTry();
         }
         Map<Object, Object> substitutes = new LinkedHashMap<>(
                 Library.MYBATIS_SPRING.isPresent() ? MyBatisCaches.sessionsOn(this::isHeld) : Map.of());

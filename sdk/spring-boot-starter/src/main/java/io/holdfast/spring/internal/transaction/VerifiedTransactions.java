@@ -121,7 +121,7 @@ public final class VerifiedTransactions implements Transactions {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public void beforeCommit(boolean isReadOnly) {
-                if (Library.JPA.isPresent()) {
+                if (Library.JPA.isPresent() && !LocalTry.isJoining()) {
                     flushEntities();
                 }
                 AtomicReference<@Nullable Exception> lateFailure = LATE_FAILURE.get();

@@ -1,13 +1,13 @@
-package io.holdfast.spring.internal.instrumentation;
+package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.spring.internal.jpa.EntityState;
+import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.StoredCopies;
-import io.holdfast.spring.internal.transaction.LocalTry;
-import io.holdfast.spring.internal.transaction.VerifiedTransactions;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.hibernate.LockMode;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -24,7 +24,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Fails an operation that has locked a stale entity. The transaction of a fence gives all calls of an operation one session, and Hibernate
  * answers a locking query with the entity that an earlier query has loaded. It compares only a {@code @Version}, which an update query may not increment.
  */
-final class LateLocks implements FlushEntityEventListener {
+public final class LateLocks implements FlushEntityEventListener {
 
     private static final Set<LockMode> LOCKS = Set.of(LockMode.PESSIMISTIC_READ, LockMode.PESSIMISTIC_WRITE,
             LockMode.UPGRADE_NOWAIT, LockMode.UPGRADE_SKIPLOCKED);
@@ -34,11 +34,11 @@ final class LateLocks implements FlushEntityEventListener {
         private final Set<Object> entities = Collections.newSetFromMap(new IdentityHashMap<>());
     }
 
-    static void watch(EventListenerRegistry events) {
+    public static void watch(EventListenerRegistry events) {
         events.prependListeners(EventType.FLUSH_ENTITY, new LateLocks());
     }
 
-    static void onLoad(Object entity, SharedSessionContractImplementor session) {
+    public static void onLoad(Object entity, SharedSessionContractImplementor session) {
         if (VerifiedTransactions.isRunning() && session.isEventSource()
                 && isLocked(session.getPersistenceContextInternal().getEntry(entity))) {
             current().add(entity);
@@ -47,10 +47,21 @@ final class LateLocks implements FlushEntityEventListener {
 
     @Override
     public void onFlushEntity(FlushEntityEvent event) {
-        EntityEntry entry = event.getEntityEntry();
+        check(event.getEntity(), event.getEntityEntry(), event.getSession());
+    }
+
+    /** For an operation that ends without a flush. */
+    static void checkSessions() {
+        for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
+            Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries())
+                    .forEach(one -> check(one.getKey(), one.getValue(), session));
+        }
+    }
+
+    private static void check(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
         if (VerifiedTransactions.isRunning() && isLocked(entry) && EntityState.isLoaded(entry)
-                && !LocalTry.isLockedByCaller(event.getEntity()) && current().add(event.getEntity())) {
-            requireCurrent(entry, event.getSession());
+                && !LocalTry.isLockedByCaller(entity) && current().add(entity)) {
+            requireCurrent(entry, session);
         }
     }
 
