@@ -71,7 +71,7 @@ public final class PayloadComparison {
             for (Class<?> owner = type; owner != null && !isPlatformClass(owner); owner = owner.getSuperclass()) {
                 for (Field field : owner.getDeclaredFields()) {
                     // Compilers and bytecode enhancers use a dollar sign for their own fields.
-                    if (!Modifier.isStatic(field.getModifiers()) && (!isTransient(field) || isSent(field, type))
+                    if (!Modifier.isStatic(field.getModifiers()) && (!isTransient(field) || isExposed(field, type))
                             && (field.getName().indexOf('$') < 0 || field.getName().endsWith(DELEGATE))) {
                         fields.add(field);
                     }
@@ -120,7 +120,7 @@ public final class PayloadComparison {
     }
 
     /** The fields that hold the content of a class, in the order of their declaration, with inherited ones last. */
-    static List<Field> fields(Class<?> type) {
+    public static List<Field> fields(Class<?> type) {
         return FIELDS.get(type);
     }
 
@@ -170,6 +170,10 @@ public final class PayloadComparison {
         }
         if (left instanceof AtomicReference<?> reference && right instanceof AtomicReference<?> other) {
             return compare(reference.get(), other.get());
+        }
+        if (left instanceof java.sql.Date day && !(right instanceof java.sql.Date)
+                && millis(day) != millis(java.sql.Date.valueOf(day.toLocalDate()))) {
+            return new Difference("", "is a java.sql.Date, but would arrive as a java.util.Date with a time of day");
         }
         if (left instanceof Date date && right instanceof Date other) {
             return millis(date) == millis(other)
@@ -398,18 +402,19 @@ public final class PayloadComparison {
         return Modifier.isTransient(field.getModifiers());
     }
 
-    /** Jackson writes a transient field through its getter, but may be unable to set it. */
-    private static boolean isSent(Field field, Class<?> type) {
+    /** Whether the receiver can read a transient field, which Jackson may be unable to set. */
+    private static boolean isExposed(Field field, Class<?> type) {
         Method getter = getterOf(field, type);
-        return getter != null && Modifier.isPublic(getter.getModifiers())
-                && !getter.isAnnotationPresent(JsonIgnore.class)
+        return (getter == null
+                ? Modifier.isPublic(field.getModifiers())
+                : Modifier.isPublic(getter.getModifiers()) && !getter.isAnnotationPresent(JsonIgnore.class))
                 && !field.isAnnotationPresent(JsonIgnore.class)
                 && !LIBRARY.matcher(field.getDeclaringClass().getName()).matches();
     }
 
     /** A delegate or transient field may compute its value on demand, so only the getter tells it. */
     private static @Nullable Object read(Field field, Object owner) throws IllegalAccessException {
-        if (!field.getName().endsWith(DELEGATE) && !isTransient(field)) {
+        if (!field.getName().endsWith(DELEGATE) && (!isTransient(field) || getterOf(field, owner.getClass()) == null)) {
             field.trySetAccessible();
             return field.get(owner);
         }

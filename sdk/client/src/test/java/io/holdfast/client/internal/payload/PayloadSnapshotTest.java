@@ -427,4 +427,18 @@ class PayloadSnapshotTest {
     void aNullListThatWouldArriveEmptyIsRefused() {
         assertRefused(new Sale(), Sale.class, "Sale.sites is null, but would arrive empty");
     }
+
+    public static class Discounted {
+        public int cents = 1;
+        public transient int discount;
+    }
+
+    @Test
+    void aPublicTransientValueAndTheHiddenTimeOfADayAreRefused() {
+        Discounted order = new Discounted();
+        assertThat(Payloads.snapshot(order, Discounted.class).value()).hasFieldOrPropertyWithValue("cents", 1);
+        order.discount = 30;
+        assertRefused(order, Discounted.class, "Discounted.discount");
+        assertRefused(new java.sql.Date(1234), java.util.Date.class, "time of day");
+    }
 }

@@ -52,7 +52,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final List<OperationWatch<?>> watches;
     private final List<Method> withEntityPayload;
     private final Map<Method, ArgumentChanges> argumentChanges;
-    private final CallerKeys keys;
+    private final CallerPayloads payloads;
     private volatile @Nullable Instance instance;
     private volatile @Nullable Method batched;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -68,7 +68,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
         this.definition = definition;
         this.bean = bean;
         this.proxy = proxy;
-        keys = new CallerKeys(definition, bean);
+        payloads = new CallerPayloads(definition, bean);
         watches = watchesOf(definition);
         withEntityPayload = definition.operations().stream()
                 .filter(operation -> GeneratedIdCheck.appliesTo(definition, operation)).toList();
@@ -219,7 +219,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
 
     @Override
     public void beforeCopy(Object input) {
-        keys.beforeCopy(input);
+        payloads.beforeCopy(input);
     }
 
     @Override
