@@ -49,6 +49,9 @@ class TransactionalMyBatisCallerTest {
         @Options(useGeneratedKeys = true, keyProperty = "id")
         void create(Order order);
 
+        @Select("select id from orders")
+        Order only();
+
         @Flush
         List<BatchResult> flush();
     }
@@ -147,6 +150,7 @@ class TransactionalMyBatisCallerTest {
     public static class Order {
 
         public int id;
+        transient int discount;
     }
 
     @Branch("points")
@@ -171,7 +175,7 @@ class TransactionalMyBatisCallerTest {
 
         @Override
         public void grant(Order order) {
-            assertThat(order.id).isPositive();
+            assertThat(order.id).isGreaterThan(order.discount);
         }
 
         @Override
@@ -201,6 +205,15 @@ class TransactionalMyBatisCallerTest {
                         points.reserve(order);
                         batch.create(order);
                     })).hasMessageContaining("Order.id was assigned after");
+                    context.getBean(Shop.class).order(() -> {
+                        Order cached = batch.only();
+                        points.reserve(cached);
+                        assertThat(batch.only()).as("after a Try that has written nothing").isSameAs(cached);
+                    });
+                    assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                        batch.only().discount = 1;
+                        points.reserve(batch.only());
+                    })).hasMessageContaining("Order.discount, which is transient");
                 });
     }
 

@@ -17,6 +17,7 @@ import io.holdfast.spring.internal.jpa.EntityWrites;
 import io.holdfast.spring.internal.jpa.HiddenEntities;
 import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.RereadEntities;
+import io.holdfast.spring.internal.jpa.RevertedColumns;
 import io.holdfast.spring.internal.jpa.StaleMerges;
 import io.holdfast.spring.internal.jpa.UnflushedChanges;
 import io.holdfast.spring.internal.transaction.EntitiesBetweenCalls;
@@ -76,6 +77,7 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
             LateLocks.watch(events);
             CallerEntities.watch(events);
             UnflushedChanges.watch(events);
+            RevertedColumns.watch(events);
             RereadEntities.watch(events);
             BypassedEntities.watch(events);
             BranchVersions.watch(events);

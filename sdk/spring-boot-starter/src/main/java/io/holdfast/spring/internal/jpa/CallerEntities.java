@@ -285,8 +285,11 @@ public final class CallerEntities {
     private void takeOver(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
         // Assigning a reloaded value again is no update, so the optimistic lock would never be checked.
-        boolean isVersionStale = EntityState.hasOtherVersion(entry, copy)
-                && !ReachableTypes.isNamed(persister, EntityState.versionIndex(persister), updated);
+        boolean isVersionStale = EntityState.locksByValues(persister) && EntityState.isLoaded(entry)
+                && EntityState.changedByOthers(entry, copy, session).stream()
+                        .anyMatch(i -> !ReachableTypes.isNamed(persister, i, updated))
+                || EntityState.hasOtherVersion(entry, copy)
+                        && !ReachableTypes.isNamed(persister, EntityState.versionIndex(persister), updated);
         IntPredicate isReloaded = attribute -> !isVersionStale && isWrittenByParticipants(persister, attribute);
         if (entry.getStatus() == Status.READ_ONLY) {
             EntityState.copyPlainValues(copy, entity, persister, isReloaded);
@@ -353,10 +356,10 @@ public final class CallerEntities {
     }
 
     private void requireNoStaleChange() {
-        if (!reloaded.isEmpty()) {
-            OpenSessions.ofThread().forEach(session -> StaleEntities.loadedBy(session)
-                    .forEach((entity, entry) -> beforeUpdate(entity, entry, session)));
-        }
+        OpenSessions.ofThread().forEach(session -> StaleEntities.loadedBy(session).forEach((entity, entry) -> {
+            RevertedColumns.requireNone(entity, entry, session);
+            beforeUpdate(entity, entry, session);
+        }));
     }
 
     private void beforeUpdate(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {

@@ -69,6 +69,9 @@ public final class EntityReloads {
     private void reloadWritable(Object entity, EntityEntry entry, Object copy,
             SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
+        if (EntityState.locksByValues(persister) && !EntityState.changedByOthers(entry, copy, session).isEmpty()) {
+            outdated.add(entity);
+        }
         boolean needsCallbacks = hasOtherTransients(entity, copy);
         boolean hasStaleTransients = hasStaleTransients(entity, entry, copy, session);
         boolean isMerged = EntityState.merge(entity, entry, copy, session);

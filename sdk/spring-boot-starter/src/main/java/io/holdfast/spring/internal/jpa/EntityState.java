@@ -110,6 +110,11 @@ public final class EntityState {
                 && !Timestamps.isModificationTime(persister, attribute, value, stored);
     }
 
+    /** Whether its loaded values are its optimistic lock, which a reload would therefore release. */
+    static boolean locksByValues(EntityPersister persister) {
+        return persister.optimisticLockStyle().isAllOrDirty();
+    }
+
     static boolean hasOtherVersion(EntityEntry entry, Object copy) {
         EntityPersister persister = entry.getPersister();
         return persister.isVersioned()

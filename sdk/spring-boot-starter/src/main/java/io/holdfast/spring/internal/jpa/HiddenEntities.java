@@ -80,7 +80,8 @@ public final class HiddenEntities implements SessionEventListener {
     }
 
     private static String cannotSave(String subject) {
-        return subject + " cannot be saved: during a global transaction, its row was deleted or no longer matches the"
+        return subject
+                + " cannot be saved: during a global transaction, its row could not be read, was deleted or no longer matches the"
                 + " entity's restriction, and the entity is now detached. Change it in a branch, or load it again";
     }
 }

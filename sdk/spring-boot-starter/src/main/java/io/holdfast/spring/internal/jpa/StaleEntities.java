@@ -90,8 +90,9 @@ public final class StaleEntities {
         } catch (PersistenceException notOfHibernate) {
             return;
         }
+        List<Loaded> loaded = new ArrayList<>();
+        Runnable keepVersions = BranchVersions.beforeRefresh(session, gid);
         try (StoredCopies other = new StoredCopies(session)) {
-            List<Loaded> loaded = new ArrayList<>();
             boolean hasChanges = false;
             for (Map.Entry<Object, EntityEntry> one : session.getPersistenceContextInternal()
                     .reentrantSafeEntityEntries()) {
@@ -104,7 +105,6 @@ public final class StaleEntities {
                     hasChanges |= entry.getStatus() != Status.READ_ONLY;
                 }
             }
-            Runnable keepVersions = BranchVersions.beforeRefresh(session, gid);
             reload(loaded, manager, session, other,
                     !hasChanges ? null : keepsChanges ? UnsavedChanges.watch(session) : new UnsavedChanges(),
                     (entry, copy) -> BranchVersions.hasForeignUpdate(entry, copy, gid));
@@ -119,8 +119,17 @@ public final class StaleEntities {
             }
         } catch (RuntimeException e) {
             // The outcome is final, and has to reach the caller.
-            LOG.warn("The entities of this request could not be reloaded after a transaction, and are detached", e);
-            manager.clear();
+            LOG.warn("The entities of this request could not be reloaded after a transaction, and may be stale", e);
+            keepVersions.run();
+            RacingEntities.guard(session);
+            if (!keepsChanges && hasChanges(session)) {
+                manager.clear();
+            } else {
+                // A refresh detaches its entity before it reads the row.
+                loaded.stream().map(Loaded::entity)
+                        .filter(entity -> !session.getPersistenceContextInternal().isEntryFor(entity))
+                        .forEach(entity -> HiddenEntities.detaching(entity, session));
+            }
         }
     }
 
@@ -136,6 +145,10 @@ public final class StaleEntities {
                 if (copy != null && EntityState.hasOtherVersion(node.entry(), copy)
                         && (hasChanges || BranchVersions.hasForeignUpdate(node.entry(), copy, gid))
                         && BranchVersions.hasUpdated(gid, node.entry())) {
+                    throw RacingEntities.conflict(node.entry());
+                }
+                if (copy != null && EntityState.locksByValues(node.entry().getPersister())
+                        && !EntityState.changedByOthers(node.entry(), copy, session).isEmpty()) {
                     throw RacingEntities.conflict(node.entry());
                 }
             }
@@ -162,7 +175,13 @@ public final class StaleEntities {
         for (Loaded one : loaded) {
             EntityPersister persister = one.entry().getPersister();
             Object copy = other.of(one.entry());
-            if (changes != null
+            if (copy != null) {
+                RevertedColumns.note(one.entity(), one.entry(), copy, session);
+            }
+            if (copy != null && EntityState.locksByValues(persister)
+                    && !EntityState.changedByOthers(one.entry(), copy, session).isEmpty()) {
+                neverRefreshed.add(one.entity());
+            } else if (changes != null
                     && (persister.hasCascades() || EntityState.isChanged(one.entity(), one.entry(), session))) {
                 if (copy == null || !merge(one.entity(), one.entry(), copy, session, changes)) {
                     changes.refuseFlushIf(one.entry().getEntityName(),

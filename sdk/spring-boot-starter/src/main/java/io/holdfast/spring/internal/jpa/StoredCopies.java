@@ -5,25 +5,55 @@ import jakarta.persistence.LockModeType;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.hibernate.CacheMode;
 import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
 import org.hibernate.Session;
+import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.jpa.SpecHints;
+import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
+import org.hibernate.type.BasicType;
+import org.hibernate.type.CompositeType;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /** Loads the rows of entities in a second session on the connection of their own. Hibernate's snapshot of a row omits embedded values. */
 public final class StoredCopies implements AutoCloseable {
 
     private final Session copies;
+    /** Whether this has begun a transaction on the connection. */
+    private final boolean endsTransaction;
 
     public StoredCopies(SharedSessionContractImplementor session) {
         copies = ((Session) session).sessionWithOptions().connection().openSession();
         copies.setCacheMode(CacheMode.IGNORE);
         copies.setHibernateFlushMode(FlushMode.MANUAL);
+        // PostgreSQL reads a large object only in a transaction.
+        endsTransaction = !session.isTransactionInProgress() && hasLargeObjects(session)
+                && copies.doReturningWork(connection -> {
+                    boolean commitsAtOnce = connection.getAutoCommit();
+                    connection.setAutoCommit(false);
+                    return commitsAtOnce;
+                });
+    }
+
+    private static boolean hasLargeObjects(SharedSessionContractImplementor session) {
+        return session.getJdbcServices().getDialect() instanceof PostgreSQLDialect
+                && session.getJdbcCoordinator().getLogicalConnection()
+                        .getConnectionHandlingMode() == PhysicalConnectionHandlingMode.DELAYED_ACQUISITION_AND_HOLD
+                && StaleEntities.loadedBy(session).values().stream().map(EntityEntry::getPersister).distinct()
+                        .flatMap(persister -> Stream.of(persister.getPropertyTypes()))
+                        .anyMatch(StoredCopies::isLargeObject);
+    }
+
+    private static boolean isLargeObject(Type type) {
+        return type instanceof BasicType<?> basic && basic.getJdbcType().isLob()
+                || type instanceof CompositeType embedded
+                        && Stream.of(embedded.getSubtypes()).anyMatch(StoredCopies::isLargeObject);
     }
 
     /** Loads the copies of many entities with few queries. */
@@ -56,6 +86,13 @@ public final class StoredCopies implements AutoCloseable {
 
     @Override
     public void close() {
-        copies.close();
+        try (copies) {
+            if (endsTransaction) {
+                copies.doWork(connection -> {
+                    connection.rollback();
+                    connection.setAutoCommit(true);
+                });
+            }
+        }
     }
 }

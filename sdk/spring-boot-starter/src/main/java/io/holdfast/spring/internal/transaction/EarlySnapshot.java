@@ -4,8 +4,12 @@ import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.ConcurrencyFailureException;
@@ -23,10 +27,15 @@ public final class EarlySnapshot implements CallObserver {
     private static final Pattern CALLS_ROUTINE = Pattern
             .compile("(?i)^[\\s{?=]*+call\\b|\\b(?!(?:select|database|now|sysdate|cur\\w++"
                     + "|\\w*timestamp|uuid\\w*+|nextval|lastval|last_insert_id|row_count|found_rows|\\w+_lock|version"
-                    + "|replace|concat\\w*+|date_format|[lr]pad|substr(?:ing)?|upper|lower|md5|hex|rand|floor|round|cast|if|ifnull|coalesce|date(?:_add|_sub|diff)?|extract|year|month|day)\\b)\\w++\\(");
+                    + "|sleep|replace|concat\\w*+|date_format|[lr]pad|substr(?:ing)?|upper|lower|md5|hex|rand|floor|round|cast|if|ifnull|coalesce|date(?:_add|_sub|diff)?|extract|year|month|day)\\b)\\w++\\(");
     /** The lock of a query does not extend to its subqueries. */
     private static final Pattern PLAIN_SUBQUERY = Pattern.compile(
             "(?is)\\(\\s*+select\\b(?!.*\\b(?:for\\s++(?:update|share)|share\\s++mode)\\s*+\\)).*\\bfrom\\b");
+    /** Each has the table and the first column of its condition as groups. */
+    private static final Pattern UPDATE_BY_KEY = Pattern.compile(
+            "(?is)\\s*+update\\s++`?(\\w++)[^(]*?\\bset\\b.*\\bwhere\\s++(?:\\w++\\.)?`?(\\w++)`?\\s*+=\\s*+\\?(?:\\s++and\\b.*)?\\s*+");
+    private static final Pattern QUERY_BY_KEY = Pattern.compile(
+            "(?is)\\s*+select\\b[^(]*?\\bfrom\\s++`?(\\w++)`?(?:\\s++\\w++)?\\s++where\\s++(?:\\w++\\.)?`?(\\w++)`?\\s*+=\\s*+\\?\\s*+");
     private static final Pattern DELETES = Pattern.compile("(?i)\\s*delete\\b");
 
     /** Ends the attempt, which is then repeated at a stricter level. */
@@ -54,6 +63,7 @@ public final class EarlySnapshot implements CallObserver {
     private boolean isNextQueryCached;
     private boolean isCachedQuery;
     private String lastStatement = "";
+    private final Set<List<String>> updatedKeys = new HashSet<>();
     private final Set<String> missedInCall = new HashSet<>();
     private final Set<String> missed = new HashSet<>();
 
@@ -118,6 +128,13 @@ public final class EarlySnapshot implements CallObserver {
         if (isOfCaller && locks && !SqlText.mayChangeData(sql) && PLAIN_SUBQUERY.matcher(sql).find()) {
             startOver();
         }
+        if (isOfCaller) {
+            keyOf(UPDATE_BY_KEY, sql).ifPresent(updatedKeys::add);
+            // A transaction sees the rows that it has updated.
+            if (keyOf(QUERY_BY_KEY, sql).filter(updatedKeys::contains).isPresent()) {
+                return;
+            }
+        }
         boolean readsTable = !locks && READS_TABLE.matcher(sql).find();
         if (readsTable || CALLS_ROUTINE.matcher(sql).find() && (!locks || isProcedure(sql))) {
             beforeRead(text);
@@ -130,6 +147,11 @@ public final class EarlySnapshot implements CallObserver {
             isLockedInTemplate = isLockedInTemplate || TemplateCall.isRunning();
             call = call == Progress.NOTHING ? Progress.ONLY_LOCKS : call;
         }
+    }
+
+    private static Optional<List<String>> keyOf(Pattern statement, String sql) {
+        return Optional.of(statement.matcher(sql.toLowerCase(Locale.ROOT))).filter(Matcher::matches)
+                .map(found -> List.of(found.group(1), found.group(2)));
     }
 
     private static boolean isProcedure(String sql) {

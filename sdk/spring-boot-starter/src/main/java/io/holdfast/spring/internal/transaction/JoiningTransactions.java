@@ -60,6 +60,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     private @Nullable Throwable failure;
     private List<TransactionSynchronization> ofCaller = List.of();
     private int statements;
+    private boolean mayHaveWritten;
     private Supplier<UsedFields> usedFields = () -> UsedFields.NONE;
     private @Nullable ReadOnlyEntities readOnly;
 
@@ -78,6 +79,10 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         if (failure != null) {
             // The writes of the failed attempt are still in the transaction.
             throw failure instanceof Exception first ? first : new IllegalStateException(failure);
+        }
+        if (caller.status().isRollbackOnly()) {
+            throw new IllegalStateException(
+                    "the transaction of the caller is already marked rollback-only. It cannot continue after a failed or rejected Try, or another exception of a @Transactional method");
         }
         if (operation.hasExternalCancel()) {
             throw new IllegalStateException(
@@ -158,6 +163,8 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         if (sql.contains(fenceTable)) {
             return;
         }
+        mayHaveWritten = mayHaveWritten || !Library.MYBATIS_SPRING.isPresent() || SqlText.locks(sql)
+                || WritingFunctions.mayChangeData(sql, caller.holder().getConnection());
         if (Library.HIBERNATE.isPresent() && OpenSessions.haveEntities()) {
             protectEntities(sql);
         }
@@ -168,6 +175,11 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
                 snapshot.startOver();
             }
         }
+    }
+
+    /** Whether the Try is known to have neither written nor locked. */
+    boolean hasOnlyRead() {
+        return !mayHaveWritten;
     }
 
     private void protectEntities(String sql) {

@@ -1,0 +1,87 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.holdfast.spring.TransactionalCallerTest.Shop;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.Lob;
+import java.util.List;
+import javax.sql.DataSource;
+import org.hibernate.annotations.DynamicUpdate;
+import org.hibernate.annotations.OptimisticLockType;
+import org.hibernate.annotations.OptimisticLocking;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** The refresh of an open session loses no later write, and releases no optimistic lock. */
+class RefreshedEntitiesIT extends JpaApplication {
+
+    @Entity(name = "Contract")
+    @DynamicUpdate
+    static class Contract {
+        @Id
+        public long id = 1;
+        @Lob
+        public String text = "terms";
+        public int points = 100;
+    }
+
+    @Entity(name = "Card")
+    @DynamicUpdate
+    @OptimisticLocking(type = OptimisticLockType.DIRTY)
+    static class Card {
+        @Id
+        public long id = 1;
+        public int points = 100;
+    }
+
+    @Test
+    void laterWritesAreSavedOrRefused() throws Exception {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start()) {
+            DataSource database = postgres.getPostgresDatabase();
+            JdbcTemplate other = new JdbcTemplate(database);
+            other.execute("create table account as select 100 as free, 0 as held, 0 as spent");
+            applicationOn(database, Contract.class, Card.class)
+                    .withConfiguration(
+                            AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
+                    .withPropertyValues("holdfast.wait=30s", "holdfast.fence.create=always").withBean(Banks.Bank.class)
+                    .withBean(Shop.class).run(context -> CallerEntitiesTest.inView(context, () -> {
+                        Shop shop = context.getBean(Shop.class);
+                        TransactionalCallerTest.Code order = () -> shop
+                                .order(() -> context.getBean(Banks.Money.class).hold(1));
+                        Contract contract = new Contract();
+                        shop.local(() -> List.of(contract, new Card()).forEach(entities(context)::persist));
+
+                        other.update("update Contract set points = 150");
+                        order.run();
+                        shop.local(() -> contract.points -= 30);
+                        assertThat(other.queryForList("select points from Contract", Integer.class))
+                                .containsExactly(120);
+
+                        other.update("alter table Card rename to unreadable");
+                        order.run();
+                        other.update("alter table unreadable rename to Card");
+                        shop.local(() -> contract.points -= 30);
+                        assertThat(other.queryForList("select points from Contract", Integer.class))
+                                .as("after a failed refresh").containsExactly(90);
+
+                        other.update("update Contract set points = 500");
+                        order.run();
+                        assertThatThrownBy(() -> shop.local(() -> contract.points = 90))
+                                .hasStackTraceContaining("restore its earlier value");
+
+                        Card card = entities(context).find(Card.class, 1L);
+                        other.update("update Card set points = 70");
+                        order.run();
+                        assertThatThrownBy(() -> shop.local(() -> card.points = 70))
+                                .hasStackTraceContaining("OptimisticLock");
+                    }));
+        }
+    }
+}
