@@ -360,7 +360,7 @@ class CallerEntitiesTest extends JpaApplication {
     }
 
     @Test
-    void aTrySeesADeletionAndTheRowsOfAView() {
+    void aTrySeesTheRowsOfAViewAndAnEntityThatItsCallerHasDeleted() {
         run(Style.ENTITY, context -> {
             other().execute("create view venues as select * from Quota");
             List<Object> seen = new ArrayList<>();
@@ -368,15 +368,15 @@ class CallerEntitiesTest extends JpaApplication {
                 entities.createNativeQuery("update Quota set free = 1").executeUpdate();
                 seen.add(((Quota) entities.createNativeQuery("select * from venues", Quota.class).getSingleResult())
                         .getFree());
-                seen.add(entities.find(Hall.class, 2L));
+                seen.add(entities.find(Hall.class, 2L).id);
             };
             context.getBean(Shop.class).order(() -> {
                 entities(context).find(Quota.class, 1L);
                 entities(context).find(Hall.class, 2L);
-                other().update("delete from Hall where id = 2");
+                entities(context).createNativeQuery("delete from Hall where id = 2").executeUpdate();
                 context.getBean(Banks.Money.class).hold(1);
             });
-            assertThat(seen).containsExactly(1, null);
+            assertThat(seen).containsExactly(1, 2L);
         });
     }
 
@@ -700,5 +700,20 @@ class CallerEntitiesTest extends JpaApplication {
 
     private int freeSeats() {
         return other().queryForList("select free from Hall where id = 1", Integer.class).get(0);
+    }
+
+    @Test
+    void aTryThatHoldsALockCannotUseADeletedEntity() {
+        run(Style.ENTITY, context -> {
+            Seats.beforeLock = entities -> {
+                LOCKS.get(0).apply(entities);
+                entities.find(Hall.class, 2L);
+            };
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                entities(context).find(Hall.class, 2L);
+                other().update("delete from Hall where id = 2");
+                context.getBean(Banks.Money.class).hold(1);
+            })).hasStackTraceContaining("deleted or hidden");
+        });
     }
 }

@@ -52,6 +52,9 @@ class TransactionalMyBatisCallerTest {
         @Select("select id from orders")
         Order only();
 
+        @Insert("insert into orders values (#{id} + 100)")
+        void ship(Order order);
+
         @Flush
         List<BatchResult> flush();
     }
@@ -214,6 +217,56 @@ class TransactionalMyBatisCallerTest {
                         batch.only().discount = 1;
                         points.reserve(batch.only());
                     })).hasMessageContaining("Order.discount, which is transient");
+                });
+    }
+
+    static class Shipping implements Points {
+        private final Orders orders;
+
+        Shipping(Orders orders) {
+            this.orders = orders;
+        }
+
+        @Override
+        public Order reserve(Order order) {
+            orders.only().id++;
+            return order;
+        }
+
+        @Override
+        public void grant(Order order) {
+            orders.ship(order);
+        }
+
+        @Override
+        public void release(Order order) {
+            // Nothing is reserved.
+        }
+    }
+
+    @Test
+    void aTrySharesCachedObjectsAndAMapperCannotMissALaterValue() {
+        DataSource database = Banks.database();
+        new JdbcTemplate(database).execute("create table orders as select 1 as id");
+        SqlSessionFactory sessions = sessionsOn(database);
+        Orders orders = new SqlSessionTemplate(sessions).getMapper(Orders.class);
+        Banks.on(database, Shop.class, Shipping.class).withBean(SqlSessionFactory.class, () -> sessions)
+                .withBean(Orders.class, () -> orders).withPropertyValues("holdfast.wait=30s").run(context -> {
+                    Points points = context.getBean(Points.class);
+                    Order reused = new Order();
+                    assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                        points.reserve(reused);
+                        reused.id = 7;
+                    })).hasMessageContaining("Order.id was assigned after");
+                    context.getBean(Shop.class).order(() -> {
+                        Order cached = orders.only();
+                        points.reserve(reused);
+                        reused.id = 8;
+                        points.reserve(reused);
+                        assertThat(cached.id).isEqualTo(3);
+                    });
+                    assertThat(new JdbcTemplate(database).queryForList("select id from orders", Integer.class))
+                            .containsExactlyInAnyOrder(1, 107, 108);
                 });
     }
 

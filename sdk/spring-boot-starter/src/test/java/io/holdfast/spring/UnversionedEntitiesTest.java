@@ -428,7 +428,7 @@ class UnversionedEntitiesTest extends JpaApplication {
 
             assertThatThrownBy(
                     () -> transaction(context).executeWithoutResult(status -> entities(context).merge(loaded.get())))
-                    .hasStackTraceContaining("its own was rolled back");
+                    .hasStackTraceContaining("its own write was rolled back");
             assertThat(row()).containsExactly(100, 0, "");
         });
     }

@@ -28,6 +28,7 @@ import org.springframework.util.ReflectionUtils;
 final class MapperStatements {
 
     private static final Pattern CLASS_REFERENCE = Pattern.compile("@([\\w.$]++)@|typeHandler\\s*+=\\s*+([\\w.$]++)");
+    private static final Pattern PLACEHOLDER = Pattern.compile("[#$]\\{\\s*+([\\w.]++)");
     private static final int MAX_DEPTH = 40;
 
     private MapperStatements() {
@@ -40,10 +41,25 @@ final class MapperStatements {
 
     /** The classes whose code builds the SQL of a call: its provider, its type handlers, and those that its expressions name. */
     static Stream<String> classesOf(Call call) {
-        return statementsOf(call).flatMap(statement -> classesIn(statement.getSqlSource(), MAX_DEPTH));
+        return partsOf(call).flatMap(MapperStatements::classesIn);
     }
 
-    private static Stream<String> classesIn(@Nullable Object node, int depth) {
+    /** The names in the placeholders of a call's SQL. */
+    static Stream<String> propertiesOf(Call call) {
+        return partsOf(call)
+                .flatMap(part -> part instanceof ParameterMapping parameter
+                        ? Stream.ofNullable(parameter.getProperty())
+                        : part instanceof String text
+                                ? PLACEHOLDER.matcher(text).results().map(found -> found.group(1))
+                                : Stream.<String>empty())
+                .flatMap(path -> Stream.of(path.split("\\.")));
+    }
+
+    private static Stream<Object> partsOf(Call call) {
+        return statementsOf(call).flatMap(statement -> partsIn(statement.getSqlSource(), MAX_DEPTH));
+    }
+
+    private static Stream<String> classesIn(Object node) {
         if (node instanceof String text) {
             return CLASS_REFERENCE.matcher(text).results()
                     .map(found -> Objects.requireNonNullElse(found.group(1), found.group(2)));
@@ -54,13 +70,19 @@ final class MapperStatements {
         if (node instanceof Method provider) {
             return Stream.of(provider.getDeclaringClass().getName());
         }
+        return Stream.empty();
+    }
+
+    private static Stream<Object> partsIn(@Nullable Object node, int depth) {
         List<@Nullable Object> parts = new ArrayList<>();
         if (node instanceof Collection<?> nodes) {
             parts.addAll(nodes);
         } else if (node instanceof SqlSource || node instanceof SqlNode) {
             ReflectionUtils.doWithFields(node.getClass(), field -> parts.add(field.get(node)), Field::trySetAccessible);
+        } else {
+            return Stream.ofNullable(node);
         }
-        return depth == 0 ? Stream.empty() : parts.stream().flatMap(part -> classesIn(part, depth - 1));
+        return depth == 0 ? Stream.empty() : parts.stream().flatMap(part -> partsIn(part, depth - 1));
     }
 
     static Stream<DataSource> databasesOf(Call call) {

@@ -4,8 +4,10 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.beans.BeanUtils;
 
 /**
  * The fields of the application that a participant touches.
@@ -44,5 +46,20 @@ public record UsedFields(Set<Field> ofOperation, Set<Field> assigned) {
     private static boolean includes(Set<Field> fields, Class<?> owner, String name) {
         return fields.stream()
                 .anyMatch(field -> field.getName().equals(name) && field.getDeclaringClass().isAssignableFrom(owner));
+    }
+
+    /** Selects the fields that an operation reads and does not assign, in Java or through the placeholders of a mapper. */
+    public static Predicate<Field> inputsOf(ReachableCode code, Method operation) {
+        UsedFields used = of(code, operation, List.of(operation));
+        List<ReachableCode.Call> statements = used.equals(NONE)
+                ? List.of()
+                : code.from(operation).stream().filter(WritingCalls::isMapper).toList();
+        // A placeholder can also name a plain parameter.
+        Set<String> names = statements.stream()
+                .filter(call -> call.method().stream().flatMap(method -> Stream.of(method.getParameterTypes()))
+                        .anyMatch(type -> !BeanUtils.isSimpleValueType(type)))
+                .flatMap(call -> MapperStatements.propertiesOf(call)).collect(Collectors.toSet());
+        return field -> (used.ofOperation().contains(field) || names.contains(field.getName()))
+                && !used.assigned().contains(field);
     }
 }

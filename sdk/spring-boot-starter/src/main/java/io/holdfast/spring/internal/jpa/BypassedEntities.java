@@ -35,7 +35,7 @@ public final class BypassedEntities {
             Map<Object, EntityEntry> suspects = OF_THREAD.get();
             if (suspects != null && suspects.containsKey(event.getEntity())
                     && EntityState.isLoaded(event.getEntityEntry())
-                    && EntityState.isChanged(event.getEntity(), event.getEntityEntry(), event.getSession())) {
+                    && EntityState.updatesRow(event.getEntity(), event.getEntityEntry(), event.getSession())) {
                 requireCurrent(suspects, event.getEntity(), event.getSession());
             }
         });

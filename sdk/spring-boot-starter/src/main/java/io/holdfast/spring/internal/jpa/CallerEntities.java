@@ -178,8 +178,11 @@ public final class CallerEntities {
         reload(EntityGraph.from(List.of(found), session).stream().filter(node -> isDue(node.entity(), node.entry()))
                 .toList(),
                 entity -> true, session);
-        if (mayBeMissing && deleted.contains(found)) {
-            event.setResult(null);
+        // Otherwise it is still found, as by any bean: the caller may have deleted or hidden the row itself.
+        if (mayBeMissing && entry != null && deleted.contains(found)
+                && (hasLocked || ReachableTypes.isNamed(entry.getPersister(), updated))) {
+            throw new OptimisticLockingFailureException("this Try finds " + entry.getEntityName() + " " + entry.getId()
+                    + " in the session of its caller, but its row is deleted or hidden. Use a query, or call the branch before deleting the row");
         }
     }
 
@@ -290,7 +293,9 @@ public final class CallerEntities {
                         .anyMatch(i -> !ReachableTypes.isNamed(persister, i, updated))
                 || EntityState.hasOtherVersion(entry, copy)
                         && !ReachableTypes.isNamed(persister, EntityState.versionIndex(persister), updated);
-        IntPredicate isReloaded = attribute -> !isVersionStale && isWrittenByParticipants(persister, attribute);
+        IntPredicate isReloaded = attribute -> !isVersionStale
+                && !EntityState.isRoundedAmount(entity, copy, persister, attribute)
+                && isWrittenByParticipants(persister, attribute);
         if (entry.getStatus() == Status.READ_ONLY) {
             EntityState.copyPlainValues(copy, entity, persister, isReloaded);
             requireCurrentInputs(entity, entry, copy, session, attribute -> true);

@@ -267,7 +267,8 @@ public final class EntityState {
 
     private static boolean wouldOverwrite(EntityEntry entry, int staleAttribute, Object[] stored) {
         return entry.getPersister().getPropertyUpdateability()[staleAttribute]
-                && !isRounded(entry.getLoadedState()[staleAttribute], stored[staleAttribute]);
+                && !isRounded(entry.getLoadedState()[staleAttribute], stored[staleAttribute])
+                && !isPadded(entry.getLoadedState()[staleAttribute], stored[staleAttribute]);
     }
 
     /** Whether the stored value may differ without another writer having changed the data. Any writer may set the current time. */
@@ -279,6 +280,18 @@ public final class EntityState {
     static boolean isNormalized(@Nullable Object written, @Nullable Object stored) {
         return written != null && (stored instanceof Blob || stored instanceof Clob) || isRounded(written, stored)
                 || isPadded(written, stored);
+    }
+
+    /** The application continues to calculate with the exact value that it has written. */
+    static boolean isRoundedAmount(Object entity, Object copy, EntityPersister persister, int attribute) {
+        return persister.getValue(entity, attribute) instanceof BigDecimal exact
+                && isRounded(exact, persister.getValue(copy, attribute));
+    }
+
+    /** A changed collection causes an update of its owner only to increment a version. */
+    static boolean updatesRow(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        return isChanged(entity, entry, session)
+                && (entry.getPersister().isVersioned() || !changedHere(entity, entry, session).isEmpty());
     }
 
     /** Whether the database may have made the stored value of the one that the session has written. */

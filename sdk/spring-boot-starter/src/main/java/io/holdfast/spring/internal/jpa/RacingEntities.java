@@ -152,7 +152,8 @@ public final class RacingEntities {
             Object copy = copies.latestOf(entry);
             if (copy != null && !EntityState.hasOtherVersion(entry, copy)
                     && (StaleLists.wouldOverwrite(entity, entry, entry.getPersister().getValues(copy), session)
-                            || !mayUpdate(entity, entry, copy, session))) {
+                            || EntityState.updatesRow(entity, entry, session)
+                                    && !mayUpdate(entity, entry, copy, session))) {
                 throw conflict(entry);
             }
         } finally {
@@ -170,7 +171,8 @@ public final class RacingEntities {
             overwritten.and(EntityState.changedHere(entity, entry, session));
         }
         return overwritten.isEmpty() && EntityState.merge(entity, entry, copy, session,
-                i -> !foreign.get(i) && persister.getPropertyUpdateability()[i]);
+                i -> !foreign.get(i) && !EntityState.isRoundedAmount(entity, copy, persister, i)
+                        && persister.getPropertyUpdateability()[i]);
     }
 
     /** Whether the statements of this thread are those of a guard, and not of the application. */
@@ -191,7 +193,7 @@ public final class RacingEntities {
 
     static OptimisticLockException conflict(EntityEntry entry) {
         return new OptimisticLockException(entry.getEntityName() + " " + entry.getId()
-                + " differs from its row, because another write has committed or its own was rolled back, and saving it"
+                + " differs from its row, because another statement has changed it or its own write was rolled back, and saving it"
                 + " could erase the write of a branch. Load it again, with a lock if there are concurrent writers, and repeat the change");
     }
 }

@@ -238,7 +238,8 @@ public final class StaleEntities {
 
     /** Unlike a refresh, this leaves the collections of the entity as the application has arranged them. */
     private static void takeColumns(Loaded one, Object copy, SharedSessionContractImplementor session) {
-        EntityState.merge(one.entity(), one.entry(), copy, session);
+        EntityState.merge(one.entity(), one.entry(), copy, session,
+                i -> !EntityState.isRoundedAmount(one.entity(), copy, one.entry().getPersister(), i));
         if (EntityState.hasOtherVersion(one.entry(), copy)) {
             EntityState.setVersion(one.entity(), one.entry(), one.entry().getPersister().getVersion(copy));
         }

@@ -13,95 +13,105 @@ import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.spring.internal.transaction.MyBatisBatches;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.util.List;
-import java.util.Locale;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Check P14 for a transactional caller: the Confirm of a local branch must not lack a key that the caller generates in its payload, nor any operation a transient value. Thread-safe. */
+/** Check P14 for a transactional caller: a local branch must not read from its copy what only the caller's object has. Thread-safe. */
 final class CallerPayloads {
 
-    private final Supplier<List<Field>> usedByConfirm;
-    private final Supplier<List<Field>> neverSent;
+    private static final ThreadLocal<@Nullable Passed> PASSED = new ThreadLocal<>();
+
+    private final Supplier<Predicate<Field>> readByConfirm;
+    private final Supplier<Predicate<Field>> readByAny;
 
     /** @param bean the participant with its advice */
     CallerPayloads(ParticipantDefinition definition, Object bean) {
-        usedByConfirm = SingletonSupplier.of(() -> CheckSwitches.isOn(definition.beans(), GeneratedIdCheck.CODE)
-                ? keysOf(definition, bean)
-                : List.<Field>of());
-        neverSent = SingletonSupplier.of(() -> CheckSwitches.isOn(definition.beans(), GeneratedIdCheck.CODE)
-                ? transientInputsOf(definition, bean)
-                : List.<Field>of());
+        readByConfirm = inputsOf(definition, bean, operation -> operation.isAnnotationPresent(Confirm.class));
+        readByAny = inputsOf(definition, bean, operation -> true);
     }
 
-    private static List<Field> transientInputsOf(ParticipantDefinition definition, Object bean) {
-        ReachableCode code = new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean));
-        return definition.operations().stream().map(operation -> UsedFields.of(code, operation, List.of(operation)))
-                .flatMap(used -> used.ofOperation().stream().filter(field -> !used.assigned().contains(field)))
-                .filter(field -> Modifier.isTransient(field.getModifiers()) && !Modifier.isFinal(field.getModifiers())
-                        && !Modifier.isStatic(field.getModifiers())
-                        && !PayloadComparison.fields(field.getDeclaringClass()).contains(field)
-                        && field.trySetAccessible())
-                .distinct().toList();
-    }
-
-    private static List<Field> keysOf(ParticipantDefinition definition, Object bean) {
-        ReachableCode code = new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean));
-        return definition.operations().stream().filter(operation -> operation.isAnnotationPresent(Confirm.class))
-                .flatMap(confirm -> UsedFields.of(code, confirm, List.of()).ofOperation().stream())
-                .filter(field -> isKey(field) && field.trySetAccessible()).toList();
-    }
-
-    /** As {@code id}, or {@code orderId} in {@code OrderRow}. */
-    private static boolean isKey(Field field) {
-        String name = field.getName().toLowerCase(Locale.ROOT);
-        return name.endsWith("id") && field.getDeclaringClass().getSimpleName().toLowerCase(Locale.ROOT)
-                .contains(name.substring(0, name.length() - 2));
+    private static Supplier<Predicate<Field>> inputsOf(ParticipantDefinition definition, Object bean,
+            Predicate<Method> isIncluded) {
+        Supplier<Predicate<Field>> analysis = () -> {
+            ReachableCode code = new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean));
+            return definition.operations().stream()
+                    .filter(operation -> isIncluded.test(operation)
+                            && CheckSwitches.isOn(definition.beans(), GeneratedIdCheck.CODE))
+                    .map(operation -> UsedFields.inputsOf(code, operation)).reduce(field -> false, Predicate::or);
+        };
+        return SingletonSupplier.of(analysis);
     }
 
     void beforeCopy(Object input) {
-        for (Field field : neverSent.get()) {
-            if (HeldObjects.inPayload(input).stream().anyMatch(
-                    part -> field.getDeclaringClass().isInstance(part) && !new Unassigned(part, field).isEmpty())) {
-                throw new IllegalArgumentException("[holdfast " + GeneratedIdCheck.CODE + "] the participant reads "
-                        + field.getDeclaringClass().getSimpleName() + "." + field.getName()
-                        + ", which is transient and would not arrive. Make it an ordinary property");
-            }
-        }
         // A queued insert has not assigned its key yet.
         MyBatisBatches.runQueued();
-        DatabaseTransaction caller = usedByConfirm.get().isEmpty() ? null : DatabaseTransaction.current();
-        if (caller != null) {
-            HeldObjects.inPayload(input)
-                    .forEach(part -> usedByConfirm.get().stream()
-                            .filter(key -> key.getDeclaringClass().isInstance(part))
-                            .map(key -> new Unassigned(part, key)).filter(Unassigned::isEmpty).forEach(caller::enlist));
+        DatabaseTransaction caller = DatabaseTransaction.current();
+        for (Object part : HeldObjects.inPayload(input)) {
+            if (caller != null && !part.getClass().getName().startsWith("java.")) {
+                ReflectionUtils.doWithFields(part.getClass(), field -> check(part, field, caller),
+                        field -> ReflectionUtils.COPYABLE_FIELDS.matches(field) && field.trySetAccessible());
+            }
         }
     }
 
-    private record Unassigned(Object owner, Field key) implements LocalTransaction.Member {
+    private void check(Object owner, Field field, DatabaseTransaction caller) throws IllegalAccessException {
+        Object value = field.get(owner);
+        if (Modifier.isTransient(field.getModifiers()) && !isDefault(field, value) && readByAny.get().test(field)
+                && !PayloadComparison.fields(owner.getClass()).contains(field)) {
+            throw new IllegalArgumentException("[holdfast " + GeneratedIdCheck.CODE + "] the participant reads "
+                    + owner.getClass().getSimpleName() + "." + field.getName()
+                    + ", which is transient and would not arrive. Make it an ordinary property");
+        }
+        if (readByConfirm.get().test(field)) {
+            Passed passed = PASSED.get();
+            if (passed == null || !passed.caller.equals(caller)) {
+                passed = new Passed(caller);
+                PASSED.set(passed);
+                caller.enlist(passed);
+            }
+            passed.values.computeIfAbsent(new Input(this, field), key -> new IdentityHashMap<>()).put(owner, value);
+        }
+    }
 
-        boolean isEmpty() {
-            Object value = ReflectionUtils.getField(key, owner);
-            return value == null
-                    || key.getType().isPrimitive()
-                            && (value.equals(false) || value instanceof Number number && number.doubleValue() == 0);
+    private static boolean isDefault(Field field, @Nullable Object value) {
+        return value == null || field.getType().isPrimitive()
+                && (value.equals(false) || value instanceof Number number && number.doubleValue() == 0);
+    }
+
+    private record Input(CallerPayloads participant, Field field) {}
+
+    /** What each participant has last received, by object. A loop may reuse one object for several calls. */
+    private static final class Passed implements LocalTransaction.Member {
+        private final DatabaseTransaction caller;
+        private final Map<Input, Map<Object, @Nullable Object>> values = new HashMap<>();
+
+        Passed(DatabaseTransaction caller) {
+            this.caller = caller;
         }
 
         @Override
         public void verify() {
-            if (!isEmpty()) {
-                throw new IllegalStateException("[holdfast " + GeneratedIdCheck.CODE + "] "
-                        + owner.getClass().getSimpleName() + "." + key.getName()
-                        + " was assigned after the object was passed to a branch, whose Confirm reads it from a copy. Insert the row before you call the branch");
-            }
+            values.forEach((input, owners) -> owners.forEach((owner, value) -> {
+                if (!Objects.equals(value, ReflectionUtils.getField(input.field(), owner))) {
+                    throw new IllegalStateException("[holdfast " + GeneratedIdCheck.CODE + "] "
+                            + owner.getClass().getSimpleName() + "." + input.field().getName()
+                            + " was assigned after the object was passed to a branch, whose Confirm reads it from a copy. Complete the object and insert its row before the call, or pass another object");
+                }
+            }));
         }
 
         @Override
         public void ended(LocalTransaction.Ending ending) {
-            // It holds nothing.
+            PASSED.remove();
         }
     }
 }

@@ -162,7 +162,7 @@ public final class CalledTransactions implements AutoCloseable {
     /** Whether the code on this thread would get a new MyBatis session without its fence. */
     public static boolean beginsSession() {
         CalledTransactions calls = CURRENT.get();
-        return calls != null && !calls.isInCall && !calls.continuesTemplate();
+        return calls != null && !calls.isInCall && !LocalTry.isJoining() && !calls.continuesTemplate();
     }
 
     /** Whether this thread runs an operation that is not {@code @Transactional} itself. */

@@ -27,7 +27,6 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -271,15 +270,9 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         }
     }
 
-    /**
-    * Runs a branch, which may write where its caller may not.
-    *
-    * @param hasOnlyRead asked afterwards
-    */
-    <T extends @Nullable Object> T runBranch(BooleanSupplier hasOnlyRead, Callable<T> branch) throws Exception {
+    /** Runs a branch, which may write where its caller may not. */
+    <T extends @Nullable Object> T runBranch(Callable<T> branch) throws Exception {
         runQueuedAroundTry();
-        // A mapper would answer a repeated query from its cache, even one that writes, or whose rows a template has changed.
-        Runnable restoreCaches = Library.MYBATIS_SPRING.isPresent() ? SessionCaches.suspend() : null;
         // The fence has its own rule for other databases.
         OtherConnections suspended = others;
         if (suspended != null) {
@@ -288,12 +281,6 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         try {
             return writes == null ? branch.call() : writes.excluding(branch);
         } finally {
-            if (restoreCaches != null) {
-                MyBatisCaches.clearSessions();
-                if (hasOnlyRead.getAsBoolean()) {
-                    restoreCaches.run();
-                }
-            }
             followsBranch = true;
             followsMarker = true;
             if (suspended != null) {

@@ -60,7 +60,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     private @Nullable Throwable failure;
     private List<TransactionSynchronization> ofCaller = List.of();
     private int statements;
-    private boolean mayHaveWritten;
+    private boolean outdatesMappers;
     private Supplier<UsedFields> usedFields = () -> UsedFields.NONE;
     private @Nullable ReadOnlyEntities readOnly;
 
@@ -163,8 +163,8 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         if (sql.contains(fenceTable)) {
             return;
         }
-        mayHaveWritten = mayHaveWritten || !Library.MYBATIS_SPRING.isPresent() || SqlText.locks(sql)
-                || WritingFunctions.mayChangeData(sql, caller.holder().getConnection());
+        outdatesMappers = outdatesMappers || Library.MYBATIS_SPRING.isPresent()
+                && WritingFunctions.mayChangeData(sql, caller.holder().getConnection());
         if (Library.HIBERNATE.isPresent() && OpenSessions.haveEntities()) {
             protectEntities(sql);
         }
@@ -175,11 +175,6 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
                 snapshot.startOver();
             }
         }
-    }
-
-    /** Whether the Try is known to have neither written nor locked. */
-    boolean hasOnlyRead() {
-        return !mayHaveWritten;
     }
 
     private void protectEntities(String sql) {
@@ -264,6 +259,10 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     private void handOver(TransactionStatus status) {
         ((SimpleTransactionStatus) status).setCompleted();
+        if (outdatesMappers) {
+            // A mapper would answer a repeated query from its cache, even one that writes, or whose rows a template has changed.
+            MyBatisCaches.clearSessions();
+        }
         if (Library.HIBERNATE.isPresent()) {
             CallerEntities.endTry();
         }

@@ -80,7 +80,7 @@ public final class LocalTry {
         }
 
         joining = new JoiningTransactions(caller, local, remaining);
-        return caller.runBranch(joining::hasOnlyRead, () -> {
+        return caller.runBranch(() -> {
             lockedByCaller = Library.HIBERNATE.isPresent() ? OpenSessions.lockedEntities() : Set.of();
             return work.call();
         });
