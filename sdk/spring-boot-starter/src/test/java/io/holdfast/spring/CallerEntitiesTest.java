@@ -716,4 +716,17 @@ class CallerEntitiesTest extends JpaApplication {
             })).hasStackTraceContaining("deleted or hidden");
         });
     }
+
+    @Test
+    void aTransactionalCallerGetsOnlyWhatItsParticipantsAssign() {
+        run(Style.ENTITY, Taking.class, context -> inView(context, () -> {
+            Hall hall = entities(context).find(Hall.class, 2L);
+            other().update("update Hall set free = 1, note = 'closed' where id = 2");
+            context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(1));
+            assertThat(hall.free).isOne();
+            assertThat(hall.note).isEmpty();
+            assertThatThrownBy(() -> context.getBean(Shop.class).local(() -> hall.note += "!"))
+                    .hasStackTraceContaining("differs from its row");
+        }));
+    }
 }

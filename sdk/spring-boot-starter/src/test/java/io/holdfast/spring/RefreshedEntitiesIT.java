@@ -8,6 +8,7 @@ import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Lob;
+import java.time.OffsetDateTime;
 import java.util.List;
 import javax.sql.DataSource;
 import org.hibernate.annotations.DynamicUpdate;
@@ -29,6 +30,7 @@ class RefreshedEntitiesIT extends JpaApplication {
         public long id = 1;
         @Lob
         public String text = "terms";
+        public OffsetDateTime signed = OffsetDateTime.parse("2026-01-01T00:30+05:00");
         public int points = 100;
     }
 
@@ -54,7 +56,7 @@ class RefreshedEntitiesIT extends JpaApplication {
                     .withBean(Shop.class).run(context -> CallerEntitiesTest.inView(context, () -> {
                         Shop shop = context.getBean(Shop.class);
                         TransactionalCallerTest.Code order = () -> shop
-                                .order(() -> context.getBean(Banks.Money.class).hold(1));
+                                .global(() -> context.getBean(Banks.Money.class).hold(1));
                         Contract contract = new Contract();
                         shop.local(() -> List.of(contract, new Card()).forEach(entities(context)::persist));
 
@@ -63,6 +65,7 @@ class RefreshedEntitiesIT extends JpaApplication {
                         shop.local(() -> contract.points -= 30);
                         assertThat(other.queryForList("select points from Contract", Integer.class))
                                 .containsExactly(120);
+                        assertThat(contract.signed.getYear()).isEqualTo(2026);
 
                         other.update("alter table Card rename to unreadable");
                         order.run();

@@ -5,8 +5,10 @@ import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.client.internal.participant.ListenerWork;
 import io.holdfast.fence.Fence;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,11 @@ public interface Surroundings {
 
     /** Called when the caller learns that branches have written: what the caller has cached may be stale. */
     default void afterBranches(String gid) {
+    }
+
+    /** As {@link #afterBranches}, for a transactional caller. It reloads only the fields that its local participants may have written. */
+    default void afterConfirms(String gid, Predicate<Field> mayBeWritten) {
+        afterBranches(gid);
     }
 
     /** Called instead of {@link #requireNoDatabaseTransaction} before a Saga that may start within the transaction of a fence. */

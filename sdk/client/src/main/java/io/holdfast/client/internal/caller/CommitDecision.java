@@ -6,12 +6,14 @@ import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Contract;
 import io.holdfast.client.internal.Watchers;
 import io.holdfast.client.internal.caller.LocalTransaction.Ending;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.client.internal.message.CommitCheck;
+import io.holdfast.client.internal.participant.Offer;
 import io.holdfast.client.internal.trace.TraceScope;
 import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.fence.internal.CallerConnection;
@@ -19,12 +21,16 @@ import io.holdfast.fence.internal.DecisionMarker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * Makes the commit of the caller's database transaction the decision of a TCC (ADR 0027). The marker row is the only authority: this class
  * reports what it knows about that row, and leaves every doubt to the commit check. For the thread of the caller.
@@ -45,6 +51,7 @@ public final class CommitDecision implements LocalTransaction.Member {
     private final String gid;
     private final Thread caller = Thread.currentThread();
 
+    private final Set<Offer> localParticipants = new HashSet<>();
     private @Nullable Begun begun;
     private boolean isEnded;
     private int checkpoints;
@@ -131,6 +138,23 @@ public final class CommitDecision implements LocalTransaction.Member {
                 // The code that was rolled back may have submitted this task.
                 reaction.run();
             }
+        }
+    }
+
+    /** For any thread. */
+    void beforeCall(Contract contract, @Nullable Object input) {
+        Offer participant = isCurrent() ? client.offer(contract) : null;
+        if (participant != null) {
+            localParticipants.add(participant);
+            Optional.ofNullable(input).ifPresent(participant::beforeCopy);
+        }
+    }
+
+    /** For any thread. */
+    void afterCall(Contract contract, @Nullable Object result) {
+        Offer participant = isCurrent() ? client.offer(contract) : null;
+        if (participant != null && result != null) {
+            participant.beforeReturn(result);
         }
     }
 
@@ -336,7 +360,8 @@ public final class CommitDecision implements LocalTransaction.Member {
         client.surroundings().beforeWaiting();
         if (outcome instanceof Outcome.Confirmed) {
             resolve(Decision.CONFIRM, "", mayWait ? wait : Duration.ZERO);
-            client.surroundings().afterBranches(gid);
+            client.surroundings().afterConfirms(gid,
+                    field -> localParticipants.stream().anyMatch(participant -> participant.mayWrite(field)));
         } else if (outcome instanceof Outcome.Cancelled<Void> cancelled) {
             if (progress == Progress.PREPARED) {
                 resolve(Decision.CANCEL, cancelled.reason(), Duration.ZERO);

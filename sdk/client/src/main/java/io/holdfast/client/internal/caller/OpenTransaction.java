@@ -25,7 +25,6 @@ import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.client.internal.participant.BranchScope;
-import io.holdfast.client.internal.participant.Offer;
 import io.holdfast.client.internal.propagation.BranchTenant;
 import io.holdfast.client.internal.propagation.CallPath;
 import io.holdfast.client.internal.propagation.JoinHeader;
@@ -294,9 +293,9 @@ public final class OpenTransaction {
         client.surroundings().beforeWaiting();
         String address = client.address(contract);
         client.introspection().recordCall(contract, callingBranch);
-        Offer local = isDecidedHere() ? client.offer(contract) : null;
-        if (local != null && input != null) {
-            local.beforeCopy(input);
+        CommitDecision decision = deciding;
+        if (decision != null) {
+            decision.beforeCall(contract, input);
         }
         byte[] payload = contract.input(input).json();
         checks.passed(input);
@@ -539,6 +538,10 @@ public final class OpenTransaction {
             record(List.of(), List.of(new Registration.Tried(planned.branch().branchId(), kept)));
         } else if (kept != null) {
             tryResults.put(planned.branch().branchId(), kept);
+        }
+        CommitDecision decision = deciding;
+        if (decision != null) {
+            decision.afterCall(planned.contract(), held.value());
         }
         return held.value();
     }

@@ -140,6 +140,16 @@ public final class Offer implements Participant {
         advice.beforeCopy(input);
     }
 
+    /** See {@link ParticipantAdvice#beforeReturn}. */
+    public void beforeReturn(Object result) {
+        advice.beforeReturn(result);
+    }
+
+    /** See {@link ParticipantAdvice#mayWrite}. */
+    public boolean mayWrite(Field field) {
+        return advice.mayWrite(field);
+    }
+
     List<ThreadLocal<?>> threadLocals() {
         return advice.threadLocals();
     }

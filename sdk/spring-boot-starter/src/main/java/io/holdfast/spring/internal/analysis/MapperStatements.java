@@ -28,7 +28,6 @@ import org.springframework.util.ReflectionUtils;
 final class MapperStatements {
 
     private static final Pattern CLASS_REFERENCE = Pattern.compile("@([\\w.$]++)@|typeHandler\\s*+=\\s*+([\\w.$]++)");
-    private static final Pattern PLACEHOLDER = Pattern.compile("[#$]\\{\\s*+([\\w.]++)");
     private static final int MAX_DEPTH = 40;
 
     private MapperStatements() {
@@ -44,15 +43,19 @@ final class MapperStatements {
         return partsOf(call).flatMap(MapperStatements::classesIn);
     }
 
-    /** The names in the placeholders of a call's SQL. */
+    /** The words of a call's SQL, placeholders and expressions. */
     static Stream<String> propertiesOf(Call call) {
         return partsOf(call)
-                .flatMap(part -> part instanceof ParameterMapping parameter
-                        ? Stream.ofNullable(parameter.getProperty())
-                        : part instanceof String text
-                                ? PLACEHOLDER.matcher(text).results().map(found -> found.group(1))
-                                : Stream.<String>empty())
-                .flatMap(path -> Stream.of(path.split("\\.")));
+                .map(part -> part instanceof ParameterMapping parameter
+                        ? String.valueOf(parameter.getProperty())
+                        : part instanceof String text ? text : "")
+                .flatMap(text -> Stream.of(text.split("\\W+")));
+    }
+
+    /** Whether other code builds the SQL of a call, or converts its parameters. */
+    static boolean isComputed(Call call) {
+        return statementsOf(call).findAny().isEmpty()
+                || classesOf(call).anyMatch(name -> !name.startsWith("org.apache.ibatis.type."));
     }
 
     private static Stream<Object> partsOf(Call call) {

@@ -4,7 +4,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.beans.BeanUtils;
@@ -48,18 +47,8 @@ public record UsedFields(Set<Field> ofOperation, Set<Field> assigned) {
                 .anyMatch(field -> field.getName().equals(name) && field.getDeclaringClass().isAssignableFrom(owner));
     }
 
-    /** Selects the fields that an operation reads and does not assign, in Java or through the placeholders of a mapper. */
-    public static Predicate<Field> inputsOf(ReachableCode code, Method operation) {
-        UsedFields used = of(code, operation, List.of(operation));
-        List<ReachableCode.Call> statements = used.equals(NONE)
-                ? List.of()
-                : code.from(operation).stream().filter(WritingCalls::isMapper).toList();
-        // A placeholder can also name a plain parameter.
-        Set<String> names = statements.stream()
-                .filter(call -> call.method().stream().flatMap(method -> Stream.of(method.getParameterTypes()))
-                        .anyMatch(type -> !BeanUtils.isSimpleValueType(type)))
-                .flatMap(call -> MapperStatements.propertiesOf(call)).collect(Collectors.toSet());
-        return field -> (used.ofOperation().contains(field) || names.contains(field.getName()))
-                && !used.assigned().contains(field);
+    /** The content of a collection or embedded object changes without an assignment. */
+    public boolean mayWrite(Field field) {
+        return assigned.contains(field) || ofOperation.contains(field) && !BeanUtils.isSimpleValueType(field.getType());
     }
 }

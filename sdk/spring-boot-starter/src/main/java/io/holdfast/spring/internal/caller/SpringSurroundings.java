@@ -36,9 +36,11 @@ import io.holdfast.spring.internal.transaction.LostListenerWork;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
 import io.holdfast.spring.internal.transaction.ThreadResources;
 import io.holdfast.spring.internal.transaction.TransactionGuard;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -190,19 +192,24 @@ public final class SpringSurroundings extends TenantSurroundings {
         if (mayHaveIdleSession()) {
             StaleEntities.discardChanges(TransactionSynchronizationManager.getResourceMap().values(), gid);
             // Their changes belong to transactions that continue.
-            StaleEntities.reload(SuspendedSessions.holders(), gid);
+            StaleEntities.reload(SuspendedSessions.holders(), gid, field -> true);
         }
     }
 
     @Override
     public void afterBranches(String gid) {
+        afterConfirms(gid, field -> true);
+    }
+
+    @Override
+    public void afterConfirms(String gid, Predicate<Field> mayBeWritten) {
         LocalTransaction open = Library.HIBERNATE.isPresent() && !CurrentScope.isActive() ? localTransaction() : null;
         if (open != null) {
-            BypassedEntities.beforeUpdate(table -> true, open);
+            BypassedEntities.beforeUpdate(table -> true, false, open);
         }
         if (mayHaveIdleSession()) {
-            StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values(), gid);
-            StaleEntities.reload(SuspendedSessions.holders(), gid);
+            StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values(), gid, mayBeWritten);
+            StaleEntities.reload(SuspendedSessions.holders(), gid, mayBeWritten);
         } else if (Library.HIBERNATE.isPresent() && !CurrentScope.isActive()) {
             guardOpenSessions();
         }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
@@ -19,6 +20,7 @@ import org.hibernate.event.spi.MergeEvent;
 import org.hibernate.event.spi.MergeEventListener;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.OptimisticLockingFailureException;
+
 /**
  * The entities of a caller's transaction whose rows a branch may have updated. Saving a stale one would erase that update.
  * Refreshing it instead would hide concurrent changes from the caller's optimistic locks, so its use is refused. For one thread.
@@ -65,11 +67,13 @@ public final class BypassedEntities {
     }
 
     /** Called when a branch updates or locks rows without these entities. */
-    public static void beforeUpdate(Predicate<String> isWrittenTable, LocalTransaction caller) {
+    public static void beforeUpdate(Predicate<String> isWrittenTable, boolean onlyLocks, LocalTransaction caller) {
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             if (!session.getPersistenceContextInternal().isFlushing()) {
                 StaleEntities.loadedBy(session).forEach((entity, entry) -> {
-                    if (Stream.of(entry.getPersister().getPropertySpaces()).anyMatch(isWrittenTable)) {
+                    // Nobody else can have changed a row that this transaction has written.
+                    if (!(onlyLocks && entry.getLockMode() == LockMode.WRITE)
+                            && Stream.of(entry.getPersister().getPropertySpaces()).anyMatch(isWrittenTable)) {
                         suspectsOf(caller).put(entity, entry);
                     }
                 });

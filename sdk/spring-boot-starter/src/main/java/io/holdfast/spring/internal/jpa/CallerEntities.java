@@ -294,7 +294,7 @@ public final class CallerEntities {
                 || EntityState.hasOtherVersion(entry, copy)
                         && !ReachableTypes.isNamed(persister, EntityState.versionIndex(persister), updated);
         IntPredicate isReloaded = attribute -> !isVersionStale
-                && !EntityState.isRoundedAmount(entity, copy, persister, attribute)
+                && !EntityState.isStoredLessExactly(entity, copy, persister, attribute)
                 && isWrittenByParticipants(persister, attribute);
         if (entry.getStatus() == Status.READ_ONLY) {
             EntityState.copyPlainValues(copy, entity, persister, isReloaded);
@@ -322,11 +322,12 @@ public final class CallerEntities {
     /** It includes what the database derives from such writes. */
     private boolean isWrittenByParticipants(EntityPersister persister, int attribute) {
         String name = persister.getPropertyNames()[attribute];
+        boolean isUsed = fields.get().uses(persister.getMappedClass(), name);
         return hasLocked && fields.get().assigns(persister.getMappedClass(), name,
                 persister.getPropertyTypes()[attribute].getReturnedClass())
-                || ReachableTypes.isNamed(persister, attribute, updated)
+                || isUsed && ReachableTypes.isNamed(persister, attribute, updated)
                 || Timestamps.marksModification(persister, attribute)
-                || (!persister.isMutable() || !persister.getPropertyUpdateability()[attribute])
+                || (!persister.isMutable() || isUsed && !persister.getPropertyUpdateability()[attribute])
                         && (hasLocked || !written.isEmpty());
     }
 

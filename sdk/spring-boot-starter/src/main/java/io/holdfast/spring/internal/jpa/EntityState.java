@@ -4,6 +4,9 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.sql.Blob;
 import java.sql.Clob;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.Temporal;
 import java.util.BitSet;
@@ -283,9 +286,18 @@ public final class EntityState {
     }
 
     /** The application continues to calculate with the exact value that it has written. */
-    static boolean isRoundedAmount(Object entity, Object copy, EntityPersister persister, int attribute) {
-        return persister.getValue(entity, attribute) instanceof BigDecimal exact
-                && isRounded(exact, persister.getValue(copy, attribute));
+    static boolean isStoredLessExactly(Object entity, Object copy, EntityPersister persister, int attribute) {
+        return !(persister.isVersioned() && attribute == versionIndex(persister))
+                && isLessExact(persister.getValue(entity, attribute), persister.getValue(copy, attribute));
+    }
+
+    /** Whether the stored value is the written one without its last digits, or without its offset. */
+    static boolean isLessExact(@Nullable Object written, @Nullable Object stored) {
+        if ((written instanceof OffsetDateTime || written instanceof ZonedDateTime)
+                && stored instanceof Temporal time) {
+            return isRounded(written, time) && !ZoneId.from((Temporal) written).equals(ZoneId.from(time));
+        }
+        return written instanceof BigDecimal && isRounded(written, stored);
     }
 
     /** A changed collection causes an update of its owner only to increment a version. */

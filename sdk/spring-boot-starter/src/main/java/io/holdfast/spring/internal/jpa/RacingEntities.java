@@ -171,7 +171,7 @@ public final class RacingEntities {
             overwritten.and(EntityState.changedHere(entity, entry, session));
         }
         return overwritten.isEmpty() && EntityState.merge(entity, entry, copy, session,
-                i -> !foreign.get(i) && !EntityState.isRoundedAmount(entity, copy, persister, i)
+                i -> !foreign.get(i) && !EntityState.isStoredLessExactly(entity, copy, persister, i)
                         && persister.getPropertyUpdateability()[i]);
     }
 

@@ -4,6 +4,7 @@ import io.holdfast.client.internal.caller.Fingerprint;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityNotFoundException;
 import jakarta.persistence.PersistenceException;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -42,13 +43,13 @@ public final class StaleEntities {
      * @param resources what Spring has bound to the thread, which has no database transaction
      * @param gid of the branches that have run
      */
-    public static void reload(Collection<Object> resources, String gid) {
-        sessions(resources).forEach(manager -> reload(manager, true, gid));
+    public static void reload(Collection<Object> resources, String gid, Predicate<Field> mayBeWritten) {
+        sessions(resources).forEach(manager -> reload(manager, true, gid, new RefreshScope(mayBeWritten)));
     }
 
     /** As {@link #reload}, but a session with unsaved changes is cleared, as Spring does after a rollback. */
     public static void discardChanges(Collection<Object> resources, String gid) {
-        sessions(resources).forEach(manager -> reload(manager, false, gid));
+        sessions(resources).forEach(manager -> reload(manager, false, gid, RefreshScope.ALL));
     }
 
     /** Whether a session has loaded entities. */
@@ -83,7 +84,7 @@ public final class StaleEntities {
                 .toList();
     }
 
-    private static void reload(EntityManager manager, boolean keepsChanges, String gid) {
+    private static void reload(EntityManager manager, boolean keepsChanges, String gid, RefreshScope scope) {
         SharedSessionContractImplementor session;
         try {
             session = manager.unwrap(SharedSessionContractImplementor.class);
@@ -105,7 +106,7 @@ public final class StaleEntities {
                     hasChanges |= entry.getStatus() != Status.READ_ONLY;
                 }
             }
-            reload(loaded, manager, session, other,
+            reload(loaded, scope, session, other,
                     !hasChanges ? null : keepsChanges ? UnsavedChanges.watch(session) : new UnsavedChanges(),
                     (entry, copy) -> BranchVersions.hasForeignUpdate(entry, copy, gid));
             keepVersions.run();
@@ -152,7 +153,7 @@ public final class StaleEntities {
                     throw RacingEntities.conflict(node.entry());
                 }
             }
-            reload(entities.stream().map(node -> new Loaded(node.entity(), node.entry())).toList(), (Session) session,
+            reload(entities.stream().map(node -> new Loaded(node.entity(), node.entry())).toList(), RefreshScope.ALL,
                     session, other, hasChanges ? new UnsavedChanges() : null,
                     (entry, copy) -> BranchVersions.hasForeignUpdate(entry, copy, gid));
         }
@@ -163,8 +164,9 @@ public final class StaleEntities {
     * @param changes null if the session has none
     * @param isLeftToVersion selects entities that keep their values, because assigning a reloaded value again would skip the optimistic lock
     */
-    private static void reload(List<Loaded> loaded, EntityManager manager, SharedSessionContractImplementor session,
+    private static void reload(List<Loaded> loaded, RefreshScope scope, SharedSessionContractImplementor session,
             StoredCopies other, @Nullable UnsavedChanges changes, BiPredicate<EntityEntry, Object> isLeftToVersion) {
+        EntityManager manager = (Session) session;
         ReplacedAttributes replaced = new ReplacedAttributes(session, "a global transaction");
         Map<Object, Object> copies = new IdentityHashMap<>();
         other.preload(loaded.stream().map(Loaded::entry).toList());
@@ -177,13 +179,17 @@ public final class StaleEntities {
             Object copy = other.of(one.entry());
             if (copy != null) {
                 RevertedColumns.note(one.entity(), one.entry(), copy, session);
+                if (scope.leavesStale(one.entity(), copy, persister, session)) {
+                    neverRefreshed.add(one.entity());
+                    RacingEntities.guard(session);
+                }
             }
             if (copy != null && EntityState.locksByValues(persister)
                     && !EntityState.changedByOthers(one.entry(), copy, session).isEmpty()) {
                 neverRefreshed.add(one.entity());
             } else if (changes != null
                     && (persister.hasCascades() || EntityState.isChanged(one.entity(), one.entry(), session))) {
-                if (copy == null || !merge(one.entity(), one.entry(), copy, session, changes)) {
+                if (copy == null || !merge(one.entity(), one.entry(), copy, session, changes, scope)) {
                     changes.refuseFlushIf(one.entry().getEntityName(),
                             () -> manager.contains(one.entity())
                                     && EntityState.isChanged(one.entity(), one.entry(), session));
@@ -222,10 +228,16 @@ public final class StaleEntities {
             replaced.note(one.entity(), one.entry().getPersister());
             Object copy = copies.get(one.entity());
             if (copy != null) {
-                takeColumns(one, copy, session);
+                takeColumns(one, copy, scope, session);
             }
         }
+        List<Runnable> restores = stale.isEmpty() || changes != null
+                ? List.of()
+                : loaded.stream()
+                        .map(one -> RefreshScope.keepExactValues(one.entity(), one.entry().getPersister(), session))
+                        .toList();
         stale.forEach(one -> refresh(one.entity(), manager, session));
+        restores.forEach(Runnable::run);
         replaced.watch();
     }
 
@@ -237,9 +249,11 @@ public final class StaleEntities {
     }
 
     /** Unlike a refresh, this leaves the collections of the entity as the application has arranged them. */
-    private static void takeColumns(Loaded one, Object copy, SharedSessionContractImplementor session) {
+    private static void takeColumns(Loaded one, Object copy, RefreshScope scope,
+            SharedSessionContractImplementor session) {
         EntityState.merge(one.entity(), one.entry(), copy, session,
-                i -> !EntityState.isRoundedAmount(one.entity(), copy, one.entry().getPersister(), i));
+                i -> scope.attributesOf(one.entry().getPersister()).test(i)
+                        && !EntityState.isStoredLessExactly(one.entity(), copy, one.entry().getPersister(), i));
         if (EntityState.hasOtherVersion(one.entry(), copy)) {
             EntityState.setVersion(one.entity(), one.entry(), one.entry().getPersister().getVersion(copy));
         }
@@ -280,12 +294,12 @@ public final class StaleEntities {
      */
     private static boolean merge(Object entity, EntityEntry entry, Object copy,
             SharedSessionContractImplementor session,
-            UnsavedChanges changes) {
+            UnsavedChanges changes, RefreshScope scope) {
         EntityPersister persister = entry.getPersister();
         if (EntityState.hasOtherVersion(entry, copy)) {
             return true;
         }
         StaleLists.watch(entity, entry, persister.getValues(copy), session, changes);
-        return EntityState.merge(entity, entry, copy, session);
+        return EntityState.merge(entity, entry, copy, session, scope.attributesOf(persister));
     }
 }

@@ -4,6 +4,8 @@ import io.holdfast.client.internal.participant.ParticipantAdvice;
 import io.holdfast.client.internal.payload.ArgumentChanges;
 import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.spring.internal.analysis.AdviceChain;
+import io.holdfast.spring.internal.analysis.ReachableCode;
+import io.holdfast.spring.internal.analysis.UsedFields;
 import io.holdfast.spring.internal.check.BatchedConfirmCheck;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.check.SelfCallCheck;
@@ -17,6 +19,7 @@ import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
+import io.holdfast.spring.internal.transaction.MyBatisBatches;
 import io.holdfast.spring.internal.transaction.SharedTransaction;
 import io.holdfast.spring.internal.transaction.UnfinishedTransactions;
 import io.holdfast.spring.internal.transaction.VersionConflicts;
@@ -33,11 +36,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Invokes the operations of a participant bean through its Spring advice. Thread-safe. */
 final class AdvisedParticipant implements ParticipantAdvice {
@@ -53,6 +58,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final List<Method> withEntityPayload;
     private final Map<Method, ArgumentChanges> argumentChanges;
     private final CallerPayloads payloads;
+    private final Supplier<List<UsedFields>> usedFields;
     private volatile @Nullable Instance instance;
     private volatile @Nullable Method batched;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -69,6 +75,11 @@ final class AdvisedParticipant implements ParticipantAdvice {
         this.bean = bean;
         this.proxy = proxy;
         payloads = new CallerPayloads(definition, bean);
+        usedFields = SingletonSupplier.of(() -> {
+            ReachableCode code = new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean));
+            return definition.operations().stream().map(operation -> UsedFields.of(code, operation, List.of(operation)))
+                    .toList();
+        });
         watches = watchesOf(definition);
         withEntityPayload = definition.operations().stream()
                 .filter(operation -> GeneratedIdCheck.appliesTo(definition, operation)).toList();
@@ -219,7 +230,19 @@ final class AdvisedParticipant implements ParticipantAdvice {
 
     @Override
     public void beforeCopy(Object input) {
-        payloads.beforeCopy(input);
+        // A queued insert has not assigned its key yet.
+        MyBatisBatches.runQueued();
+        payloads.watch(input);
+    }
+
+    @Override
+    public void beforeReturn(Object result) {
+        payloads.watch(result);
+    }
+
+    @Override
+    public boolean mayWrite(Field field) {
+        return usedFields.get().stream().anyMatch(used -> used.mayWrite(field));
     }
 
     @Override

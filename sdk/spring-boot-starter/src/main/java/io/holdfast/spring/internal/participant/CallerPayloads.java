@@ -5,23 +5,30 @@ import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.HeldObjects;
+import io.holdfast.spring.internal.analysis.PossibleReads;
 import io.holdfast.spring.internal.analysis.ReachableCode;
-import io.holdfast.spring.internal.analysis.UsedFields;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
-import io.holdfast.spring.internal.transaction.MyBatisBatches;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -30,11 +37,13 @@ final class CallerPayloads {
 
     private static final ThreadLocal<@Nullable Passed> PASSED = new ThreadLocal<>();
 
+    private final boolean isOn;
     private final Supplier<Predicate<Field>> readByConfirm;
     private final Supplier<Predicate<Field>> readByAny;
 
     /** @param bean the participant with its advice */
     CallerPayloads(ParticipantDefinition definition, Object bean) {
+        isOn = CheckSwitches.isOn(definition.beans(), GeneratedIdCheck.CODE);
         readByConfirm = inputsOf(definition, bean, operation -> operation.isAnnotationPresent(Confirm.class));
         readByAny = inputsOf(definition, bean, operation -> true);
     }
@@ -44,42 +53,102 @@ final class CallerPayloads {
         Supplier<Predicate<Field>> analysis = () -> {
             ReachableCode code = new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean));
             return definition.operations().stream()
-                    .filter(operation -> isIncluded.test(operation)
-                            && CheckSwitches.isOn(definition.beans(), GeneratedIdCheck.CODE))
-                    .map(operation -> UsedFields.inputsOf(code, operation)).reduce(field -> false, Predicate::or);
+                    .filter(isIncluded).map(operation -> PossibleReads.of(code, operation))
+                    .reduce(field -> false, Predicate::or);
         };
         return SingletonSupplier.of(analysis);
     }
 
-    void beforeCopy(Object input) {
-        // A queued insert has not assigned its key yet.
-        MyBatisBatches.runQueued();
+    /** For the arguments of a Try before they are copied, and for its result. */
+    void watch(Object payload) {
         DatabaseTransaction caller = DatabaseTransaction.current();
-        for (Object part : HeldObjects.inPayload(input)) {
-            if (caller != null && !part.getClass().getName().startsWith("java.")) {
-                ReflectionUtils.doWithFields(part.getClass(), field -> check(part, field, caller),
-                        field -> ReflectionUtils.COPYABLE_FIELDS.matches(field) && field.trySetAccessible());
-            }
+        if (caller == null || !isOn) {
+            return;
+        }
+        for (Object part : HeldObjects.inPayload(payload)) {
+            fieldsOf(part).forEach(field -> requireSent(part, field));
+        }
+        Passed passed = PASSED.get();
+        if (passed == null || !passed.caller.equals(caller)) {
+            passed = new Passed(caller);
+            PASSED.set(passed);
+            caller.enlist(passed);
+        }
+        Map<Object, Runnable> checks = new IdentityHashMap<>();
+        addChecks(payload, "an argument or result", checks);
+        passed.checks.computeIfAbsent(this, participant -> new IdentityHashMap<>()).putAll(checks);
+    }
+
+    private static List<Field> fieldsOf(Object part) {
+        List<Field> fields = new ArrayList<>();
+        if (!part.getClass().getName().startsWith("java.") && !(part instanceof Enum)) {
+            ReflectionUtils.doWithFields(part.getClass(), fields::add,
+                    field -> !Modifier.isStatic(field.getModifiers()) && field.trySetAccessible());
+        }
+        return fields;
+    }
+
+    private void requireSent(Object owner, Field field) {
+        if (Modifier.isTransient(field.getModifiers()) && !Modifier.isFinal(field.getModifiers())
+                && !ReachableCode.isLibrary(field.getDeclaringClass())
+                && !isDefault(field, ReflectionUtils.getField(field, owner)) && readByAny.get().test(field)
+                && !PayloadComparison.fields(owner.getClass()).contains(field)) {
+            throw new IllegalArgumentException("[holdfast " + GeneratedIdCheck.CODE + "] the participant may read "
+                    + nameOf(field) + ", which is transient and would not arrive. Make it an ordinary property");
         }
     }
 
-    private void check(Object owner, Field field, DatabaseTransaction caller) throws IllegalAccessException {
-        Object value = field.get(owner);
-        if (Modifier.isTransient(field.getModifiers()) && !isDefault(field, value) && readByAny.get().test(field)
-                && !PayloadComparison.fields(owner.getClass()).contains(field)) {
-            throw new IllegalArgumentException("[holdfast " + GeneratedIdCheck.CODE + "] the participant reads "
-                    + owner.getClass().getSimpleName() + "." + field.getName()
-                    + ", which is transient and would not arrive. Make it an ordinary property");
+    private void addChecks(@Nullable Object part, String name, Map<Object, Runnable> checks) {
+        if (part == null || checks.containsKey(part)) {
+            return;
         }
-        if (readByConfirm.get().test(field)) {
-            Passed passed = PASSED.get();
-            if (passed == null || !passed.caller.equals(caller)) {
-                passed = new Passed(caller);
-                PASSED.set(passed);
-                caller.enlist(passed);
+        List<?> content = contentOf(part);
+        Map<Field, @Nullable Object> values = new LinkedHashMap<>();
+        if (!(part instanceof Collection || part instanceof Map || part instanceof Enum)) {
+            PayloadComparison.fields(part.getClass()).stream()
+                    .filter(field -> readByConfirm.get().test(field) && field.trySetAccessible())
+                    .forEach(field -> values.put(field, ReflectionUtils.getField(field, part)));
+        }
+        checks.put(part, () -> {
+            // A cart is usually emptied once its items are reserved.
+            if (!contentOf(part).isEmpty() && !contentOf(part).equals(content)) {
+                throw tooLate(name + " was modified");
             }
-            passed.values.computeIfAbsent(new Input(this, field), key -> new IdentityHashMap<>()).put(owner, value);
+            values.forEach((field, value) -> {
+                Object now = ReflectionUtils.getField(field, part);
+                if (!PayloadComparison.isExact(value, now)) {
+                    throw tooLate(nameOf(field) + " was assigned");
+                }
+            });
+        });
+        content.forEach(element -> addChecks(element, name, checks));
+        values.forEach((field, value) -> addChecks(value, nameOf(field), checks));
+    }
+
+    @SuppressWarnings("JavaUtilDate") // payloads may contain one
+    private static List<?> contentOf(Object part) {
+        if (part instanceof Map<?, ?> map) {
+            return Stream.concat(map.keySet().stream(), map.values().stream()).toList();
         }
+        if (part instanceof Optional<?> optional) {
+            return optional.stream().toList();
+        }
+        if (part instanceof Date date) {
+            return List.of(date.getTime());
+        }
+        return part instanceof Collection<?> elements
+                ? new ArrayList<>(elements)
+                : part.getClass().isArray() ? Arrays.asList(ObjectUtils.toObjectArray(part).clone()) : List.of();
+    }
+
+    private static String nameOf(Field field) {
+        return field.getDeclaringClass().getSimpleName() + "." + field.getName();
+    }
+
+    private static IllegalStateException tooLate(String change) {
+        return new IllegalStateException("[holdfast " + GeneratedIdCheck.CODE + "] " + change
+                + " after the Try of a local branch, whose Confirm may read it from a copy."
+                + " Complete the object and insert its row before the call, or use another object");
     }
 
     private static boolean isDefault(Field field, @Nullable Object value) {
@@ -87,12 +156,10 @@ final class CallerPayloads {
                 && (value.equals(false) || value instanceof Number number && number.doubleValue() == 0);
     }
 
-    private record Input(CallerPayloads participant, Field field) {}
-
     /** What each participant has last received, by object. A loop may reuse one object for several calls. */
     private static final class Passed implements LocalTransaction.Member {
         private final DatabaseTransaction caller;
-        private final Map<Input, Map<Object, @Nullable Object>> values = new HashMap<>();
+        private final Map<CallerPayloads, Map<Object, Runnable>> checks = new HashMap<>();
 
         Passed(DatabaseTransaction caller) {
             this.caller = caller;
@@ -100,13 +167,7 @@ final class CallerPayloads {
 
         @Override
         public void verify() {
-            values.forEach((input, owners) -> owners.forEach((owner, value) -> {
-                if (!Objects.equals(value, ReflectionUtils.getField(input.field(), owner))) {
-                    throw new IllegalStateException("[holdfast " + GeneratedIdCheck.CODE + "] "
-                            + owner.getClass().getSimpleName() + "." + input.field().getName()
-                            + " was assigned after the object was passed to a branch, whose Confirm reads it from a copy. Complete the object and insert its row before the call, or pass another object");
-                }
-            }));
+            checks.values().forEach(byObject -> byObject.values().forEach(Runnable::run));
         }
 
         @Override

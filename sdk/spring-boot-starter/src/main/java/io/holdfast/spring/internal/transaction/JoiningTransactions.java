@@ -183,7 +183,8 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         if (callsWriter || SqlText.mayChangeExistingRows(sql) || SqlText.locks(sql)) {
             Set<String> words = SqlText.words(sql);
             BypassedEntities.beforeUpdate(
-                    table -> callsWriter || words.contains("call") || words.contains(SqlText.tableName(table)), caller);
+                    table -> callsWriter || words.contains("call") || words.contains(SqlText.tableName(table)),
+                    !callsWriter && !SqlText.mayChangeData(sql), caller);
         }
         if (callsWriter || SqlText.mayChangeData(sql)) {
             RacingEntities.beforeWriteOfTry();
