@@ -12,9 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.BeanUtils;
+import org.junit.jupiter.api.Test;
 
 /** A Confirm gets a copy, so its caller cannot complete the original later. */
 class CallerPayloadsTest {
@@ -44,7 +42,7 @@ class CallerPayloadsTest {
 
         @Override
         public void ship(Parcel parcel) {
-            new Parcel().items = parcel.items;
+            // The check does not depend on what this reads.
         }
 
         @Override
@@ -53,23 +51,15 @@ class CallerPayloadsTest {
         }
     }
 
-    static class Reflecting extends Reading {
-        @Override
-        public void ship(Parcel parcel) {
-            BeanUtils.copyProperties(parcel, new Parcel());
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(classes = {Reading.class, Reflecting.class})
-    void aChangeThatTheConfirmMayReadIsRefused(Class<?> participant) {
-        Banks.on(Banks.database(), Shop.class, participant).run(context -> {
+    @Test
+    void aLaterChangeIsRefused() {
+        Banks.on(Banks.database(), Shop.class, Reading.class).run(context -> {
             Function<Consumer<Parcel>, Throwable> afterTry = change -> catchThrowable(() -> context.getBean(Shop.class)
                     .order(() -> change.accept(context.getBean(Parcels.class).pack(1))));
             assertThat(afterTry.apply(parcel -> parcel.items.add("tea")))
                     .hasMessageContaining("Parcel.items was modified");
-            assertThat(String.valueOf(afterTry.apply(parcel -> parcel.note = "gift")))
-                    .contains(participant == Reading.class ? "null" : "Parcel.note was assigned");
+            assertThat(afterTry.apply(parcel -> parcel.note = "gift")).hasMessageContaining("Parcel.note was assigned");
+            assertThat(afterTry.apply(parcel -> parcel.items = new ArrayList<>())).isNull();
         });
     }
 }

@@ -40,29 +40,10 @@ final class MapperStatements {
 
     /** The classes whose code builds the SQL of a call: its provider, its type handlers, and those that its expressions name. */
     static Stream<String> classesOf(Call call) {
-        return partsOf(call).flatMap(MapperStatements::classesIn);
+        return statementsOf(call).flatMap(statement -> classesIn(statement.getSqlSource(), MAX_DEPTH));
     }
 
-    /** The words of a call's SQL, placeholders and expressions. */
-    static Stream<String> propertiesOf(Call call) {
-        return partsOf(call)
-                .map(part -> part instanceof ParameterMapping parameter
-                        ? String.valueOf(parameter.getProperty())
-                        : part instanceof String text ? text : "")
-                .flatMap(text -> Stream.of(text.split("\\W+")));
-    }
-
-    /** Whether other code builds the SQL of a call, or converts its parameters. */
-    static boolean isComputed(Call call) {
-        return statementsOf(call).findAny().isEmpty()
-                || classesOf(call).anyMatch(name -> !name.startsWith("org.apache.ibatis.type."));
-    }
-
-    private static Stream<Object> partsOf(Call call) {
-        return statementsOf(call).flatMap(statement -> partsIn(statement.getSqlSource(), MAX_DEPTH));
-    }
-
-    private static Stream<String> classesIn(Object node) {
+    private static Stream<String> classesIn(@Nullable Object node, int depth) {
         if (node instanceof String text) {
             return CLASS_REFERENCE.matcher(text).results()
                     .map(found -> Objects.requireNonNullElse(found.group(1), found.group(2)));
@@ -73,19 +54,13 @@ final class MapperStatements {
         if (node instanceof Method provider) {
             return Stream.of(provider.getDeclaringClass().getName());
         }
-        return Stream.empty();
-    }
-
-    private static Stream<Object> partsIn(@Nullable Object node, int depth) {
         List<@Nullable Object> parts = new ArrayList<>();
         if (node instanceof Collection<?> nodes) {
             parts.addAll(nodes);
         } else if (node instanceof SqlSource || node instanceof SqlNode) {
             ReflectionUtils.doWithFields(node.getClass(), field -> parts.add(field.get(node)), Field::trySetAccessible);
-        } else {
-            return Stream.ofNullable(node);
         }
-        return depth == 0 ? Stream.empty() : parts.stream().flatMap(part -> partsIn(part, depth - 1));
+        return depth == 0 ? Stream.empty() : parts.stream().flatMap(part -> classesIn(part, depth - 1));
     }
 
     static Stream<DataSource> databasesOf(Call call) {

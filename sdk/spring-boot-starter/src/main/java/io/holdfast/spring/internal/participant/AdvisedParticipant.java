@@ -74,12 +74,13 @@ final class AdvisedParticipant implements ParticipantAdvice {
         this.definition = definition;
         this.bean = bean;
         this.proxy = proxy;
-        payloads = new CallerPayloads(definition, bean);
+
         usedFields = SingletonSupplier.of(() -> {
             ReachableCode code = new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean));
             return definition.operations().stream().map(operation -> UsedFields.of(code, operation, List.of(operation)))
                     .toList();
         });
+        payloads = new CallerPayloads(definition, usedFields);
         watches = watchesOf(definition);
         withEntityPayload = definition.operations().stream()
                 .filter(operation -> GeneratedIdCheck.appliesTo(definition, operation)).toList();

@@ -3,16 +3,15 @@ package io.holdfast.spring.internal.participant;
 import io.holdfast.api.Confirm;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.payload.PayloadComparison;
-import io.holdfast.spring.internal.analysis.AdviceChain;
 import io.holdfast.spring.internal.analysis.HeldObjects;
-import io.holdfast.spring.internal.analysis.PossibleReads;
 import io.holdfast.spring.internal.analysis.ReachableCode;
+import io.holdfast.spring.internal.analysis.UsedFields;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
+import java.beans.PropertyDescriptor;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,13 +23,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
-import org.springframework.util.function.SingletonSupplier;
 
 /** Check P14 for a transactional caller: a local branch must not read from its copy what only the caller's object has. Thread-safe. */
 final class CallerPayloads {
@@ -38,25 +36,14 @@ final class CallerPayloads {
     private static final ThreadLocal<@Nullable Passed> PASSED = new ThreadLocal<>();
 
     private final boolean isOn;
-    private final Supplier<Predicate<Field>> readByConfirm;
-    private final Supplier<Predicate<Field>> readByAny;
+    private final boolean hasConfirm;
+    private final Supplier<List<UsedFields>> usedFields;
 
-    /** @param bean the participant with its advice */
-    CallerPayloads(ParticipantDefinition definition, Object bean) {
+    CallerPayloads(ParticipantDefinition definition, Supplier<List<UsedFields>> usedFields) {
         isOn = CheckSwitches.isOn(definition.beans(), GeneratedIdCheck.CODE);
-        readByConfirm = inputsOf(definition, bean, operation -> operation.isAnnotationPresent(Confirm.class));
-        readByAny = inputsOf(definition, bean, operation -> true);
-    }
-
-    private static Supplier<Predicate<Field>> inputsOf(ParticipantDefinition definition, Object bean,
-            Predicate<Method> isIncluded) {
-        Supplier<Predicate<Field>> analysis = () -> {
-            ReachableCode code = new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean));
-            return definition.operations().stream()
-                    .filter(isIncluded).map(operation -> PossibleReads.of(code, operation))
-                    .reduce(field -> false, Predicate::or);
-        };
-        return SingletonSupplier.of(analysis);
+        hasConfirm = definition.operations().stream()
+                .anyMatch(operation -> operation.isAnnotationPresent(Confirm.class));
+        this.usedFields = usedFields;
     }
 
     /** For the arguments of a Try before they are copied, and for its result. */
@@ -67,6 +54,9 @@ final class CallerPayloads {
         }
         for (Object part : HeldObjects.inPayload(payload)) {
             fieldsOf(part).forEach(field -> requireSent(part, field));
+        }
+        if (!hasConfirm) {
+            return;
         }
         Passed passed = PASSED.get();
         if (passed == null || !passed.caller.equals(caller)) {
@@ -91,14 +81,22 @@ final class CallerPayloads {
     private void requireSent(Object owner, Field field) {
         if (Modifier.isTransient(field.getModifiers()) && !Modifier.isFinal(field.getModifiers())
                 && !ReachableCode.isLibrary(field.getDeclaringClass())
-                && !isDefault(field, ReflectionUtils.getField(field, owner)) && readByAny.get().test(field)
+                && !isDefault(field, ReflectionUtils.getField(field, owner)) && isInput(field)
                 && !PayloadComparison.fields(owner.getClass()).contains(field)) {
             throw new IllegalArgumentException("[holdfast " + GeneratedIdCheck.CODE + "] the participant may read "
                     + nameOf(field) + ", which is transient and would not arrive. Make it an ordinary property");
         }
     }
 
-    private void addChecks(@Nullable Object part, String name, Map<Object, Runnable> checks) {
+    /** As opposed to a cache, which the copy fills again. A library can read any property. */
+    private boolean isInput(Field field) {
+        PropertyDescriptor property = BeanUtils.getPropertyDescriptor(field.getDeclaringClass(), field.getName());
+        return property != null && property.getWriteMethod() != null || usedFields.get().stream()
+                .anyMatch(used -> used.ofOperation().contains(field) && !used.assigned().contains(field));
+    }
+
+    /** For all fields: reflection, type handlers and {@code toString} hide which of them a Confirm reads. */
+    private static void addChecks(@Nullable Object part, String name, Map<Object, Runnable> checks) {
         if (part == null || checks.containsKey(part)) {
             return;
         }
@@ -106,7 +104,7 @@ final class CallerPayloads {
         Map<Field, @Nullable Object> values = new LinkedHashMap<>();
         if (!(part instanceof Collection || part instanceof Map || part instanceof Enum)) {
             PayloadComparison.fields(part.getClass()).stream()
-                    .filter(field -> readByConfirm.get().test(field) && field.trySetAccessible())
+                    .filter(field -> !Modifier.isTransient(field.getModifiers()) && field.trySetAccessible())
                     .forEach(field -> values.put(field, ReflectionUtils.getField(field, part)));
         }
         checks.put(part, () -> {
@@ -148,7 +146,7 @@ final class CallerPayloads {
     private static IllegalStateException tooLate(String change) {
         return new IllegalStateException("[holdfast " + GeneratedIdCheck.CODE + "] " + change
                 + " after the Try of a local branch, whose Confirm may read it from a copy."
-                + " Complete the object and insert its row before the call, or use another object");
+                + " Complete the object and insert its row before the call, or pass only the values that the branch needs");
     }
 
     private static boolean isDefault(Field field, @Nullable Object value) {
