@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import jakarta.persistence.PrePersist;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Update;
 import org.apache.ibatis.annotations.UpdateProvider;
@@ -32,6 +34,10 @@ import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.data.annotation.CreatedBy;
+import org.springframework.data.domain.AuditorAware;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
@@ -49,6 +55,52 @@ class CallerThreadLocalsTest {
         @Override
         public void take(int amount) {
             super.take(SITE.get() == null ? 0 : amount);
+        }
+    }
+
+    static class Receipt {
+        String site = "";
+
+        @PrePersist
+        void stamp() {
+            site = SITE.get();
+        }
+    }
+
+    static class ByCallback extends Banks.Bank {
+
+        ByCallback(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(amount + new Receipt().site.length());
+        }
+    }
+
+    static class Invoice {
+        @CreatedBy
+        String site = "";
+    }
+
+    static class Auditing {
+        @Bean
+        AuditorAware<String> auditor() {
+            return () -> Optional.ofNullable(SITE.get());
+        }
+    }
+
+    @Import(Auditing.class)
+    static class ByAuditor extends Banks.Bank {
+
+        ByAuditor(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(amount + new Invoice().site.length());
         }
     }
 
@@ -307,7 +359,8 @@ class CallerThreadLocalsTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Reading.class, ByProvider.class, ByExpression.class, ByPlugin.class, Collecting.class,
-            ReadingAttribute.class, ReadingRequest.class, ReadingBean.class, ByTypeHandler.class})
+            ReadingAttribute.class, ReadingRequest.class, ReadingBean.class, ByTypeHandler.class, ByCallback.class,
+            ByAuditor.class})
     void soIsItForACallerWithoutATransaction(Class<?> participant) {
         Banks.with(Shop.class, participant).run(context -> {
             SITE.set("eu");

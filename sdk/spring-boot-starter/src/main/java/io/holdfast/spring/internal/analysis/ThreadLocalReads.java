@@ -56,6 +56,12 @@ public final class ThreadLocalReads {
         statements.stream().flatMap(call -> MapperStatements.classesOf(call)).distinct()
                 .filter(name -> !ReachableCode.isLibrary(name))
                 .flatMap(name -> Stream.<Class<?>>ofNullable(classes.load(name))).forEach(this::addBuilder);
+        WriteCallbacks callbacks = new WriteCallbacks(classes, region);
+        callbacks.auditors(beans).forEach(this::add);
+        callbacks.ofEntities(code).forEach(callback -> {
+            bodies.addAll(callback.bodies());
+            addStoredValues(callback);
+        });
     }
 
     private void add(IndirectCode entry) {
@@ -68,6 +74,10 @@ public final class ThreadLocalReads {
     private void addBuilder(Class<?> type) {
         CodeRegion region = code.regionOf(type,
                 signature -> !signature.endsWith(")V") || signature.contains("(Ljava/sql/PreparedStatement;"));
+        addStoredValues(region);
+    }
+
+    private void addStoredValues(CodeRegion region) {
         List<Field> found = region.fields().flatMap(member -> code.field(member).stream())
                 .filter(field -> Modifier.isStatic(field.getModifiers())
                         && ThreadLocal.class.isAssignableFrom(field.getType()))
