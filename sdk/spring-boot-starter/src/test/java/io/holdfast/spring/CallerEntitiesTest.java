@@ -526,7 +526,7 @@ class CallerEntitiesTest extends JpaApplication {
                 context.getBean(Banks.Money.class).hold(1);
             });
 
-            assertThat(hall.free).isEqualTo(2);
+            assertThat(entities(context).find(Hall.class, 1L).free).isEqualTo(2);
             assertThat(hall.bookings).extracting(booking -> booking.id).containsExactly(2L, 1L);
         }));
     }
@@ -590,7 +590,8 @@ class CallerEntitiesTest extends JpaApplication {
                     }
                 });
             });
-            context.getBean(Shop.class).local(() -> hall.note += hall.bookings.size());
+            context.getBean(Shop.class)
+                    .local(() -> hall.note += entities(context).find(Hall.class, 2L).bookings.size());
 
             assertThat(other().queryForList("select note from Hall where id = 2", String.class))
                     .containsExactly("mailed1");
@@ -684,6 +685,11 @@ class CallerEntitiesTest extends JpaApplication {
                 context.getBean(Banks.Money.class).hold(1);
             });
             assertThat(seen).containsExactly(5, 4);
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                entities(context).find(Quota.class, 1L).free = 0;
+                context.getBean(Banks.Money.class).hold(1);
+                context.getBean(Banks.Money.class).hold(1);
+            })).hasStackTraceContaining("would also save the caller's changes");
         });
     }
 
@@ -706,7 +712,7 @@ class CallerEntitiesTest extends JpaApplication {
     void aTryThatHoldsALockCannotUseADeletedEntity() {
         run(Style.ENTITY, context -> {
             Seats.beforeLock = entities -> {
-                LOCKS.get(0).apply(entities);
+                entities.find(Hall.class, 1L, LockModeType.PESSIMISTIC_WRITE);
                 entities.find(Hall.class, 2L);
             };
             assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
@@ -723,10 +729,21 @@ class CallerEntitiesTest extends JpaApplication {
             Hall hall = entities(context).find(Hall.class, 2L);
             other().update("update Hall set free = 1, note = 'closed' where id = 2");
             context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(1));
-            assertThat(hall.free).isOne();
+            assertThat(hall.free).isEqualTo(5);
+            assertThat(entities(context).find(Hall.class, 2L).free).isOne();
             assertThat(hall.note).isEmpty();
             assertThatThrownBy(() -> context.getBean(Shop.class).local(() -> hall.note += "!"))
                     .hasStackTraceContaining("differs from its row");
+        }));
+    }
+
+    @Test
+    void theCallerKeepsTheValuesThatATryHasReloadedForItself() {
+        run(Style.UPDATE_QUERY, Counting.class, context -> context.getBean(Shop.class).order(() -> {
+            Hall hall = entities(context).find(Hall.class, 1L);
+            context.getBean(Banks.Money.class).hold(1);
+            context.getBean(Banks.Money.class).hold(1);
+            assertThat(hall.free).isEqualTo(5);
         }));
     }
 }

@@ -219,6 +219,10 @@ class StoredRoutinesIT {
                             jdbc.execute("set @clerk = 'a'");
                             context.getBean(Banks.Money.class).hold(1);
                         })).hasMessageContaining("a value of @clerk");
+                        assertThatThrownBy(() -> shop.local(() -> {
+                            jdbc.queryForList("select sql_calc_found_rows id from orders limit 1");
+                            shop.global(() -> jdbc.queryForList("select found_rows()"));
+                        })).hasMessageContaining("directly after its query");
                         shop.order(() -> jdbc.execute("call plain()"));
 
                         assertThat(jdbc.queryForList("select id from orders", Integer.class)).containsExactly(3);

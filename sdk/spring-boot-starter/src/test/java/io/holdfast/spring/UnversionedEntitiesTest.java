@@ -352,7 +352,7 @@ class UnversionedEntitiesTest extends JpaApplication {
     }
 
     @Test
-    void anAsyncListenerCanSaveTheRefreshedEntityOfItsCaller() {
+    void anAsyncListenerCannotEraseAConfirmWithTheEntityOfItsCaller() {
         run(context -> {
             EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
             CompletableFuture<Object> saved = new CompletableFuture<>();
@@ -366,9 +366,9 @@ class UnversionedEntitiesTest extends JpaApplication {
                         return transaction(context).execute(status -> entities(context).merge(ofCaller));
                     }).whenComplete((crate, failure) -> saved.complete(String.valueOf(failure)));
                 });
-                assertThat(saved).succeedsWithin(Duration.ofSeconds(30)).isEqualTo("null");
+                assertThat(saved).succeedsWithin(Duration.ofSeconds(30)).asString().contains("differs from its row");
             }
-            assertThat(row()).containsExactly(70, 30, "mailed");
+            assertThat(row()).startsWith(70, 30).doesNotContain("mailed");
         });
     }
 

@@ -198,11 +198,19 @@ public final class SpringSurroundings extends TenantSurroundings {
 
     @Override
     public void afterBranches(String gid) {
-        afterConfirms(gid, field -> true);
+        reload(gid, field -> true);
     }
 
     @Override
     public void afterConfirms(String gid, Predicate<Field> mayBeWritten) {
+        // The request may calculate with the objects that it holds, so this only guards those that are stale.
+        reload(gid, field -> false);
+        if (mayHaveIdleSession()) {
+            RereadEntities.afterConfirms(gid, mayBeWritten);
+        }
+    }
+
+    private void reload(String gid, Predicate<Field> mayBeWritten) {
         LocalTransaction open = Library.HIBERNATE.isPresent() && !CurrentScope.isActive() ? localTransaction() : null;
         if (open != null) {
             BypassedEntities.beforeUpdate(table -> true, false, open);

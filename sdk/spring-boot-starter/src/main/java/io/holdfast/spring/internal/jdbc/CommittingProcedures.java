@@ -75,7 +75,7 @@ public final class CommittingProcedures {
         if (definition == null) {
             throw new IllegalStateException("procedure " + procedure.name()
                     + " may commit the transaction of the caller, and this database"
-                    + " user cannot read its definition. Grant access to it in information_schema.routines, or call it outside the global transaction");
+                    + " user cannot read its definition. Grant SELECT on mysql.proc (MariaDB) or SHOW_ROUTINE (MySQL), or call it outside the global transaction");
         }
         String plain = SqlText.withoutLiterals(definition);
         String code = DYNAMIC.matcher(plain).find() ? SqlText.withoutComments(definition) : plain;

@@ -61,7 +61,13 @@ public final class BypassedEntities {
             Map<Object, EntityEntry> suspects = OF_THREAD.get();
             if (suspects != null && LoadEventListener.GET.equals(type) && ClientRuntime.operation() != null
                     && event.getResult() != null) {
-                requireCurrent(suspects, Hibernate.unproxy(event.getResult()), event.getSession());
+                Object found = Hibernate.unproxy(event.getResult());
+                EntityEntry noted = suspects.get(found);
+                requireCurrent(suspects, found, event.getSession());
+                if (noted != null) {
+                    // Its caller gets the stale values back.
+                    suspects.put(found, noted);
+                }
             }
         });
     }

@@ -32,7 +32,7 @@ import org.springframework.dao.OptimisticLockingFailureException;
 /**
  * Keeps a Try in the transaction of its caller from deciding on outdated entities. An entity of the caller or of an earlier Try is compared
  * with its row when the Try first finds it, or runs a query whose result can lead to it, and again after a lock. The caller shares these objects,
- * so only the columns that participants write are reloaded. Another difference fails a Try that relies on it. Belongs to one transaction.
+ * so only the columns that participants write are reloaded, and only until the Try ends. Another difference fails a Try that relies on it. Belongs to one transaction.
  */
 public final class CallerEntities {
 
@@ -49,6 +49,7 @@ public final class CallerEntities {
     private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     /** Those without a row at their last reload. They stay in the session of the caller. */
     private final Set<Object> deleted = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Map<Object, CallerValues> lent = new IdentityHashMap<>();
     private final Map<Object, Reloaded> reloaded = new IdentityHashMap<>();
     private final Map<SharedSessionContractImplementor, AfterStatement> afterQueries = new IdentityHashMap<>(1);
     /** The words of the statements with which the Trys have written. */
@@ -91,6 +92,7 @@ public final class CallerEntities {
             OF_THREAD.set(entities);
             caller.enlist(ending -> OF_THREAD.remove());
         }
+        RereadEntities.beforeSharingTry();
         entities.requireNoStaleChange();
         UnflushedChanges.beginTry(caller);
         entities.fields = fields;
@@ -127,6 +129,8 @@ public final class CallerEntities {
         CallerEntities entities = OF_THREAD.get();
         if (entities != null) {
             entities.isInTry = false;
+            entities.lent.values().forEach(CallerValues::restore);
+            entities.lent.clear();
             entities.restoreVersions.run();
             UnflushedChanges.endTry();
             entities.earlier.clear();
@@ -302,10 +306,8 @@ public final class CallerEntities {
         } else if (EntityState.isLoaded(entry)) {
             BitSet attributes = EntityState.changedByOthers(entry, copy, session);
             BitSet unflushed = EntityState.changedHere(entity, entry, session);
-            ReplacedAttributes replaced = new ReplacedAttributes(session, "a Try");
-            replaced.note(entity, persister);
+            lent.computeIfAbsent(entity, first -> new CallerValues(entity, entry, session));
             EntityState.merge(entity, entry, copy, session, isReloaded);
-            replaced.watch();
             requireCurrentInputs(entity, entry, copy, session,
                     attribute -> attributes.get(attribute)
                             || !unflushed.get(attribute) && persister.getPropertyTypes()[attribute].isAssociationType()
@@ -322,12 +324,12 @@ public final class CallerEntities {
     /** It includes what the database derives from such writes. */
     private boolean isWrittenByParticipants(EntityPersister persister, int attribute) {
         String name = persister.getPropertyNames()[attribute];
-        boolean isUsed = fields.get().uses(persister.getMappedClass(), name);
+
         return hasLocked && fields.get().assigns(persister.getMappedClass(), name,
                 persister.getPropertyTypes()[attribute].getReturnedClass())
-                || isUsed && ReachableTypes.isNamed(persister, attribute, updated)
+                || ReachableTypes.isNamed(persister, attribute, updated)
                 || Timestamps.marksModification(persister, attribute)
-                || (!persister.isMutable() || isUsed && !persister.getPropertyUpdateability()[attribute])
+                || (!persister.isMutable() || !persister.getPropertyUpdateability()[attribute])
                         && (hasLocked || !written.isEmpty());
     }
 

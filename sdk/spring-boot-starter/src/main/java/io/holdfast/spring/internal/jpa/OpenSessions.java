@@ -122,7 +122,7 @@ public final class OpenSessions {
         }
     }
 
-    private static boolean isInEntityCallback() {
+    static boolean isInEntityCallback() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("org.hibernate.")));
     }

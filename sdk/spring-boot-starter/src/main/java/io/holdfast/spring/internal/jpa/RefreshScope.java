@@ -4,6 +4,7 @@ import java.lang.reflect.Field;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.EntityPersister;
@@ -14,6 +15,12 @@ import org.springframework.util.ReflectionUtils;
 record RefreshScope(Predicate<Field> mayBeWritten) {
 
     static final RefreshScope ALL = new RefreshScope(field -> true);
+
+    boolean includes(EntityPersister persister) {
+        return Stream.of(persister.getPropertyNames())
+                .flatMap(name -> Stream.ofNullable(ReflectionUtils.findField(persister.getMappedClass(), name)))
+                .anyMatch(mayBeWritten);
+    }
 
     /** A version and a modification time follow the other attributes. */
     IntPredicate attributesOf(EntityPersister persister) {

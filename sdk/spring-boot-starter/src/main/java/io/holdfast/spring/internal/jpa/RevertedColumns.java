@@ -5,8 +5,8 @@ import jakarta.persistence.OptimisticLockException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
-import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
@@ -40,7 +40,7 @@ public final class RevertedColumns {
     static void note(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
         Type[] types = entry.getPersister().getPropertyTypes();
         List<Change> changes = new ArrayList<>();
-        List<Change> earlier = Stream.ofNullable(CHANGES.get(entity)).flatMap(List::stream).toList();
+        List<Change> earlier = Objects.requireNonNullElse(CHANGES.get(entity), List.of());
         BitSet changed = EntityState.changedByOthers(entry, copy, session);
         changed.stream().forEach(i -> {
             Object after = AttributeContent.of(types[i], entry.getPersister().getValue(copy, i), session);

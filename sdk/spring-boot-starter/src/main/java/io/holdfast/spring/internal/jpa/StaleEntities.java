@@ -135,29 +135,36 @@ public final class StaleEntities {
     }
 
     /** As {@link #reload}, for some entities of a session. It leaves unsaved changes to check T16. */
-    static void reloadSome(List<EntityGraph.Node> entities, SharedSessionContractImplementor session, String gid) {
+    static void reloadSome(List<EntityGraph.Node> entities, RefreshScope scope,
+            SharedSessionContractImplementor session, String gid) {
         Runnable keepVersions = BranchVersions.beforeRefresh(session, gid);
         try (StoredCopies other = new StoredCopies(session)) {
-            boolean hasChanges = hasChanges(session);
-            other.preload(entities.stream().map(EntityGraph.Node::entry).toList());
-            for (EntityGraph.Node node : entities) {
-                Object copy = other.of(node.entry());
-                // It would be left to its version, and the body would decide on values from before its own Try.
-                if (copy != null && EntityState.hasOtherVersion(node.entry(), copy)
-                        && (hasChanges || BranchVersions.hasForeignUpdate(node.entry(), copy, gid))
-                        && BranchVersions.hasUpdated(gid, node.entry())) {
-                    throw RacingEntities.conflict(node.entry());
-                }
-                if (copy != null && EntityState.locksByValues(node.entry().getPersister())
-                        && !EntityState.changedByOthers(node.entry(), copy, session).isEmpty()) {
-                    throw RacingEntities.conflict(node.entry());
-                }
-            }
-            reload(entities.stream().map(node -> new Loaded(node.entity(), node.entry())).toList(), RefreshScope.ALL,
-                    session, other, hasChanges ? new UnsavedChanges() : null,
+            reload(entities.stream().map(node -> new Loaded(node.entity(), node.entry())).toList(), scope, session,
+                    other, hasChanges(session) ? new UnsavedChanges() : null,
                     (entry, copy) -> BranchVersions.hasForeignUpdate(entry, copy, gid));
         }
         keepVersions.run();
+    }
+
+    /** Refuses an entity that a reload would leave to its optimistic lock, so that a body would decide on values from before its own Try. */
+    static void requireReloadable(List<EntityGraph.Node> entities, SharedSessionContractImplementor session,
+            String gid) {
+        List<EntityEntry> locked = entities.stream().map(EntityGraph.Node::entry)
+                .filter(entry -> entry.getPersister().isVersioned() || EntityState.locksByValues(entry.getPersister()))
+                .toList();
+        try (StoredCopies other = new StoredCopies(session)) {
+            other.preload(locked);
+            for (EntityEntry entry : locked) {
+                Object copy = other.of(entry);
+                if (copy != null && (EntityState.locksByValues(entry.getPersister())
+                        ? !EntityState.changedByOthers(entry, copy, session).isEmpty()
+                        : EntityState.hasOtherVersion(entry, copy)
+                                && (hasChanges(session) || BranchVersions.hasForeignUpdate(entry, copy, gid))
+                                && BranchVersions.hasUpdated(gid, entry))) {
+                    throw RacingEntities.conflict(entry);
+                }
+            }
+        }
     }
 
     /**

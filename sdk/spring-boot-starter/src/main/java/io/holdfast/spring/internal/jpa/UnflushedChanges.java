@@ -16,6 +16,7 @@ import org.hibernate.annotations.Subselect;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.RefreshContext;
@@ -126,7 +127,7 @@ public final class UnflushedChanges implements LocalTransaction.Member {
         if (changes != null && changes.isInTry && !changes.ofTrys.isEmpty()) {
             Set<String> words = SqlText.words(sql);
             if (changes.ofTrys.values().stream().anyMatch(write -> ReachableTypes.isNamed(write.persister(), words))) {
-                OpenSessions.flush(Integer.MAX_VALUE);
+                changes.flushEarlierTrys();
             }
         }
     }
@@ -137,8 +138,19 @@ public final class UnflushedChanges implements LocalTransaction.Member {
         if (changes != null && !changes.ofTrys.isEmpty() && OpenSessions.ofThread().stream()
                 .flatMap(session -> Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries()))
                 .anyMatch(one -> changes.usesDerivedValue(fields.get(), one.getKey(), one.getValue().getPersister()))) {
-            OpenSessions.flush(Integer.MAX_VALUE);
+            changes.flushEarlierTrys();
         }
+    }
+
+    /** Hibernate flushes only a whole session, and the caller may yet complete or discard its changes. */
+    private void flushEarlierTrys() {
+        if (!ofCaller.isEmpty() && !OpenSessions.isInEntityCallback()) {
+            throw new IllegalStateException(
+                    "this Try may read from the database what an earlier Try has not flushed yet, and a flush would also save the caller's changes to "
+                            + ofCaller.values().iterator().next().persister().getEntityName()
+                            + ". Call flush() in the caller before the branches, or at the end of the earlier Try");
+        }
+        OpenSessions.flush(Integer.MAX_VALUE);
     }
 
     private boolean usesDerivedValue(UsedFields fields, Object entity, EntityPersister persister) {
@@ -153,7 +165,10 @@ public final class UnflushedChanges implements LocalTransaction.Member {
             Class<?> element = type.getElementType(persister.getFactory()).getReturnedClass();
             return persister.getValue(entity, attribute) instanceof PersistentCollection<?> collection
                     && !collection.isDirty()
-                    && ofTrys.keySet().stream().anyMatch(element::isInstance);
+                    && ofTrys.entrySet().stream()
+                            .anyMatch(write -> element.isInstance(write.getKey())
+                                    && (write.getValue().status() == Status.DELETED || !collection.wasInitialized()
+                                            || !EntityGraph.elementsOf(collection).contains(write.getKey())));
         }
         return !persister.isMutable()
                 || !persister.getPropertyUpdateability()[attribute] && !persister.getPropertyInsertability()[attribute];

@@ -71,7 +71,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
     private volatile boolean hasReturnedToSavepoint;
     private boolean hasLateStatement;
     /** Whether the last query on the connection may be one with which a fence has checked it. */
-    private boolean followsBranch;
+    private boolean followsOwnQuery;
     private boolean followsMarker;
     /** Gives Hibernate its own connection back. */
     private Runnable restoreSession = () -> {
@@ -185,12 +185,6 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         if (writes != null) {
             writes.startCounting();
         }
-        if (followsBranch && SqlText.readsFoundRows(sql)) {
-            throw new IllegalStateException(
-                    "FOUND_ROWS() follows the call of a local branch, which runs queries on the same"
-                            + " connection. Read it directly after its query");
-        }
-        followsBranch &= !SqlText.mayReturnRows(sql) || SqlText.mayChangeData(sql);
         try {
             if (deciding != null && phase == Phase.OPEN) {
                 used();
@@ -206,6 +200,12 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         } catch (SQLException e) {
             throw new UncategorizedSQLException("Cannot determine whether the statement commits", sql, e);
         }
+        if (followsOwnQuery && SqlText.readsFoundRows(sql)) {
+            throw new IllegalStateException(
+                    "FOUND_ROWS() follows the start of a global transaction or a local branch, which run queries on the same"
+                            + " connection. Read it directly after its query");
+        }
+        followsOwnQuery &= !SqlText.mayReturnRows(sql) || SqlText.mayChangeData(sql);
         if (followsMarker && SqlText.readsRowCount(sql)) {
             throw new IllegalStateException(
                     "ROW_COUNT() follows a branch call or request, for which Holdfast writes on the same connection. Read it directly after its statement");
@@ -281,7 +281,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         try {
             return writes == null ? branch.call() : writes.excluding(branch);
         } finally {
-            followsBranch = true;
+            followsOwnQuery = true;
             followsMarker = true;
             if (suspended != null) {
                 suspended.resume();
@@ -344,6 +344,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
     private void connected() {
         while (!awaitingConnection.isEmpty()) {
             awaitingConnection.remove(0).run();
+            followsOwnQuery = true;
         }
     }
 
