@@ -79,6 +79,22 @@ class CallerThreadLocalsTest {
         }
     }
 
+    static class Stamped {
+        final String site = SITE.get();
+    }
+
+    static class ByConstructor extends Banks.Bank {
+
+        ByConstructor(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(amount + new Stamped().site.length());
+        }
+    }
+
     static class Invoice {
         @CreatedBy
         String site = "";
@@ -360,7 +376,7 @@ class CallerThreadLocalsTest {
     @ParameterizedTest
     @ValueSource(classes = {Reading.class, ByProvider.class, ByExpression.class, ByPlugin.class, Collecting.class,
             ReadingAttribute.class, ReadingRequest.class, ReadingBean.class, ByTypeHandler.class, ByCallback.class,
-            ByAuditor.class})
+            ByAuditor.class, ByConstructor.class})
     void soIsItForACallerWithoutATransaction(Class<?> participant) {
         Banks.with(Shop.class, participant).run(context -> {
             SITE.set("eu");
@@ -389,7 +405,9 @@ class CallerThreadLocalsTest {
     void aConfirmCanSetItItself(Class<?> participant) {
         Banks.with(Shop.class, participant).run(context -> {
             Attributes.select("eu");
-            order(context);
+            assertThatThrownBy(() -> order(context)).as("the assignment may be partial")
+                    .hasMessageContaining("thread-locals=ignore");
+            Banks.hold(context, 30).get();
             assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
         });
     }

@@ -63,6 +63,13 @@ final class MapperStatements {
         return depth == 0 ? Stream.empty() : parts.stream().flatMap(part -> classesIn(part, depth - 1));
     }
 
+    /** All that are registered, because MyBatis selects one by the type of a value. */
+    static Stream<Class<?>> typeHandlersOf(Call call) {
+        return statementsOf(call)
+                .flatMap(statement -> statement.getConfiguration().getTypeHandlerRegistry().getTypeHandlers().stream())
+                .map(Object::getClass);
+    }
+
     static Stream<DataSource> databasesOf(Call call) {
         return statementsOf(call).map(statement -> statement.getConfiguration().getEnvironment().getDataSource());
     }

@@ -35,6 +35,8 @@ public final class ThreadLocalReads {
     private final ConfigurableListableBeanFactory beans;
     private final ReachableCode code;
     private final List<Body> bodies = new ArrayList<>();
+    /** The code of objects that a library may call by reflection. */
+    private final List<CodeRegion> reflected = new ArrayList<>();
     private final Set<Field> inSql = new HashSet<>();
     private final List<UsedField> variables = new ArrayList<>();
 
@@ -56,12 +58,27 @@ public final class ThreadLocalReads {
         statements.stream().flatMap(call -> MapperStatements.classesOf(call)).distinct()
                 .filter(name -> !ReachableCode.isLibrary(name))
                 .flatMap(name -> Stream.<Class<?>>ofNullable(classes.load(name))).forEach(this::addBuilder);
+        List<Class<?>> created = applicationClasses(
+                region.created().flatMap(name -> Stream.<Class<?>>ofNullable(classes.load(name))));
+        created.forEach(type -> addStoredValues(code.regionOf(type, signature -> signature.startsWith("<init>"))));
+        Stream<Class<?>> ofMappers = statements.stream()
+                .flatMap(call -> Stream.concat(MapperStatements.typeHandlersOf(call),
+                        call.method().stream().flatMap(method -> Stream.of(method.getParameterTypes()))));
+        applicationClasses(Stream.of(created.stream(), Stream.of(operation.getParameterTypes()), ofMappers)
+                .flatMap(types -> types))
+                .forEach(type -> reflected.add(code.regionOf(type, signature -> true)));
         WriteCallbacks callbacks = new WriteCallbacks(classes, region);
         callbacks.auditors(beans).forEach(this::add);
         callbacks.ofEntities(code).forEach(callback -> {
             bodies.addAll(callback.bodies());
             addStoredValues(callback);
         });
+    }
+
+    /** With their supertypes. */
+    private static List<Class<?>> applicationClasses(Stream<Class<?>> types) {
+        return types.filter(type -> !type.isPrimitive() && !type.isArray()).flatMap(Supertypes::of)
+                .filter(ReachableCode::isApplication).distinct().toList();
     }
 
     private void add(IndirectCode entry) {
@@ -78,12 +95,33 @@ public final class ThreadLocalReads {
     }
 
     private void addStoredValues(CodeRegion region) {
-        List<Field> found = region.fields().flatMap(member -> code.field(member).stream())
-                .filter(field -> Modifier.isStatic(field.getModifiers())
-                        && ThreadLocal.class.isAssignableFrom(field.getType()))
-                .toList();
+        List<Field> found = staticVariablesOf(region).toList();
         found.forEach(field -> variables.add(new UsedField(field, null)));
         inSql.addAll(found);
+    }
+
+    private Stream<Field> staticVariablesOf(CodeRegion region) {
+        return region.fields().flatMap(member -> code.field(member).stream())
+                .filter(field -> Modifier.isStatic(field.getModifiers())
+                        && ThreadLocal.class.isAssignableFrom(field.getType()));
+    }
+
+    /** As {@link #all}, with those that it may read by reflection, or sets only for a part of its code. */
+    public List<UsedField> possible() {
+        return Stream
+                .concat(variables.stream(),
+                        reflected.stream().flatMap(this::staticVariablesOf).map(field -> new UsedField(field, null)))
+                .distinct().filter(used -> used.field().trySetAccessible()).toList();
+    }
+
+    /** As {@link #possible}, for {@link #ofLibraries}. */
+    public List<LibraryContext> possibleOfLibraries() {
+        return Stream.of(LibraryContext.values())
+                .filter(context -> reflected.stream().flatMap(region -> region.bodies().stream())
+                        .flatMap(body -> body.calls().stream()).anyMatch(context::isReadBy)
+                        || bodies.stream().flatMap(body -> body.calls().stream()).anyMatch(context::isReadBy)
+                                && !isOnlyLogged((body, call) -> context.isReadBy(call)))
+                .toList();
     }
 
     public List<UsedField> all() {

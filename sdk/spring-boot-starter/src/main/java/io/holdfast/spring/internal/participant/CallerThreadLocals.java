@@ -46,7 +46,7 @@ final class CallerThreadLocals {
     private CallerThreadLocals() {
     }
 
-    /** Refuses a caller that has set one. If the value appears to be only logged, it refuses only a transactional caller. */
+    /** Refuses a caller that has set one. If the operation may not need the value, it refuses only a transactional caller. */
     static void verify(ParticipantDefinition definition, Object bean) {
         if (!definition.beans().getBean(HoldfastSettings.class).verifiesThreadLocals(definition.branch())
                 || definition.operations().stream().noneMatch(operation -> operation.isAnnotationPresent(Try.class))) {
@@ -58,13 +58,13 @@ final class CallerThreadLocals {
                     ThreadLocalReads reads = new ThreadLocalReads(definition.beans(), bean,
                             ParticipantDefinition.implementation(operation,
                                     ClassUtils.getUserClass(AdviceChain.singletonTarget(bean))));
-                    reads.all()
-                            .forEach(variable -> verify(definition, operation,
-                                    variable.field().getDeclaringClass().getSimpleName() + "."
-                                            + variable.field().getName(),
-                                    () -> describe(variable), reads.isOnlyLogged(variable.field())));
-                    reads.ofLibraries().forEach(context -> verify(definition, operation, context.holderName(),
-                            () -> describe(context.value()), false));
+                    reads.possible().forEach(variable -> verify(definition, operation,
+                            variable.field().getDeclaringClass().getSimpleName() + "."
+                                    + variable.field().getName(),
+                            () -> describe(variable),
+                            !reads.all().contains(variable) || reads.isOnlyLogged(variable.field())));
+                    reads.possibleOfLibraries().forEach(context -> verify(definition, operation, context.holderName(),
+                            () -> describe(context.value()), !reads.ofLibraries().contains(context)));
                 }
             }
         } catch (LinkageError | TypeNotPresentException e) {
@@ -73,11 +73,11 @@ final class CallerThreadLocals {
     }
 
     private static void verify(ParticipantDefinition definition, Method operation, String name, Supplier<String> reader,
-            boolean isOnlyLogged) {
+            boolean isUncertain) {
         ClientBean.resolve(definition.beans().getBeanProvider(Holdfast.class)).verifyForCalls(new CallerState(
                 operation.getName() + ", which reads " + name + ",", reader,
                 branch -> branch.equals(definition.branch())
-                        && (!isOnlyLogged || Library.JDBC.isPresent() && DatabaseTransaction.current() != null)));
+                        && (!isUncertain || Library.JDBC.isPresent() && DatabaseTransaction.current() != null)));
     }
 
     private static String describe(UsedField variable) {
