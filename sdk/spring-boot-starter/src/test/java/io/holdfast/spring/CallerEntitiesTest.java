@@ -679,7 +679,8 @@ class CallerEntitiesTest extends JpaApplication {
         run(Style.ENTITY, Taking.class, context -> {
             List<Integer> seen = new ArrayList<>();
             Seats.beforeLock = entities -> seen.add(new JdbcTemplate(context.getBean(DataSource.class))
-                    .queryForObject("select free from Hall where id = 1", Integer.class));
+                    .queryForObject("select free from stage", Integer.class));
+            other().execute("create view stage as select * from Hall where id = 1");
             context.getBean(Shop.class).order(() -> {
                 context.getBean(Banks.Money.class).hold(1);
                 context.getBean(Banks.Money.class).hold(1);
@@ -745,5 +746,18 @@ class CallerEntitiesTest extends JpaApplication {
             context.getBean(Banks.Money.class).hold(1);
             assertThat(hall.free).isEqualTo(5);
         }));
+    }
+
+    @Test
+    void aCascadingRefreshKeepsTheReservationInAChild() {
+        run(Style.ENTITY, Taking.class, context -> {
+            other().update("insert into Booking (id, hall_id, seats) values (1, 2, 0)");
+            Seats.beforeLock = entities -> entities.find(Hall.class, 2L).bookings.get(0).seats++;
+            context.getBean(Shop.class).order(() -> {
+                context.getBean(Banks.Money.class).hold(0);
+                entities(context).refresh(entities(context).find(Hall.class, 2L));
+            });
+            assertThat(other().queryForList("select seats from Booking", Integer.class)).containsExactly(1);
+        });
     }
 }

@@ -94,11 +94,11 @@ public final class CallerEntities {
         }
         RereadEntities.beforeSharingTry();
         entities.requireNoStaleChange();
-        UnflushedChanges.beginTry(caller);
+
         entities.fields = fields;
         entities.snapshot = isRepeatableRead ? new SnapshotAssociations(fields) : null;
         entities.isInTry = true;
-        UnflushedChanges.flushForDerivedValues(fields);
+        UnflushedChanges.beginTry(caller, fields);
         entities.restoreVersions = BranchVersions.lendToTry();
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
             Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries()).map(Map.Entry::getKey)

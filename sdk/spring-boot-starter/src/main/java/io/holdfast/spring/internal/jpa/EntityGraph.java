@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
+import org.hibernate.engine.spi.CascadeStyle;
+import org.hibernate.engine.spi.CascadingActions;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -45,6 +48,27 @@ public final class EntityGraph {
             }
         }
         return nodes;
+    }
+
+    /** An entity, and those to which its refresh or detach cascades. */
+    static Set<Object> cascadedFrom(Object root, SharedSessionContractImplementor session) {
+        Set<Object> found = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<@Nullable Object> reached = new ArrayList<>(List.of(root));
+        for (int next = 0; next < reached.size(); next++) {
+            Object entity = Hibernate.isInitialized(reached.get(next)) ? Hibernate.unproxy(reached.get(next)) : null;
+            EntityEntry entry = entity != null && found.add(entity)
+                    ? session.getPersistenceContextInternal().getEntry(entity)
+                    : null;
+            if (entry != null) {
+                @Nullable
+                Object[] values = entry.getPersister().getValues(entity);
+                CascadeStyle[] styles = entry.getPersister().getPropertyCascadeStyles();
+                IntStream.range(0, values.length).filter(i -> !styles[i].doCascade(CascadingActions.REFRESH)
+                        && !styles[i].doCascade(CascadingActions.EVICT)).forEach(i -> values[i] = null);
+                add(values, entry.getPersister().getPropertyTypes(), reached);
+            }
+        }
+        return found;
     }
 
     /** These managed entities, and those of the session whose loaded associations lead to them. */

@@ -1,10 +1,13 @@
 package io.holdfast.spring.internal.jpa;
 
+import io.holdfast.spring.internal.jdbc.SqlText;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -63,6 +66,15 @@ record PendingWrite(EntityPersister persister, SharedSessionContractImplementor 
         Object[] values = entry.getPersister().getValues(entity);
         return new PendingWrite(entry.getPersister(), session, entry.getStatus(),
                 IntStream.range(0, types.length).mapToObj(i -> content(types[i], values[i], session)).toList());
+    }
+
+    /** Whether one of these words names its table, or that of one of its collections. */
+    boolean mayWriteAny(Set<String> words) {
+        return ReachableTypes.isNamed(persister, words)
+                || Stream.of(persister.getPropertyTypes()).filter(Type::isCollectionType)
+                        .flatMap(type -> Stream.of(persister.getFactory().getMappingMetamodel()
+                                .getCollectionDescriptor(((CollectionType) type).getRole()).getCollectionSpaces()))
+                        .map(SqlText::tableName).anyMatch(words::contains);
     }
 
     private static Object content(Type type, @Nullable Object value, SharedSessionContractImplementor session) {

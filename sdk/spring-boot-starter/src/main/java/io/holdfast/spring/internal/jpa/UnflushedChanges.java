@@ -1,30 +1,29 @@
 package io.holdfast.spring.internal.jpa;
 
+import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.spring.internal.analysis.UsedFields;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import java.lang.reflect.Method;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
-import org.hibernate.annotations.Subselect;
-import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
-import org.hibernate.engine.spi.Status;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.RefreshContext;
 import org.hibernate.event.spi.RefreshEvent;
 import org.hibernate.event.spi.RefreshEventListener;
-import org.hibernate.persister.entity.EntityPersister;
-import org.hibernate.type.CollectionType;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 
 /**
@@ -35,10 +34,15 @@ public final class UnflushedChanges implements LocalTransaction.Member {
 
     private static final ThreadLocal<@Nullable UnflushedChanges> OF_THREAD = new ThreadLocal<>();
 
+    private static final String READS_UNFLUSHED = "this Try may read from the database what an earlier Try has not flushed yet";
+
     /** As they were when a Try last began or ended. */
     private Map<Object, PendingWrite> inherited = new IdentityHashMap<>();
     private final Map<Object, PendingWrite> ofTrys = new IdentityHashMap<>();
     private final Map<Object, PendingWrite> ofCaller = new IdentityHashMap<>();
+    /** The Trys that have made those changes, each by the code that it runs. */
+    private final Set<Supplier<UsedFields>> authors = new HashSet<>();
+    private Supplier<UsedFields> running = () -> UsedFields.NONE;
     private boolean isInTry;
     private boolean flushesOnlyInherited;
     private @Nullable PendingWrite cleared;
@@ -70,7 +74,7 @@ public final class UnflushedChanges implements LocalTransaction.Member {
         });
     }
 
-    static void beginTry(LocalTransaction caller) {
+    static void beginTry(LocalTransaction caller, Supplier<UsedFields> fields) {
         UnflushedChanges changes = OF_THREAD.get();
         if (changes == null) {
             changes = new UnflushedChanges();
@@ -79,13 +83,24 @@ public final class UnflushedChanges implements LocalTransaction.Member {
         }
         changes.attributeTo(changes.ofCaller);
         changes.isInTry = true;
+        if (changes.ofTrys.isEmpty()) {
+            changes.authors.clear();
+        }
+        changes.running = fields;
+        if (!changes.ofTrys.isEmpty() && DerivedValues.mayBeRead(fields.get(), changes.ofTrys)) {
+            changes.flushTrys(READS_UNFLUSHED);
+        }
     }
 
     static void endTry() {
         UnflushedChanges changes = OF_THREAD.get();
         if (changes != null) {
             changes.isInTry = false;
+            Map<Object, PendingWrite> before = new IdentityHashMap<>(changes.ofTrys);
             changes.attributeTo(changes.ofTrys);
+            if (!before.equals(changes.ofTrys)) {
+                changes.authors.add(changes.running);
+            }
             changes.ofTrys.values().forEach(write -> RacingEntities.guard(write.session()));
         }
     }
@@ -126,61 +141,44 @@ public final class UnflushedChanges implements LocalTransaction.Member {
         UnflushedChanges changes = OF_THREAD.get();
         if (changes != null && changes.isInTry && !changes.ofTrys.isEmpty()) {
             Set<String> words = SqlText.words(sql);
-            if (changes.ofTrys.values().stream().anyMatch(write -> ReachableTypes.isNamed(write.persister(), words))) {
-                changes.flushEarlierTrys();
+            // A Try can also read its own tables through a view or function.
+            if (changes.ofTrys.values().stream().anyMatch(write -> write.mayWriteAny(words))
+                    || SqlText.mayReturnRows(sql) && ClientRuntime.operation() != null && changes.authors.stream()
+                            .anyMatch(author -> author.get().equals(changes.running.get()))) {
+                changes.flushTrys(READS_UNFLUSHED);
             }
         }
     }
 
-    /** For a Try that has just begun. What the database derives from the reservations of earlier ones is known only after a flush. */
-    static void flushForDerivedValues(Supplier<UsedFields> fields) {
-        UnflushedChanges changes = OF_THREAD.get();
-        if (changes != null && !changes.ofTrys.isEmpty() && OpenSessions.ofThread().stream()
-                .flatMap(session -> Stream.of(session.getPersistenceContextInternal().reentrantSafeEntityEntries()))
-                .anyMatch(one -> changes.usesDerivedValue(fields.get(), one.getKey(), one.getValue().getPersister()))) {
-            changes.flushEarlierTrys();
-        }
-    }
-
     /** Hibernate flushes only a whole session, and the caller may yet complete or discard its changes. */
-    private void flushEarlierTrys() {
-        if (!ofCaller.isEmpty() && !OpenSessions.isInEntityCallback()) {
-            throw new IllegalStateException(
-                    "this Try may read from the database what an earlier Try has not flushed yet, and a flush would also save the caller's changes to "
-                            + ofCaller.values().iterator().next().persister().getEntityName()
-                            + ". Call flush() in the caller before the branches, or at the end of the earlier Try");
+    private void requireNoChangeOfCaller(String reason) {
+        if (!isInTry) {
+            attributeTo(ofCaller);
         }
-        OpenSessions.flush(Integer.MAX_VALUE);
+        if (!ofCaller.isEmpty()) {
+            throw new IllegalStateException(reason + ", and a flush would also save the caller's changes to "
+                    + ofCaller.values().iterator().next().persister().getEntityName()
+                    + ". Call flush() before that point, for example at the end of each Try");
+        }
     }
 
-    private boolean usesDerivedValue(UsedFields fields, Object entity, EntityPersister persister) {
-        return persister.getMappedClass().isAnnotationPresent(Subselect.class)
-                || IntStream.range(0, persister.getPropertyTypes().length)
-                        .anyMatch(i -> fields.uses(persister.getMappedClass(), persister.getPropertyNames()[i])
-                                && isDerived(entity, persister, i));
-    }
-
-    private boolean isDerived(Object entity, EntityPersister persister, int attribute) {
-        if (persister.getPropertyTypes()[attribute] instanceof CollectionType type) {
-            Class<?> element = type.getElementType(persister.getFactory()).getReturnedClass();
-            return persister.getValue(entity, attribute) instanceof PersistentCollection<?> collection
-                    && !collection.isDirty()
-                    && ofTrys.entrySet().stream()
-                            .anyMatch(write -> element.isInstance(write.getKey())
-                                    && (write.getValue().status() == Status.DELETED || !collection.wasInitialized()
-                                            || !EntityGraph.elementsOf(collection).contains(write.getKey())));
+    private void flushTrys(String reason) {
+        if (!OpenSessions.isInEntityCallback()) {
+            requireNoChangeOfCaller(reason);
+            OpenSessions.flush(Integer.MAX_VALUE);
         }
-        return !persister.isMutable()
-                || !persister.getPropertyUpdateability()[attribute] && !persister.getPropertyInsertability()[attribute];
     }
 
     /** For a transactional method. Hibernate reports a cleared session only afterwards. */
     public static void beforeCall(Method method) {
         UnflushedChanges changes = OF_THREAD.get();
-        if (changes != null && !changes.ofOthers().isEmpty()
-                && MergedAnnotations.from(method).get("org.springframework.data.jpa.repository.Modifying")
-                        .getValue("clearAutomatically", Boolean.class).orElse(false)) {
-            OpenSessions.flush(Integer.MAX_VALUE);
+        if (changes != null && !changes.ofOthers().isEmpty()) {
+            MergedAnnotation<?> query = MergedAnnotations.from(method)
+                    .get("org.springframework.data.jpa.repository.Modifying");
+            if (query.isPresent() && query.getBoolean("clearAutomatically") && changes.isInTry
+                    && changes.ofCaller.isEmpty()) {
+                OpenSessions.flush(Integer.MAX_VALUE);
+            }
         }
     }
 
@@ -219,25 +217,32 @@ public final class UnflushedChanges implements LocalTransaction.Member {
         Object entity = changes != null && value != null && Hibernate.isInitialized(value)
                 ? Hibernate.unproxy(value)
                 : null;
-        if (changes != null && entity != null && changes.ofOthers().containsKey(entity)) {
+        if (changes != null && entity != null && !changes.ofOthers().isEmpty()) {
             changes.saveBeforeDiscard(entity, session);
         }
     }
 
-    private void saveBeforeDiscard(Object entity, SharedSessionContractImplementor session) {
-        PendingWrite write = PendingWrite.of(entity, session);
-        if (write == null) {
-            return;
+    private void saveBeforeDiscard(Object root, SharedSessionContractImplementor session) {
+
+        // A refresh can cascade within its query, without an event.
+        Set<Object> cascaded = EntityGraph.cascadedFrom(root, session);
+        Map<Object, PendingWrite> writes = new IdentityHashMap<>();
+        cascaded.forEach(entity -> Optional.ofNullable(PendingWrite.of(entity, session))
+                .ifPresent(write -> writes.put(entity, write)));
+        if (writes.keySet().stream().anyMatch(ofOthers()::containsKey)) {
+            writes.forEach((entity, write) -> {
+                if (!write.equals(inherited.get(entity))) {
+                    throw discarded("refresh() or detach() would discard", write);
+                }
+            });
+            requireNoChangeOfCaller("refresh() or detach() would discard unflushed changes that the Confirms rely on");
+            session.flush();
         }
-        if (!write.equals(inherited.get(entity)) || !isInTry && ofCaller.containsKey(entity)) {
-            throw discarded("refresh() or detach() would discard", write);
-        }
-        session.flush();
     }
 
     private static IllegalStateException discarded(String action, PendingWrite write) {
         return new IllegalStateException(action + " unflushed changes to " + write.persister().getEntityName()
-                + " that a local Try or its caller has made, and that the Confirms rely on. Call flush() before and after the branch");
+                + " that a local Try or its caller has made, and that the Confirms rely on. Call flush() first, or set flushAutomatically on the query");
     }
 
     @Override
