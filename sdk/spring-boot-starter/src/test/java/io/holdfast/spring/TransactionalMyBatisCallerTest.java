@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -97,6 +98,11 @@ class TransactionalMyBatisCallerTest {
                         assertThatThrownBy(batch::count).isInstanceOf(RuntimeException.class);
                         shop.global(() -> money.hold(30));
                     })).hasMessageContaining("batch has failed");
+                    assertThatThrownBy(() -> shop.order(() -> {
+                        batch.save(1);
+                        batch.save(1);
+                        money.hold(30);
+                    })).isInstanceOf(DuplicateKeyException.class);
 
                     shop.local(() -> {
                         assertThatThrownBy(() -> shop.nested(() -> {

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.transaction;
 import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.settings.Library;
 import java.util.List;
+import org.apache.ibatis.exceptions.PersistenceException;
 import org.apache.ibatis.executor.Executor;
 import org.apache.ibatis.mapping.MappedStatement;
 import org.apache.ibatis.plugin.Interceptor;
@@ -12,7 +13,10 @@ import org.apache.ibatis.plugin.Signature;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSession;
 import org.jspecify.annotations.Nullable;
+import org.mybatis.spring.MyBatisExceptionTranslator;
 import org.mybatis.spring.SqlSessionHolder;
+import org.springframework.dao.support.DataAccessUtils;
+import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -78,7 +82,13 @@ public final class MyBatisBatches implements TransactionSynchronization {
         }
 
         static void flush() {
-            batching().forEach(BatchesOfCaller::flush);
+            try {
+                batching().forEach(BatchesOfCaller::flush);
+            } catch (PersistenceException e) {
+                // The translator of the session could take a second connection for its metadata.
+                throw DataAccessUtils.translateIfNecessary(e,
+                        new MyBatisExceptionTranslator(SQLExceptionSubclassTranslator::new, false));
+            }
         }
     }
 
