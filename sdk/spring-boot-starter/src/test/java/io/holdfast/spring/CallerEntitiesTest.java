@@ -728,10 +728,13 @@ class CallerEntitiesTest extends JpaApplication {
     void aTransactionalCallerGetsOnlyWhatItsParticipantsAssign() {
         run(Style.ENTITY, Taking.class, context -> inView(context, () -> {
             Hall hall = entities(context).find(Hall.class, 2L);
+            entities(context).find(Hall.class, 1L);
             other().update("update Hall set free = 1, note = 'closed' where id = 2");
             context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(1));
             assertThat(hall.free).isEqualTo(5);
-            assertThat(entities(context).find(Hall.class, 2L).free).isOne();
+            other().update("update Hall set free = 1 where id = 1");
+            assertThat(entities(context).find(Hall.class, 1L).free).isOne();
+            assertThat(entities(context).find(Hall.class, 2L).free).isEqualTo(5);
             assertThat(hall.note).isEmpty();
             assertThatThrownBy(() -> context.getBean(Shop.class).local(() -> hall.note += "!"))
                     .hasStackTraceContaining("differs from its row");
@@ -758,6 +761,27 @@ class CallerEntitiesTest extends JpaApplication {
                 entities(context).refresh(entities(context).find(Hall.class, 2L));
             });
             assertThat(other().queryForList("select seats from Booking", Integer.class)).containsExactly(1);
+        });
+    }
+
+    @Test
+    void aReloadDoesNotDefeatTheConditionOfAnUpdateQuery() {
+        run(Style.ENTITY, Taking.class, context -> {
+            List<Integer> counts = new ArrayList<>();
+            Seats.beforeLock = entities -> {
+                Hall hall = entities.createQuery("from Hall where id = ?1", Hall.class)
+                        .setParameter(1, 2L + counts.size()).getSingleResult();
+                counts.add(entities.createQuery("update Hall set free = free - 1 where id = ?1 and free = ?2")
+                        .setParameter(1, hall.id).setParameter(2, hall.free).executeUpdate());
+            };
+            other().update("insert into Hall (id, free, balance, note) values (3, 5, 5, '')");
+            context.getBean(Shop.class).order(() -> {
+                entities(context).find(Hall.class, 3L);
+                other().update("update Hall set free = 4 where id = 3");
+                context.getBean(Banks.Money.class).hold(0);
+                context.getBean(Banks.Money.class).hold(0);
+            });
+            assertThat(counts).containsExactly(1, 0);
         });
     }
 }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
@@ -56,6 +57,8 @@ public final class CallerEntities {
     private final Set<String> written = new HashSet<>();
     /** The same without the statements of a flush, which name every column. */
     private final Set<String> updated = new HashSet<>();
+    /** The columns that those statements compare with a parameter, as an optimistic lock does. */
+    private final Set<String> compared = new HashSet<>();
     /** Null unless a plain query may return older rows than a locking one. */
     private @Nullable SnapshotAssociations snapshot;
     private Supplier<UsedFields> fields = () -> UsedFields.NONE;
@@ -113,6 +116,8 @@ public final class CallerEntities {
             entities.written.addAll(words);
             if (!OpenSessions.isFlushing()) {
                 entities.updated.addAll(words);
+                SqlText.comparedColumns(sql).forEach(entities.compared::add);
+                SqlText.writtenTables(sql).forEach(entities.compared::add);
             }
         }
     }
@@ -291,6 +296,14 @@ public final class CallerEntities {
 
     private void takeOver(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
+        BitSet differing = new BitSet();
+        IntStream.range(0, persister.getPropertyTypes().length)
+                .filter(i -> EntityState.isPlain(persister.getPropertyTypes()[i])
+                        && !EntityState.hasSameAttribute(entity, copy, persister, i, session))
+                .forEach(differing::set);
+        if (!hasLocked && differing.stream().anyMatch(i -> ReachableTypes.isNamed(persister, i, compared))) {
+            return;
+        }
         // Assigning a reloaded value again is no update, so the optimistic lock would never be checked.
         boolean isVersionStale = EntityState.locksByValues(persister) && EntityState.isLoaded(entry)
                 && EntityState.changedByOthers(entry, copy, session).stream()
@@ -300,19 +313,20 @@ public final class CallerEntities {
         IntPredicate isReloaded = attribute -> !isVersionStale
                 && !EntityState.isStoredLessExactly(entity, copy, persister, attribute)
                 && isWrittenByParticipants(persister, attribute);
+        // A Try must not combine values that the row never had together.
+        boolean needsWholeRow = hasLocked || differing.stream().anyMatch(isReloaded);
         if (entry.getStatus() == Status.READ_ONLY) {
             EntityState.copyPlainValues(copy, entity, persister, isReloaded);
-            requireCurrentInputs(entity, entry, copy, session, attribute -> true);
+            requireCurrentInputs(entity, entry, copy, session, needsWholeRow, attribute -> true);
         } else if (EntityState.isLoaded(entry)) {
             BitSet attributes = EntityState.changedByOthers(entry, copy, session);
             BitSet unflushed = EntityState.changedHere(entity, entry, session);
             lent.computeIfAbsent(entity, first -> new CallerValues(entity, entry, session));
             EntityState.merge(entity, entry, copy, session, isReloaded);
-            requireCurrentInputs(entity, entry, copy, session,
-                    attribute -> attributes.get(attribute)
-                            || !unflushed.get(attribute) && persister.getPropertyTypes()[attribute].isAssociationType()
-                                    && !EntityState.isChangedCollection(persister.getValue(entity, attribute),
-                                            persister.getPropertyTypes()[attribute], session));
+            requireCurrentInputs(entity, entry, copy, session, needsWholeRow, attribute -> attributes.get(attribute)
+                    || !unflushed.get(attribute) && persister.getPropertyTypes()[attribute].isAssociationType()
+                            && !EntityState.isChangedCollection(persister.getValue(entity, attribute),
+                                    persister.getPropertyTypes()[attribute], session));
             Reloaded previous = markOf(entity, entry);
             if (previous != null) {
                 attributes.or(previous.attributes());
@@ -328,18 +342,18 @@ public final class CallerEntities {
         return hasLocked && fields.get().assigns(persister.getMappedClass(), name,
                 persister.getPropertyTypes()[attribute].getReturnedClass())
                 || ReachableTypes.isNamed(persister, attribute, updated)
-                || Timestamps.marksModification(persister, attribute)
+                || hasLocked && Timestamps.marksModification(persister, attribute)
                 || (!persister.isMutable() || !persister.getPropertyUpdateability()[attribute])
                         && (hasLocked || !written.isEmpty());
     }
 
     /** Without a lock, the Try could as well have read a row before another transaction changed it. It must still see the earlier Trys. */
     private void requireCurrentInputs(Object entity, EntityEntry entry, Object copy,
-            SharedSessionContractImplementor session, IntPredicate mayBeStale) {
+            SharedSessionContractImplementor session, boolean needsWholeRow, IntPredicate mayBeStale) {
         EntityPersister persister = entry.getPersister();
         for (int i = 0; i < persister.getPropertyTypes().length; i++) {
             String name = persister.getPropertyNames()[i];
-            if (mayBeStale.test(i) && (hasLocked || mayBeWritten(persister, i))
+            if (mayBeStale.test(i) && (needsWholeRow || mayBeWritten(persister, i))
                     && fields.get().uses(persister.getMappedClass(), name)
                     && EntityState.hasOtherData(entity, copy, persister, i, session)) {
                 throw new OptimisticLockingFailureException("this Try uses " + name + " of " + entry.getEntityName()

@@ -22,11 +22,13 @@ record RefreshScope(Predicate<Field> mayBeWritten) {
                 .anyMatch(mayBeWritten);
     }
 
-    /** A version and a modification time follow the other attributes. */
-    IntPredicate attributesOf(EntityPersister persister) {
+    /** A version, a modification time and a derived value follow the other attributes. */
+    private IntPredicate attributesOf(EntityPersister persister) {
         return i -> {
             Field field = ReflectionUtils.findField(persister.getMappedClass(), persister.getPropertyNames()[i]);
-            return field == null || mayBeWritten.test(field) || Timestamps.marksModification(persister, i)
+            return field == null || mayBeWritten.test(field)
+                    || (Timestamps.marksModification(persister, i) || !persister.getPropertyUpdateability()[i]
+                            && EntityState.isPlain(persister.getPropertyTypes()[i])) && includes(persister)
                     || persister.isVersioned() && i == EntityState.versionIndex(persister);
         };
     }

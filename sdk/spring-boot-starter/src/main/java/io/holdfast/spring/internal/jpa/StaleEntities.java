@@ -186,17 +186,17 @@ public final class StaleEntities {
             Object copy = other.of(one.entry());
             if (copy != null) {
                 RevertedColumns.note(one.entity(), one.entry(), copy, session);
-                if (scope.leavesStale(one.entity(), copy, persister, session)) {
-                    neverRefreshed.add(one.entity());
-                    RacingEntities.guard(session);
-                }
             }
-            if (copy != null && EntityState.locksByValues(persister)
+            if (copy != null && scope.leavesStale(one.entity(), copy, persister, session)) {
+                // A partial refresh would combine values that the row never had together.
+                neverRefreshed.add(one.entity());
+                RacingEntities.guard(session);
+            } else if (copy != null && EntityState.locksByValues(persister)
                     && !EntityState.changedByOthers(one.entry(), copy, session).isEmpty()) {
                 neverRefreshed.add(one.entity());
             } else if (changes != null
                     && (persister.hasCascades() || EntityState.isChanged(one.entity(), one.entry(), session))) {
-                if (copy == null || !merge(one.entity(), one.entry(), copy, session, changes, scope)) {
+                if (copy == null || !merge(one.entity(), one.entry(), copy, session, changes)) {
                     changes.refuseFlushIf(one.entry().getEntityName(),
                             () -> manager.contains(one.entity())
                                     && EntityState.isChanged(one.entity(), one.entry(), session));
@@ -235,7 +235,7 @@ public final class StaleEntities {
             replaced.note(one.entity(), one.entry().getPersister());
             Object copy = copies.get(one.entity());
             if (copy != null) {
-                takeColumns(one, copy, scope, session);
+                takeColumns(one, copy, session);
             }
         }
         List<Runnable> restores = stale.isEmpty() || changes != null
@@ -256,11 +256,10 @@ public final class StaleEntities {
     }
 
     /** Unlike a refresh, this leaves the collections of the entity as the application has arranged them. */
-    private static void takeColumns(Loaded one, Object copy, RefreshScope scope,
+    private static void takeColumns(Loaded one, Object copy,
             SharedSessionContractImplementor session) {
         EntityState.merge(one.entity(), one.entry(), copy, session,
-                i -> scope.attributesOf(one.entry().getPersister()).test(i)
-                        && !EntityState.isStoredLessExactly(one.entity(), copy, one.entry().getPersister(), i));
+                i -> !EntityState.isStoredLessExactly(one.entity(), copy, one.entry().getPersister(), i));
         if (EntityState.hasOtherVersion(one.entry(), copy)) {
             EntityState.setVersion(one.entity(), one.entry(), one.entry().getPersister().getVersion(copy));
         }
@@ -301,12 +300,12 @@ public final class StaleEntities {
      */
     private static boolean merge(Object entity, EntityEntry entry, Object copy,
             SharedSessionContractImplementor session,
-            UnsavedChanges changes, RefreshScope scope) {
+            UnsavedChanges changes) {
         EntityPersister persister = entry.getPersister();
         if (EntityState.hasOtherVersion(entry, copy)) {
             return true;
         }
         StaleLists.watch(entity, entry, persister.getValues(copy), session, changes);
-        return EntityState.merge(entity, entry, copy, session, scope.attributesOf(persister));
+        return EntityState.merge(entity, entry, copy, session);
     }
 }

@@ -20,7 +20,8 @@ import org.springframework.util.ReflectionUtils;
 final class Timestamps {
 
     private static final Pattern MODIFICATION = Pattern
-            .compile("(?i)upd|modif|changed|lastchange|(?<!cr)edited|touch|mtime|timestamp|generated");
+            .compile(
+                    "(?:^|_|last)upd|Upd|(?i:modif(?!ier)|^modifier|changed|lastchange|(?<!cr)edited|touch|timestamp|generated)|^m[tT]ime");
     private static final Duration RECENT = Duration.ofMinutes(10);
 
     private Timestamps() {

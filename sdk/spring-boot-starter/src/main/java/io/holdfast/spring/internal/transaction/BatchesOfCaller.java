@@ -22,6 +22,7 @@ import org.apache.ibatis.session.ResultHandler;
 import org.apache.ibatis.session.RowBounds;
 import org.apache.ibatis.session.SqlSession;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Follows one MyBatis session. It tells the database transaction about queued and lost statements, clears the cache after a rollback to a
  * savepoint, and keeps the results of Holdfast's flushes for the application's next one.
@@ -55,6 +56,7 @@ public final class BatchesOfCaller implements Interceptor {
         IS_OWN_FLUSH.set(true);
         try {
             session.flushStatements();
+
         } finally {
             IS_OWN_FLUSH.set(false);
         }
