@@ -280,7 +280,16 @@ public final class SpringCommits implements Commits {
     private String withLateCommit(Sender sender, Connection connection) throws SQLException {
         requireNoLostWrite(connection);
         Savepoint before = connection.setSavepoint("holdfast_late_message");
-        Part message = sender.write(connection, Phase.CALLBACK);
+        Part message;
+        try {
+            message = sender.write(connection, Phase.CALLBACK);
+        } catch (SQLException | RuntimeException e) {
+            // After a deadlock, the return to auto-commit mode would commit only the later writes.
+            if (ListenerCommits.statementsOn(database) != null) {
+                var unused = ListenerCommits.on(database, connection);
+            }
+            throw e;
+        }
         LateCommit commit = new LateCommit(message, connection, database);
         TransactionSynchronizationManager.registerSynchronization(commit);
         try {
