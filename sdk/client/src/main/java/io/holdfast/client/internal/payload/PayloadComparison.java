@@ -1,6 +1,7 @@
 package io.holdfast.client.internal.payload;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.holdfast.client.internal.caller.Fingerprint;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -31,6 +32,7 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -404,6 +406,11 @@ public final class PayloadComparison {
 
     /** Whether the receiver can read a transient field, which Jackson may be unable to set. */
     private static boolean isExposed(Field field, Class<?> type) {
+        // A value that the application can set is no cache, whatever its annotations. An entity is loaded again.
+        if (!LIBRARY.matcher(field.getDeclaringClass().getName()).matches() && !Fingerprint.isEntity(type) && Stream
+                .of(type.getMethods()).anyMatch(method -> method.getName().equalsIgnoreCase("set" + field.getName()))) {
+            return true;
+        }
         Method getter = getterOf(field, type);
         return (getter == null
                 ? Modifier.isPublic(field.getModifiers())

@@ -431,12 +431,20 @@ class PayloadSnapshotTest {
     public static class Discounted {
         public int cents = 1;
         public transient int discount;
+        @JsonIgnore
+        transient int fee;
+
+        public void setFee(int amount) {
+            fee = amount;
+        }
     }
 
     @Test
     void aPublicTransientValueAndTheHiddenTimeOfADayAreRefused() {
         Discounted order = new Discounted();
         assertThat(Payloads.snapshot(order, Discounted.class).value()).hasFieldOrPropertyWithValue("cents", 1);
+        order.setFee(1);
+        assertRefused(order, Discounted.class, "Discounted.fee");
         order.discount = 30;
         assertRefused(order, Discounted.class, "Discounted.discount");
         assertRefused(new java.sql.Date(1234), java.util.Date.class, "time of day");

@@ -10,7 +10,6 @@ import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
-import java.beans.PropertyDescriptor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -26,7 +25,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.BeanUtils;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -88,10 +86,9 @@ final class CallerPayloads {
         }
     }
 
-    /** As opposed to a cache, which the copy fills again. A library can read any property. */
+    /** As opposed to a cache, which the copy fills again. */
     private boolean isInput(Field field) {
-        PropertyDescriptor property = BeanUtils.getPropertyDescriptor(field.getDeclaringClass(), field.getName());
-        return property != null && property.getWriteMethod() != null || usedFields.get().stream()
+        return usedFields.get().stream()
                 .anyMatch(used -> used.ofOperation().contains(field) && !used.assigned().contains(field));
     }
 
