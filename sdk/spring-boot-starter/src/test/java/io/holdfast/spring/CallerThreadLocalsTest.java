@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import io.holdfast.spring.converters.SitePrefix;
 import jakarta.persistence.PrePersist;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -33,12 +34,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.data.annotation.CreatedBy;
 import org.springframework.data.domain.AuditorAware;
 import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
@@ -353,6 +357,7 @@ class CallerThreadLocalsTest {
 
     @AfterEach
     void clear() {
+        SitePrefix.SITE.remove();
         Attributes.CURRENT.remove();
         RequestContextHolder.resetRequestAttributes();
         Session.CURRENT.remove();
@@ -418,6 +423,39 @@ class CallerThreadLocalsTest {
                 .run(context -> {
                     order(context);
                     assertThat(Banks.account(context)).isEqualTo("70/30/0");
+                });
+    }
+
+    static class Announcing extends Banks.Bank {
+        private final ApplicationContext events;
+
+        Announcing(DataSource db, ApplicationContext events) {
+            super(db);
+            this.events = events;
+        }
+
+        @Override
+        public void take(int amount) {
+            events.publishEvent("taken");
+        }
+    }
+
+    static class Listening {
+        @TransactionalEventListener
+        public void on(CharSequence event) {
+            assertThat(SITE.get()).isNotNull();
+        }
+    }
+
+    @Test
+    void theListenersAndEntityHooksThatAConfirmMayReachCount() {
+        Banks.with(Shop.class, Announcing.class, Listening.class)
+                .run(context -> assertThatThrownBy(() -> order(context))
+                        .hasMessageContaining("CallerThreadLocalsTest.SITE"));
+        Banks.with(Shop.class, Banks.Bank.class).withInitializer(context -> AutoConfigurationPackages
+                .register((BeanDefinitionRegistry) context, SitePrefix.class.getPackageName())).run(context -> {
+                    SitePrefix.SITE.set("eu");
+                    assertThatThrownBy(() -> order(context)).hasMessageContaining("SitePrefix.SITE");
                 });
     }
 }

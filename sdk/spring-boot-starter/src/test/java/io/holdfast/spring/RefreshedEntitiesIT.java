@@ -23,9 +23,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** The refresh of an open session loses no later write, and releases no optimistic lock. */
 class RefreshedEntitiesIT extends JpaApplication {
 
-    @Entity(name = "Contract")
+    @Entity(name = "Lease")
     @DynamicUpdate
-    static class Contract {
+    static class Lease {
         @Id
         public long id = 1;
         @Lob
@@ -34,10 +34,10 @@ class RefreshedEntitiesIT extends JpaApplication {
         public int points = 100;
     }
 
-    @Entity(name = "Card")
+    @Entity(name = "GiftCard")
     @DynamicUpdate
     @OptimisticLocking(type = OptimisticLockType.DIRTY)
-    static class Card {
+    static class GiftCard {
         @Id
         public long id = 1;
         public int points = 100;
@@ -49,7 +49,7 @@ class RefreshedEntitiesIT extends JpaApplication {
             DataSource database = postgres.getPostgresDatabase();
             JdbcTemplate other = new JdbcTemplate(database);
             other.execute("create table account as select 100 as free, 0 as held, 0 as spent");
-            applicationOn(database, Contract.class, Card.class)
+            applicationOn(database, Lease.class, GiftCard.class)
                     .withConfiguration(
                             AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
                     .withPropertyValues("holdfast.wait=30s", "holdfast.fence.create=always").withBean(Banks.Bank.class)
@@ -57,30 +57,30 @@ class RefreshedEntitiesIT extends JpaApplication {
                         Shop shop = context.getBean(Shop.class);
                         TransactionalCallerTest.Code order = () -> shop
                                 .global(() -> context.getBean(Banks.Money.class).hold(1));
-                        Contract contract = new Contract();
-                        shop.local(() -> List.of(contract, new Card()).forEach(entities(context)::persist));
+                        Lease lease = new Lease();
+                        shop.local(() -> List.of(lease, new GiftCard()).forEach(entities(context)::persist));
 
-                        other.update("update Contract set points = 150");
+                        other.update("update Lease set points = 150");
                         order.run();
-                        shop.local(() -> contract.points -= 30);
-                        assertThat(other.queryForList("select points from Contract", Integer.class))
+                        shop.local(() -> lease.points -= 30);
+                        assertThat(other.queryForList("select points from Lease", Integer.class))
                                 .containsExactly(120);
-                        assertThat(contract.signed.getYear()).isEqualTo(2026);
+                        assertThat(lease.signed.getYear()).isEqualTo(2026);
 
-                        other.update("alter table Card rename to unreadable");
+                        other.update("alter table GiftCard rename to unreadable");
                         order.run();
-                        other.update("alter table unreadable rename to Card");
-                        shop.local(() -> contract.points -= 30);
-                        assertThat(other.queryForList("select points from Contract", Integer.class))
+                        other.update("alter table unreadable rename to GiftCard");
+                        shop.local(() -> lease.points -= 30);
+                        assertThat(other.queryForList("select points from Lease", Integer.class))
                                 .as("after a failed refresh").containsExactly(90);
 
-                        other.update("update Contract set points = 500");
+                        other.update("update Lease set points = 500");
                         order.run();
-                        assertThatThrownBy(() -> shop.local(() -> contract.points = 90))
+                        assertThatThrownBy(() -> shop.local(() -> lease.points = 90))
                                 .hasStackTraceContaining("restore its earlier value");
 
-                        Card card = entities(context).find(Card.class, 1L);
-                        other.update("update Card set points = 70");
+                        GiftCard card = entities(context).find(GiftCard.class, 1L);
+                        other.update("update GiftCard set points = 70");
                         order.run();
                         assertThatThrownBy(() -> shop.local(() -> card.points = 70))
                                 .hasStackTraceContaining("OptimisticLock");

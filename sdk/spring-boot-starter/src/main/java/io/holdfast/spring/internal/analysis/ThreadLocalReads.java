@@ -37,6 +37,7 @@ public final class ThreadLocalReads {
     private final List<Body> bodies = new ArrayList<>();
     /** The code of objects that a library may call by reflection. */
     private final List<CodeRegion> reflected = new ArrayList<>();
+    private final List<UsedField> ofCallbacks = new ArrayList<>();
     private final Set<Field> inSql = new HashSet<>();
     private final List<UsedField> variables = new ArrayList<>();
 
@@ -67,6 +68,13 @@ public final class ThreadLocalReads {
         applicationClasses(Stream.of(created.stream(), Stream.of(operation.getParameterTypes()), ofMappers)
                 .flatMap(types -> types))
                 .forEach(type -> reflected.add(code.regionOf(type, signature -> true)));
+        PossibleCallbacks possible = new PossibleCallbacks(beans, classes, region);
+        possible.types().forEach(type -> reflected.add(code.regionOf(type, signature -> true)));
+        possible.methodsOfBeans().forEach(entry -> {
+            ReachableCode own = new ReachableCode(beans, entry.bean());
+            reflected.add(own.regionOf(entry.method()));
+            ofCallbacks.addAll(own.fieldsOf(entry.method(), ThreadLocal.class));
+        });
         WriteCallbacks callbacks = new WriteCallbacks(classes, region);
         callbacks.auditors(beans).forEach(this::add);
         callbacks.ofEntities(code).forEach(callback -> {
@@ -109,7 +117,7 @@ public final class ThreadLocalReads {
     /** As {@link #all}, with those that it may read by reflection, or sets only for a part of its code. */
     public List<UsedField> possible() {
         return Stream
-                .concat(variables.stream(),
+                .concat(Stream.concat(variables.stream(), ofCallbacks.stream()),
                         reflected.stream().flatMap(this::staticVariablesOf).map(field -> new UsedField(field, null)))
                 .distinct().filter(used -> used.field().trySetAccessible()).toList();
     }
