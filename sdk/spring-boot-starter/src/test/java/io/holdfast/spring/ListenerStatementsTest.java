@@ -9,11 +9,14 @@ import io.holdfast.client.Holdfast;
 import io.holdfast.spring.MessagePhasesTest.Sender;
 import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.h2.api.Trigger;
 import org.h2.jdbc.JdbcConnection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -228,5 +231,29 @@ class ListenerStatementsTest {
         });
         assertThat(refusals).singleElement().asString().contains("Timeout trying to lock");
         assertThat(written()).containsExactly("first", "second");
+    }
+
+    public static final class Deadlocking implements Trigger {
+        @Override
+        public void fire(Connection connection, Object[] before, Object[] after) throws SQLException {
+            throw new SQLException("deadlock", "40001", 40001);
+        }
+    }
+
+    @Test
+    void aJoinedServiceDoesNotCommitAfterTheDeadlockOfItsOwnMessage() {
+        run(context -> {
+            transaction.executeWithoutResult(status -> context.getBean(Sender.class).send("first"));
+            db.execute("create trigger victim before insert on holdfast_fence for each row call '"
+                    + Deadlocking.class.getName() + "'");
+            transaction
+                    .executeWithoutResult(status -> afterCompletion(() -> transaction.executeWithoutResult(joined -> {
+                        write("before");
+                        refusals.add(catchThrowable(() -> context.getBean(Sender.class).send("message")));
+                        write("after");
+                    })));
+        });
+        assertThat(refusals).singleElement().asString().contains("deadlock");
+        assertThat(written()).isEmpty();
     }
 }
