@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import io.holdfast.spring.converters.OwnerFill;
 import io.holdfast.spring.converters.SitePrefix;
 import jakarta.persistence.PrePersist;
 import java.sql.PreparedStatement;
@@ -358,6 +359,7 @@ class CallerThreadLocalsTest {
     @AfterEach
     void clear() {
         SitePrefix.SITE.remove();
+        OwnerFill.USER.remove();
         Attributes.CURRENT.remove();
         RequestContextHolder.resetRequestAttributes();
         Session.CURRENT.remove();
@@ -456,6 +458,9 @@ class CallerThreadLocalsTest {
                 .register((BeanDefinitionRegistry) context, SitePrefix.class.getPackageName())).run(context -> {
                     SitePrefix.SITE.set("eu");
                     assertThatThrownBy(() -> order(context)).hasMessageContaining("SitePrefix.SITE");
+                    SitePrefix.SITE.remove();
+                    OwnerFill.USER.set("clerk");
+                    assertThatThrownBy(() -> order(context)).hasMessageContaining("OwnerFill.USER");
                 });
     }
 }

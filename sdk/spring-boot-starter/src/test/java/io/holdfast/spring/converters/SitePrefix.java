@@ -2,7 +2,7 @@ package io.holdfast.spring.converters;
 
 import jakarta.persistence.AttributeConverter;
 
-/** Alone in its package, which a test scans. */
+/** A test scans this package. */
 public final class SitePrefix implements AttributeConverter<String, String> {
 
     public static final ThreadLocal<String> SITE = new ThreadLocal<>();

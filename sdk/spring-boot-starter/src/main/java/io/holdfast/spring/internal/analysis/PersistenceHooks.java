@@ -9,16 +9,21 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.core.type.AnnotationMetadata;
 
-/** Finds the classes of an application that JPA may call during any statement: entities, listeners, converters and resolvers. Thread-safe. */
+/** Finds the classes of an application that JPA or MyBatis may call during any statement: entities, listeners, converters, resolvers and plugins. Thread-safe. */
 final class PersistenceHooks {
 
     /** A filter of Hibernate gets its parameters from a {@code Supplier}. Auditors run only for the entities that declare them. */
     private static final Pattern CONTRACT = Pattern.compile(
-            "(jakarta\\.persistence|org\\.hibernate|org\\.springframework\\.data\\.spel)\\..*|java\\.util\\.function\\.Supplier");
+            "(jakarta\\.persistence|org\\.hibernate|org\\.springframework\\.data\\.spel)\\..*|java\\.util\\.function\\.Supplier"
+                    + "|org\\.apache\\.ibatis\\.(plugin|type|scripting|reflection|executor|cache)\\..*|com\\.baomidou\\..*\\.(plugins|handlers|incrementer|parser)\\..*");
+    /** The factory method of such a bean can declare a hook as a lambda. */
+    private static final Pattern CONFIGURES = Pattern.compile(CONTRACT.pattern()
+            + "|.*\\.(SqlSessionFactory(Bean)?|MybatisSqlSessionFactoryBean|(Configuration|HibernateProperties|MybatisPlusProperties)Customizer|LocalContainerEntityManagerFactoryBean)");
     private static final Map<ConfigurableListableBeanFactory, List<String>> FOUND = Collections
             .synchronizedMap(new WeakHashMap<>());
 
@@ -49,6 +54,9 @@ final class PersistenceHooks {
                         type.getAnnotationTypes().stream(),
                         type.getDeclaredMethods().stream().flatMap(method -> method.getAnnotations().stream())
                                 .map(mark -> mark.getType().getName()))
-                .flatMap(names -> names).anyMatch(CONTRACT.asMatchPredicate());
+                .flatMap(names -> names).filter(name -> !name.startsWith("jakarta.persistence.Persistence"))
+                .anyMatch(CONTRACT.asMatchPredicate())
+                || type.getAnnotatedMethods(Bean.class.getName()).stream()
+                        .anyMatch(factory -> CONFIGURES.matcher(factory.getReturnTypeName()).matches());
     }
 }

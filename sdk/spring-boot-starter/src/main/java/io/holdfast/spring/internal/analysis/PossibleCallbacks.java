@@ -20,7 +20,9 @@ record PossibleCallbacks(ConfigurableListableBeanFactory beans, ClassCode classe
     /** Any method of these may run. */
     List<Class<?>> types() {
         return Stream
-                .concat(Library.JPA.isPresent() ? PersistenceHooks.namesIn(beans).stream() : Stream.empty(),
+                .concat(Library.JPA.isPresent() || Library.MYBATIS.isPresent()
+                        ? PersistenceHooks.namesIn(beans).stream()
+                        : Stream.empty(),
                         inExpressions(CLASS_IN_EXPRESSION))
                 .flatMap(name -> Stream.<Class<?>>ofNullable(classes.load(name))).filter(ReachableCode::isApplication)
                 .toList();
@@ -35,7 +37,7 @@ record PossibleCallbacks(ConfigurableListableBeanFactory beans, ClassCode classe
                         .anyMatch(method -> AnnotatedElementUtils.isAnnotated(method,
                                 "org.springframework.data.domain.DomainEvents"));
         return Stream.of(beans.getSingletonNames())
-                .flatMap(name -> Stream.ofNullable(beans.getSingleton(name)).map(AdviceChain::singletonTarget)
+                .flatMap(name -> Stream.<Object>ofNullable(beans.getSingleton(name)).map(AdviceChain::singletonTarget)
                         .filter(bean -> ReachableCode.isApplication(ClassUtils.getUserClass(bean))).flatMap(bean -> {
                             boolean isCalled = named.contains(name) || hooks.contains(ClassUtils.getUserClass(bean))
                                     || publishes && bean instanceof ApplicationListener;

@@ -63,8 +63,7 @@ final class WriteCallbacks {
                 .anyMatch(field -> has(field, SPRING_DATA + "annotation.LastModifiedBy")
                         || created.contains(entity.getName()) && has(field, SPRING_DATA + "annotation.CreatedBy")));
         boolean fillsRows = region.calls().stream().anyMatch(call -> WritingCalls.includes(call)
-                && call.method().filter(method -> method.getDeclaringClass().getName().startsWith("com.baomidou."))
-                        .isPresent());
+                && Supertypes.of(call.type()).anyMatch(type -> type.getName().startsWith("com.baomidou.")));
         return Stream.concat(hasAuditor ? codeOf(SPRING_DATA + "domain.AuditorAware", beans) : Stream.empty(),
                 fillsRows ? codeOf("com.baomidou.mybatisplus.core.handlers.MetaObjectHandler", beans) : Stream.empty());
     }
