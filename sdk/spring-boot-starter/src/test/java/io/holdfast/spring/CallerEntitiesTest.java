@@ -741,10 +741,14 @@ class CallerEntitiesTest extends JpaApplication {
         }));
     }
 
-    @Test
-    void theCallerKeepsTheValuesThatATryHasReloadedForItself() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCallerKeepsTheValuesThatATryHasReloadedForItself(boolean isReadOnly) {
         run(Style.UPDATE_QUERY, Counting.class, context -> context.getBean(Shop.class).order(() -> {
             Hall hall = entities(context).find(Hall.class, 1L);
+            entities(context).unwrap(Session.class).setReadOnly(hall, isReadOnly);
+            context.getBean(Banks.Money.class).hold(1);
+            hall.note = isReadOnly ? "" : "ordered";
             context.getBean(Banks.Money.class).hold(1);
             context.getBean(Banks.Money.class).hold(1);
             assertThat(hall.free).isEqualTo(5);

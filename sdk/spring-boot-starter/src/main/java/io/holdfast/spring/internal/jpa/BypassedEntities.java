@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
+import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
@@ -37,7 +38,8 @@ public final class BypassedEntities {
             Map<Object, EntityEntry> suspects = OF_THREAD.get();
             if (suspects != null && suspects.containsKey(event.getEntity())
                     && EntityState.isLoaded(event.getEntityEntry())
-                    && EntityState.updatesRow(event.getEntity(), event.getEntityEntry(), event.getSession())) {
+                    && EntityState.updatesRow(event.getEntity(), event.getEntityEntry(), event.getSession())
+                    && !updatesOnlyCurrentColumns(event.getEntity(), event.getEntityEntry(), event.getSession())) {
                 requireCurrent(suspects, event.getEntity(), event.getSession());
             }
         });
@@ -84,6 +86,18 @@ public final class BypassedEntities {
                     }
                 });
             }
+        }
+    }
+
+    private static boolean updatesOnlyCurrentColumns(Object entity, EntityEntry entry,
+            SharedSessionContractImplementor session) {
+        if (!entity.getClass().isAnnotationPresent(DynamicUpdate.class)) {
+            return false;
+        }
+        try (StoredCopies copies = new StoredCopies(session)) {
+            Object copy = copies.latestOf(entry);
+            return copy != null && EntityState.changedHere(entity, entry, session).stream()
+                    .noneMatch(i -> EntityState.isStale(entry, i, entry.getPersister().getValues(copy), session));
         }
     }
 

@@ -315,14 +315,15 @@ public final class CallerEntities {
                 && isWrittenByParticipants(persister, attribute);
         // A Try must not combine values that the row never had together.
         boolean needsWholeRow = hasLocked || differing.stream().anyMatch(isReloaded);
+        CallerValues ofCaller = lent.computeIfAbsent(entity, first -> new CallerValues(entity, entry, session));
         if (entry.getStatus() == Status.READ_ONLY) {
-            EntityState.copyPlainValues(copy, entity, persister, isReloaded);
+            ofCaller.reloadWith(
+                    () -> EntityState.copyPlainValues(copy, entity, persister, isReloaded.and(differing::get)));
             requireCurrentInputs(entity, entry, copy, session, needsWholeRow, attribute -> true);
         } else if (EntityState.isLoaded(entry)) {
             BitSet attributes = EntityState.changedByOthers(entry, copy, session);
             BitSet unflushed = EntityState.changedHere(entity, entry, session);
-            lent.computeIfAbsent(entity, first -> new CallerValues(entity, entry, session));
-            EntityState.merge(entity, entry, copy, session, isReloaded);
+            ofCaller.reloadWith(() -> EntityState.merge(entity, entry, copy, session, isReloaded));
             requireCurrentInputs(entity, entry, copy, session, needsWholeRow, attribute -> attributes.get(attribute)
                     || !unflushed.get(attribute) && persister.getPropertyTypes()[attribute].isAssociationType()
                             && !EntityState.isChangedCollection(persister.getValue(entity, attribute),

@@ -261,7 +261,7 @@ public final class EntityState {
         return persister.getVersionMapping().getVersionAttribute().getStateArrayPosition();
     }
 
-    private static boolean isStale(EntityEntry entry, int attribute, Object[] stored,
+    static boolean isStale(EntityEntry entry, int attribute, Object[] stored,
             SharedSessionContractImplementor session) {
         Type type = entry.getPersister().getPropertyTypes()[attribute];
         return !type.isCollectionType() && !entry.getPersister().getPropertyLaziness()[attribute]
