@@ -168,9 +168,11 @@ class CallerEntitiesTest extends JpaApplication {
             }
         }
 
-        /** A Try is refused instead if it uses a collection, or a column that it is not known to write. */
+        /** A Try is refused instead if it uses a collection, or a column that it is not known to write or writes in two ways. */
         String failure(boolean hasWritten) {
-            return this == COLLECTION || !hasWritten && this == ASSOCIATION ? OUTDATED : "sold out";
+            return this == COLLECTION || hasWritten && this == UPDATE_QUERY || !hasWritten && this == ASSOCIATION
+                    ? OUTDATED
+                    : "sold out";
         }
 
         private static void update(EntityManager entities, String column) {
@@ -221,17 +223,11 @@ class CallerEntitiesTest extends JpaApplication {
         }
     }
 
-    static class Taking implements Banks.Money {
-        private final EntityManager entities;
+    abstract static class OnlyTrying implements Banks.Money {
+        final EntityManager entities;
 
-        Taking(EntityManagerFactory factory) {
+        OnlyTrying(EntityManagerFactory factory) {
             entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
-        }
-
-        @Override
-        public void hold(int seats) {
-            Seats.beforeLock.accept(entities);
-            entities.find(Hall.class, 1L).free -= seats;
         }
 
         @Override
@@ -242,6 +238,44 @@ class CallerEntitiesTest extends JpaApplication {
         @Override
         public void release(int seats) {
             // A rollback reverts the Try.
+        }
+    }
+
+    static class Taking extends OnlyTrying {
+
+        Taking(EntityManagerFactory factory) {
+            super(factory);
+        }
+
+        @Override
+        public void hold(int seats) {
+            Seats.beforeLock.accept(entities);
+            entities.find(Hall.class, 1L).free -= seats;
+        }
+    }
+
+    static class Subtracting extends OnlyTrying {
+
+        Subtracting(EntityManagerFactory factory) {
+            super(factory);
+        }
+
+        @Override
+        public void hold(int seats) {
+            assertThat(entities.find(Hall.class, 1L).free).isEqualTo(seats);
+            Style.update(entities, "free");
+        }
+    }
+
+    static class Marking extends OnlyTrying {
+
+        Marking(EntityManagerFactory factory) {
+            super(factory);
+        }
+
+        @Override
+        public void hold(int seats) {
+            entities.find(Hall.class, 1L, LockModeType.PESSIMISTIC_WRITE).note = "taken";
         }
     }
 
@@ -744,13 +778,13 @@ class CallerEntitiesTest extends JpaApplication {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theCallerKeepsTheValuesThatATryHasReloadedForItself(boolean isReadOnly) {
-        run(Style.UPDATE_QUERY, Counting.class, context -> context.getBean(Shop.class).order(() -> {
+        run(Style.UPDATE_QUERY, Subtracting.class, context -> context.getBean(Shop.class).order(() -> {
             Hall hall = entities(context).find(Hall.class, 1L);
             entities(context).unwrap(Session.class).setReadOnly(hall, isReadOnly);
-            context.getBean(Banks.Money.class).hold(1);
+            context.getBean(Banks.Money.class).hold(5);
             hall.note = isReadOnly ? "" : "ordered";
-            context.getBean(Banks.Money.class).hold(1);
-            context.getBean(Banks.Money.class).hold(1);
+            context.getBean(Banks.Money.class).hold(2);
+            context.getBean(Banks.Money.class).hold(-1);
             assertThat(hall.free).isEqualTo(5);
         }));
     }
@@ -786,6 +820,27 @@ class CallerEntitiesTest extends JpaApplication {
                 context.getBean(Banks.Money.class).hold(0);
             });
             assertThat(counts).containsExactly(1, 0);
+        });
+    }
+
+    @Test
+    void theCallerSeesAnAssignmentThatEqualsTheReloadedValue() {
+        run(Style.ENTITY, Marking.class, context -> context.getBean(Shop.class).order(() -> {
+            Hall hall = entities(context).find(Hall.class, 1L);
+            other().update("update Hall set note = 'taken'");
+            context.getBean(Banks.Money.class).hold(1);
+            assertThat(hall.note).isEqualTo("taken");
+        }));
+    }
+
+    @Test
+    void aTryCannotRepeatItsUpdateQueryOnAReloadedEntity() {
+        run(Style.ENTITY, Taking.class, context -> {
+            Seats.beforeLock = entities -> Style.update(entities, "free");
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                entities(context).find(Hall.class, 1L);
+                context.getBean(Banks.Money.class).hold(3);
+            })).hasStackTraceContaining(OUTDATED);
         });
     }
 }

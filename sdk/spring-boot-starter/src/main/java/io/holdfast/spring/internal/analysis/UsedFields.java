@@ -13,19 +13,29 @@ import org.springframework.beans.BeanUtils;
  *
  * @param ofOperation those that one operation reads or writes
  * @param assigned    those that any of its operations writes, other than in a constructor
+ * @param assignedHere those that this operation writes
  */
-public record UsedFields(Set<Field> ofOperation, Set<Field> assigned) {
+public record UsedFields(Set<Field> ofOperation, Set<Field> assigned, Set<Field> assignedHere) {
 
-    public static final UsedFields NONE = new UsedFields(Set.of(), Set.of());
+    public static final UsedFields NONE = new UsedFields(Set.of(), Set.of(), Set.of());
 
     public static UsedFields of(ReachableCode code, Method operation, List<Method> all) {
         try {
             return new UsedFields(resolve(code, code.regionOf(operation).fields()),
-                    resolve(code, all.stream().flatMap(one -> code.regionOf(one).bodies().stream())
-                            .filter(body -> !body.name().equals("<init>")).flatMap(body -> body.assigned().stream())));
+                    assignedBy(code, all), assignedBy(code, List.of(operation)));
         } catch (LinkageError | TypeNotPresentException reportedByCollaboratorCheck) {
             return NONE;
         }
+    }
+
+    private static Set<Field> assignedBy(ReachableCode code, List<Method> operations) {
+        return resolve(code, operations.stream().flatMap(one -> code.regionOf(one).bodies().stream())
+                .filter(body -> !body.name().equals("<init>")).flatMap(body -> body.assigned().stream()));
+    }
+
+    /** Without what only the other operations assign. */
+    public UsedFields alone() {
+        return new UsedFields(ofOperation, assignedHere, assignedHere);
     }
 
     private static Set<Field> resolve(ReachableCode code, Stream<ClassCode.Member> members) {

@@ -311,6 +311,9 @@ public final class CallerEntities {
                 || EntityState.hasOtherVersion(entry, copy)
                         && !ReachableTypes.isNamed(persister, EntityState.versionIndex(persister), updated);
         IntPredicate isReloaded = attribute -> !isVersionStale
+                // Such code may copy the effect of its query into the entity.
+                && !(isAssignedByTry(persister, attribute) && ReachableTypes.isNamed(persister, attribute, updated))
+
                 && !EntityState.isStoredLessExactly(entity, copy, persister, attribute)
                 && isWrittenByParticipants(persister, attribute);
         // A Try must not combine values that the row never had together.
@@ -324,16 +327,25 @@ public final class CallerEntities {
             BitSet attributes = EntityState.changedByOthers(entry, copy, session);
             BitSet unflushed = EntityState.changedHere(entity, entry, session);
             ofCaller.reloadWith(() -> EntityState.merge(entity, entry, copy, session, isReloaded));
-            requireCurrentInputs(entity, entry, copy, session, needsWholeRow, attribute -> attributes.get(attribute)
-                    || !unflushed.get(attribute) && persister.getPropertyTypes()[attribute].isAssociationType()
-                            && !EntityState.isChangedCollection(persister.getValue(entity, attribute),
-                                    persister.getPropertyTypes()[attribute], session));
+            ofCaller.keepReloaded(attribute -> isAssignedByTry(persister, attribute));
+            requireCurrentInputs(entity, entry, copy, session, needsWholeRow,
+                    attribute -> attributes.get(attribute)
+                            || differing.get(attribute) && !unflushed.get(attribute)
+                                    && isAssignedByTry(persister, attribute) && mayBeWritten(persister, attribute)
+                            || !unflushed.get(attribute) && persister.getPropertyTypes()[attribute].isAssociationType()
+                                    && !EntityState.isChangedCollection(persister.getValue(entity, attribute),
+                                            persister.getPropertyTypes()[attribute], session));
             Reloaded previous = markOf(entity, entry);
             if (previous != null) {
                 attributes.or(previous.attributes());
             }
             reloaded.put(entity, new Reloaded(entry, attributes));
         }
+    }
+
+    private boolean isAssignedByTry(EntityPersister persister, int attribute) {
+        return fields.get().alone().assigns(persister.getMappedClass(), persister.getPropertyNames()[attribute],
+                persister.getPropertyTypes()[attribute].getReturnedClass());
     }
 
     /** It includes what the database derives from such writes. */

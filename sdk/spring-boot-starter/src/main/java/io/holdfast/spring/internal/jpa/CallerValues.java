@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.jpa;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.engine.spi.EntityEntry;
@@ -40,6 +41,11 @@ final class CallerValues {
         reload.run();
         IntStream.range(0, values.length).filter(i -> !content(i).equals(before.get(i)))
                 .forEach(i -> reloaded.put(i, content(i)));
+    }
+
+    /** For those that the Try may assign. Nothing would show an assignment of the reloaded value. */
+    void keepReloaded(IntPredicate attributes) {
+        reloaded.keySet().removeIf(attributes::test);
     }
 
     private Object content(int attribute) {

@@ -91,7 +91,7 @@ public final class LateLocks implements FlushEntityEventListener {
                                 + " has changed in between. A locking query does not reload an entity: take the lock"
                                 + " in the first query, or refresh the entity with the lock"
                                 + (LocalTry.isJoining()
-                                        ? ". If its caller has loaded it, use READ_COMMITTED on the caller"
+                                        ? ". If its caller has loaded it, take the lock there"
                                         : ""));
                     });
         }

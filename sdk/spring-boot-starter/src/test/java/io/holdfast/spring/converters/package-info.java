@@ -1,0 +1,4 @@
+@NullMarked
+package io.holdfast.spring.converters;
+
+import org.jspecify.annotations.NullMarked;
