@@ -256,4 +256,22 @@ class ListenerStatementsTest {
         assertThat(refusals).singleElement().asString().contains("deadlock");
         assertThat(written()).isEmpty();
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withoutAutoCommitAFailedLookupDiscardsOnlyAMessageThatHasWrites(boolean writes) {
+        pool.setAutoCommit(false);
+        run(context -> transaction.executeWithoutResult(status -> afterCompletion(() -> {
+            transaction.executeWithoutResult(joined -> {
+                db.execute(writes ? "insert into audit values ('lost')" : "select * from audit");
+                context.getBean(Sender.class).send("kept", "message");
+            });
+            transaction.executeWithoutResult(lookup -> lookup.setRollbackOnly());
+        })));
+        assertThat(written()).isEmpty();
+        assertThat(new JdbcTemplate(database)
+                .queryForList(
+                        "select 1 from holdfast_fence where state in ('tried', 'confirmed') and branch_id = 'commit'"))
+                .hasSize(writes ? 0 : 1);
+    }
 }

@@ -120,7 +120,7 @@ final class ListenerCommits {
     /** @throws IllegalStateException if the commit of a message would also commit writes that have failed */
     static void requireNoFailedWork(DataSource database, Connection connection) throws SQLException {
         EndOfTransaction end = endOf(TransactionSynchronizationManager.getResource(database));
-        if (end != null && (end.isLeftOpen() || end.discardsListenerWrites()) && PendingWork.isPossibleOn(connection)) {
+        if (end != null && (end.isLeftOpen() || hasFailedWrites(end)) && PendingWork.isPossibleOn(connection)) {
             throw new IllegalStateException("the connection of this listener has uncommitted writes of a failed "
                     + (end.isLeftOpen() ? "transaction" : "listener") + ", and the message would commit them. Send"
                     + " with @Transactional(propagation = REQUIRES_NEW)");
@@ -160,6 +160,12 @@ final class ListenerCommits {
                 && TransactionSynchronizationManager.getResourceMap().values().stream()
                         .flatMap(holder -> Stream.ofNullable(endOf(holder)))
                         .anyMatch(EndOfTransaction::hasEnded);
+    }
+
+    /** A query leaves work pending too, but a message that follows only queries depends on nothing. */
+    private static boolean hasFailedWrites(EndOfTransaction end) throws SQLException {
+        ListenerStatements statements = end.statements();
+        return end.discardsListenerWrites() && (statements == null || statements.mayHaveWritten());
     }
 
     private static boolean isPending(Connection connection) {
@@ -293,7 +299,7 @@ final class ListenerCommits {
         }
 
         private void commitOpen() throws SQLException {
-            if (end != null && end.discardsListenerWrites() && PendingWork.isPossibleOn(connection)) {
+            if (end != null && hasFailedWrites(end) && PendingWork.isPossibleOn(connection)) {
                 throw new IllegalStateException("a listener has failed, and the pool has auto-commit disabled");
             }
             AbortedTransactions.refuseListenerWork(connection);

@@ -26,6 +26,7 @@ final class ListenerStatements {
     private final Connection connection;
     private OfListener running = new OfListener();
     private boolean hasWritten;
+    private final Set<String> calledSinceCommit = new HashSet<>();
     private boolean hasPlainQuery;
     private boolean isSending;
 
@@ -51,6 +52,7 @@ final class ListenerStatements {
 
     private void ended() {
         hasWritten = false;
+        calledSinceCommit.clear();
         hasPlainQuery = false;
         running.hasOldSnapshot = false;
     }
@@ -74,6 +76,11 @@ final class ListenerStatements {
                 || isolation == Connection.TRANSACTION_SERIALIZABLE && !running.wordsOfQueries.isEmpty();
         running.hasLostLocks = running.hasLocked;
         return true;
+    }
+
+    /** Other than the markers of messages. */
+    boolean mayHaveWritten() throws SQLException {
+        return hasWritten || WritingFunctions.isAnyRoutine(calledSinceCommit, connection);
     }
 
     /** The connection has failed, so its locks are unknown. */
@@ -150,6 +157,7 @@ final class ListenerStatements {
         }
         if (WritingFunctions.mayBeCalledBy(sql)) {
             running.called.addAll(WritingFunctions.callsIn(sql));
+            calledSinceCommit.addAll(running.called);
         }
     }
 }
