@@ -264,6 +264,10 @@ class CallerEntitiesTest extends JpaApplication {
         public void hold(int seats) {
             assertThat(entities.find(Hall.class, 1L).free).isEqualTo(seats);
             Style.update(entities, "free");
+            if (seats < 0) {
+                entities.flush();
+                entities.clear();
+            }
         }
     }
 

@@ -58,7 +58,9 @@ final class CallerValues {
 
     /** Called when the Try ends. */
     void restore() {
-        if (entry.equals(session.getPersistenceContextInternal().getEntry(entity))) {
+        // A detached entity has no entry, and one that the Try has refreshed has another.
+        EntityEntry current = session.getPersistenceContextInternal().getEntry(entity);
+        if (current == null || current.equals(entry)) {
             boolean updatesAll = updatesAllColumns();
             reloaded.forEach((attribute, content) -> {
                 if (content.equals(content(attribute))
