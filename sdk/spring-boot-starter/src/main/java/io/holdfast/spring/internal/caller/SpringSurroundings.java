@@ -264,7 +264,7 @@ public final class SpringSurroundings extends TenantSurroundings {
             return ListenerWork.NONE;
         }
         if (CurrentScope.isActive()) {
-            return ListenerSagas.belowOperation();
+            return ListenerSagas.belowOperation(fences.obtain().databaseOfMarkers());
         }
         if (isBetweenTransactions()) {
             return ListenerSagas.outsideMethod(fences.obtain().databaseOfMarkers());

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Decides whether a Saga below an after-commit listener follows a commit. The parameter {@code markers} is the database of the commit check,
+ * Decides whether a Saga below an after-commit listener follows a commit. In each method, {@code markers} is the database of the commit check,
  * or null if the application has none.
  */
 public final class ListenerSagas {
@@ -40,9 +40,10 @@ public final class ListenerSagas {
     }
 
     /** Below a listener of an operation. Without a transaction of its own, the rules of that operation apply. */
-    public static ListenerWork belowOperation() {
-        if (DatabaseTransaction.current() != null) {
-            return ListenerWork.UNCOMMITTED;
+    public static ListenerWork belowOperation(@Nullable DataSource markers) {
+        DatabaseTransaction own = DatabaseTransaction.current();
+        if (own != null) {
+            return markers != null && own.isOn(markers) ? ListenerWork.UNCOMMITTED : ListenerWork.NONE;
         }
         if (Library.HIBERNATE.isPresent() && ListenerCommits.isInEndedTransaction() && !CallAfterCommit.isRunning()) {
             EntitiesAfterCommit.beforeRemoteEffect();
