@@ -2,8 +2,8 @@ package io.holdfast.client.internal.caller;
 
 import io.holdfast.client.Tcc;
 import io.holdfast.client.internal.Proxies;
+import io.holdfast.client.internal.payload.EntityTypes;
 import io.holdfast.client.internal.payload.PayloadComparison;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -35,8 +35,6 @@ public final class Fingerprint {
     private static final int MAX_NESTING = 4;
     /** Its timestamp differs in each attempt. */
     private static final String SPRING_EVENT = "org.springframework.context.ApplicationEvent";
-    private static final Set<String> ENTITY_ANNOTATIONS = Set.of("Entity", "Table", "TableName", "Document", "TableId",
-            "TableField", "TableLogic");
     private static final Set<String> ID_ANNOTATIONS = Set.of("Id", "EmbeddedId", "TableId");
     private static final Set<String> DATA_PACKAGES = Set.of("java.lang", "java.math", "java.time", "java.util",
             "kotlin");
@@ -62,15 +60,6 @@ public final class Fingerprint {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return !isEntity(type) && (hasEquals(type) || hasOnlyData(type, 0));
-        }
-    };
-
-    private static final ClassValue<Boolean> IS_ENTITY = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return Stream.<AnnotatedElement>concat(hierarchy(type), instanceFields(type))
-                    .flatMap(element -> Stream.of(element.getAnnotations()))
-                    .anyMatch(annotation -> ENTITY_ANNOTATIONS.contains(annotation.annotationType().getSimpleName()));
         }
     };
 
@@ -216,7 +205,7 @@ public final class Fingerprint {
 
     /** Whether the class, or a field of it, has an annotation of an object-relational mapper. */
     public static boolean isEntity(Class<?> type) {
-        return IS_ENTITY.get(type);
+        return EntityTypes.includes(type);
     }
 
     /** Proxies declare it too, and stand for services. */

@@ -1,7 +1,6 @@
 package io.holdfast.client.internal.payload;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.holdfast.client.internal.caller.Fingerprint;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -407,7 +406,7 @@ public final class PayloadComparison {
     /** Whether the receiver can read a transient field, which Jackson may be unable to set. */
     private static boolean isExposed(Field field, Class<?> type) {
         // A value that the application can set is no cache, whatever its annotations. An entity is loaded again.
-        if (!LIBRARY.matcher(field.getDeclaringClass().getName()).matches() && !Fingerprint.isEntity(type) && Stream
+        if (!LIBRARY.matcher(field.getDeclaringClass().getName()).matches() && !EntityTypes.includes(type) && Stream
                 .of(type.getMethods()).anyMatch(method -> method.getName().equalsIgnoreCase("set" + field.getName()))) {
             return true;
         }
