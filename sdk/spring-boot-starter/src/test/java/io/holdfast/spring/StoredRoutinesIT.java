@@ -88,6 +88,9 @@ class StoredRoutinesIT {
                     "create table visits (clerk text default current_setting('app.clerk', true), n int, twice int generated always as (2 * n) stored)",
                     "create function rebuilt() returns int language plpgsql as $$begin create table closing as select 1 as id; return 1; end$$",
                     "create function reported() returns int language plpgsql as $$declare n int; begin execute 'select count(*) from orders where length($1) > 0' into n using 'delete'; return n; end$$",
+                    "create procedure lookup(inout n int) language plpgsql as $$begin select max(id) into n from orders; end$$",
+                    "create procedure viewing() language plpgsql as $$begin perform * from nested; end$$",
+                    "create procedure clearing() language sql as $$delete from audit$$",
                     "create schema other",
                     "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
                     .forEach(new JdbcTemplate(database)::execute);
@@ -102,13 +105,15 @@ class StoredRoutinesIT {
                         JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
 
                         for (String write : List.of("select bump()", "select built()", "select * from nested",
-                                "select escaped()", "select quoted()", "select rebuilt()", "select bump /* again */ ()",
+                                "call viewing()", "call clearing()", "call lookup(bump())",
+                                "call lookup(0); call clearing()", "select escaped()", "select quoted()",
+                                "select rebuilt()", "select bump /* again */ ()",
                                 "select \"Post-Entry\"()")) {
                             assertThatThrownBy(() -> shop.global(() -> jdbc.execute(write)), write)
                                     .hasMessageContaining("T13");
                         }
                         for (String read : List.of("select peek()", "select counted()", "select warns()",
-                                "select reported()",
+                                "select reported()", "call lookup(0)",
                                 "select 1 -- replaces bump()")) {
                             shop.global(() -> assertThat(jdbc.queryForObject(read, Integer.class)).isEqualTo(1));
                         }

@@ -48,7 +48,7 @@ record DirectConnections(boolean checksWrites, boolean checksTrys) {
 
     private static void check(String sql, Connection pooled) {
         if (StrayWrite.isPossible() && !isExempt() && !BoundConnections.isOfTransaction(pooled)) {
-            BodyWrites.check(sql);
+            BodyWrites.check(sql, pooled);
             BodyWrites.checkFunctions(sql, pooled);
         }
     }

@@ -30,6 +30,18 @@ public final class BodyWrites {
         }
     }
 
+    /** As {@link #check(String)}, but it accepts the call of a procedure that only reads. */
+    public static void check(String sql, Connection connection) {
+        if (StrayWrite.isPossible() && !WritingFunctions.isReadingCall(sql, connection)) {
+            check(sql);
+        }
+    }
+
+    /** Whether only the catalog shows if a statement is refused. */
+    public static boolean isCall(String sql) {
+        return StrayWrite.isPossible() && ReadingRoutines.calledBy(sql).isPresent();
+    }
+
     /** Whether {@link #checkFunctions} may refuse a statement. Cheap. */
     public static boolean mayCallFunction(String sql) {
         return StrayWrite.isPossible() && WritingFunctions.mayBeCalledBy(sql);

@@ -27,8 +27,10 @@ public final class StatementChecks {
      */
     public static void run(String sql, @Nullable Connection connection, boolean isAtomic) {
         if (!isAtomic) {
-            BodyWrites.check(sql);
-            if (connection != null) {
+            if (connection == null) {
+                BodyWrites.check(sql);
+            } else {
+                BodyWrites.check(sql, connection);
                 BodyWrites.checkFunctions(sql, connection);
             }
         }

@@ -53,10 +53,10 @@ public final class WritingFunctions {
                     + "|(?<![\\w$])(?:[eE]'(?:[^'\\\\]++|\\\\.|'')*+'|(\\$(?:[\\p{L}_]\\w*+)?\\$).*?\\2)");
     /** Objects of users have OIDs from 16384 on. */
     private static final String POSTGRESQL = "select proname, case when prosrc = '' then pg_get_functiondef(oid) else prosrc end,"
-            + " provolatile = 'v'"
+            + " provolatile = 'v', prolang in (select oid from pg_language where lanname = 'plpgsql' or lanname = 'sql' and prosrc !~* 'into')"
             + " from pg_proc where oid >= 16384";
     private static final String MARIADB = "select routine_name, coalesce(nullif(routine_definition, ''),"
-            + " if(sql_data_access = 'MODIFIES SQL DATA', 'insert', '')), true from information_schema.routines"
+            + " if(sql_data_access = 'MODIFIES SQL DATA', 'insert', '')), true, routine_definition <> '' from information_schema.routines"
             + " where routine_schema <> 'sys' and routine_schema <> 'mysql'";
     private static final Map<String, String> CATALOGS = Map.of("PostgreSQL", POSTGRESQL, "MariaDB", MARIADB, "MySQL",
             MARIADB);
@@ -66,9 +66,10 @@ public final class WritingFunctions {
     /** By JDBC URL, because a router has several databases. */
     private static final Map<String, Names> KNOWN = new ConcurrentHashMap<>();
 
-    private record Names(Set<String> writing, Set<String> querying, Set<String> all, Views views, boolean isMariaDb,
+    private record Names(Set<String> writing, Set<String> querying, Set<String> onlyReading, Set<String> all,
+            Views views, boolean isMariaDb,
             long readNanos) {
-        static final Names NONE = new Names(Set.of(), Set.of(), Set.of(), Views.NONE, false, 0);
+        static final Names NONE = new Names(Set.of(), Set.of(), Set.of(), Set.of(), Views.NONE, false, 0);
     }
 
     private WritingFunctions() {
@@ -118,6 +119,16 @@ public final class WritingFunctions {
                     || names.views().reach(SqlText.words(sql), callsOne.or(UNLOCKED_IN_VIEW.asPredicate())));
         } catch (SQLException e) {
             throw new IllegalStateException("cannot determine what a statement reads: " + e.getMessage(), e);
+        }
+    }
+
+    /** Whether a statement is the call of a routine that is known to only read. */
+    static boolean isReadingCall(String sql, Connection connection) {
+        String name = ReadingRoutines.calledBy(sql).orElse(null);
+        try {
+            return name != null && namesOf(connection).onlyReading().contains(name);
+        } catch (SQLException e) {
+            throw new IllegalStateException("cannot determine whether a statement writes: " + e.getMessage(), e);
         }
     }
 
@@ -174,6 +185,7 @@ public final class WritingFunctions {
         Map<String, Set<String>> calls = new HashMap<>();
         Set<String> writing = new HashSet<>();
         Set<String> querying = new HashSet<>();
+        ReadingRoutines reading = new ReadingRoutines();
         Views views = Views.NONE;
         try (Statement statement = connection.createStatement(); ResultSet routines = statement.executeQuery(catalog)) {
             while (routines.next()) {
@@ -182,6 +194,7 @@ public final class WritingFunctions {
                 String code = codeOf(text, catalog.equals(MARIADB));
                 boolean isDynamic = catalog.equals(POSTGRESQL) && DYNAMIC.matcher(code).find();
                 calls.computeIfAbsent(name, overloaded -> new HashSet<>()).addAll(callsIn(isDynamic ? text : code));
+                reading.add(name, code, routines.getBoolean(4));
                 if (Stream.of(code.split(";"))
                         .anyMatch(one -> READS_TABLE.matcher(one).find() && !SqlText.locks(one))) {
                     querying.add(name);
@@ -199,12 +212,17 @@ public final class WritingFunctions {
             LOG.debug("Stored functions cannot be checked, because the catalog is not readable through this connection",
                     e);
         }
-        return new Names(withCallers(writing, calls), withCallers(querying, calls), calls.keySet(), views,
+        Set<String> writers = withCallers(writing, calls);
+        Views known = views;
+        return new Names(writers, withCallers(querying, calls),
+                reading.names(writers,
+                        words -> known.reach(words, view -> !Collections.disjoint(writers, callsIn(view)))),
+                calls.keySet(), views,
                 catalog.equals(MARIADB), nowNanos);
     }
 
     /** @param calls the names that each routine calls */
-    private static Set<String> withCallers(Set<String> routines, Map<String, Set<String>> calls) {
+    static Set<String> withCallers(Set<String> routines, Map<String, Set<String>> calls) {
         Set<String> found = new HashSet<>(routines);
         for (int known = 0; known < found.size();) {
             known = found.size();

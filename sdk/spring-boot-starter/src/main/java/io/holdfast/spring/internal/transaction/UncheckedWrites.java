@@ -30,7 +30,7 @@ final class UncheckedWrites implements LocalTransaction.Member {
     UncheckedWrites(ConnectionHolder holder, boolean connectsLazily) {
         connection = holder.getConnection();
         BoundConnections.listen(holder, sql -> {
-            BodyWrites.check(sql);
+            BodyWrites.check(sql, connection);
             startCounting();
         });
         if (!connectsLazily) {
