@@ -49,8 +49,10 @@ import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -184,6 +186,12 @@ class BranchListenersIT {
         }
 
         @Bean
+        PlatformTransactionManager reports() {
+            return new DataSourceTransactionManager(database());
+        }
+
+        @Bean
+        @Primary
         DataSourceTransactionManager transactionManager(DataSource router) {
             return new DataSourceTransactionManager(router);
         }
@@ -416,6 +424,23 @@ class BranchListenersIT {
         task.join().run();
 
         awaitOnce("detached as closed");
+    }
+
+    @Test
+    void aRollbackOnAnotherDatabaseStartsNoSaga() throws Exception {
+        TransactionTemplate reports = new TransactionTemplate(
+                shop.getBean("reports", PlatformTransactionManager.class));
+
+        inBranch(null, () -> shop.publishEvent(new Committed(() -> {
+            reports.executeWithoutResult(status -> {
+                saga("withdrawn");
+                status.setRollbackOnly();
+            });
+            reports.executeWithoutResult(status -> saga("reported"));
+        })));
+
+        awaitOnce("reported as null");
+        assertThat(DONE).doesNotContain("withdrawn as null");
     }
 
     private static void afterCommit(Runnable work) {

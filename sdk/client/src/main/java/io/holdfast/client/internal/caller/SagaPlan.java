@@ -20,6 +20,7 @@ import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.client.internal.workflow.RecordedReads;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /** Runs a Saga. */
@@ -73,7 +74,14 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         }
         String id = gidFor(Scope.current());
         // A refund has to succeed, however late.
-        return startAs(id, deadline == null || DerivedGid.isFromCompensation(id) ? Duration.ZERO : deadline);
+        Duration bound = deadline == null || DerivedGid.isFromCompensation(id) ? Duration.ZERO : deadline;
+        if (listener == ListenerWork.UNCOMMITTED_ELSEWHERE && Scope.current() instanceof BranchScope branch
+                && branch.isCalledUntilDone()) {
+            Objects.requireNonNull(client.surroundings().localTransaction())
+                    .enlist(new SagaBeforeCommit(id, () -> startAs(id, bound)));
+            return id;
+        }
+        return startAs(id, bound);
     }
 
     /** Another submission then only compares the actions. */
@@ -121,7 +129,7 @@ public final class SagaPlan extends CallPlan<Saga> implements Saga {
         }
         if (!isWaitedFor && scope instanceof BranchScope branch && branch.isCalledUntilDone()) {
             client.surroundings().beforeSagaOfOperation();
-        } else if (listener == ListenerWork.NONE) {
+        } else if (listener == ListenerWork.NONE || listener == ListenerWork.UNCOMMITTED_ELSEWHERE) {
             client.surroundings().requireNoDatabaseTransaction("a global transaction begins");
         }
         if (scope instanceof BranchScope branch) {

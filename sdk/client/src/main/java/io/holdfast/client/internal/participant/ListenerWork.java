@@ -7,5 +7,7 @@ public enum ListenerWork {
     /** The listener is in a transactional method whose end commits nothing. */
     COMMITTED,
     /** The listener's writes commit later, and the Saga must run if and only if they do. */
-    UNCOMMITTED
+    UNCOMMITTED,
+    /** The listener's writes commit later, in a database that cannot hold a marker. */
+    UNCOMMITTED_ELSEWHERE
 }

@@ -43,7 +43,7 @@ public final class ListenerSagas {
     public static ListenerWork belowOperation(@Nullable DataSource markers) {
         DatabaseTransaction own = DatabaseTransaction.current();
         if (own != null) {
-            return markers != null && own.isOn(markers) ? ListenerWork.UNCOMMITTED : ListenerWork.NONE;
+            return markers != null && own.isOn(markers) ? ListenerWork.UNCOMMITTED : ListenerWork.UNCOMMITTED_ELSEWHERE;
         }
         if (Library.HIBERNATE.isPresent() && ListenerCommits.isInEndedTransaction() && !CallAfterCommit.isRunning()) {
             EntitiesAfterCommit.beforeRemoteEffect();
