@@ -25,7 +25,15 @@ record PossibleCallbacks(ConfigurableListableBeanFactory beans, ClassCode classe
                         : Stream.empty(),
                         inExpressions(CLASS_IN_EXPRESSION))
                 .flatMap(name -> Stream.<Class<?>>ofNullable(classes.load(name))).filter(ReachableCode::isApplication)
-                .toList();
+                .filter(PossibleCallbacks::isLinkable).toList();
+    }
+
+    private static boolean isLinkable(Class<?> type) {
+        try {
+            return type.getDeclaredMethods().length + type.getDeclaredFields().length > 0;
+        } catch (LinkageError ofMissingLibrary) {
+            return false;
+        }
     }
 
     Stream<IndirectCode> methodsOfBeans() {

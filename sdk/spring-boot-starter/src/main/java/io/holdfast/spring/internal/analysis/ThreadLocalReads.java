@@ -18,6 +18,8 @@ import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.ResolvableType;
 
@@ -27,6 +29,7 @@ import org.springframework.core.ResolvableType;
  */
 public final class ThreadLocalReads {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ThreadLocalReads.class);
     private static final Pattern THREAD_LOCAL = Pattern.compile(".*ThreadLocal");
     private static final Pattern CONTAINER = Pattern.compile("java\\.util\\..*");
     private static final Pattern LOGGER = Pattern
@@ -69,18 +72,28 @@ public final class ThreadLocalReads {
                 .flatMap(types -> types))
                 .forEach(type -> reflected.add(code.regionOf(type, signature -> true)));
         PossibleCallbacks possible = new PossibleCallbacks(beans, classes, region);
-        possible.types().forEach(type -> reflected.add(code.regionOf(type, signature -> true)));
-        possible.methodsOfBeans().forEach(entry -> {
+        possible.types().forEach(type -> ifLinkable(() -> reflected.add(code.regionOf(type, signature -> true))));
+        possible.methodsOfBeans().forEach(entry -> ifLinkable(() -> {
             ReachableCode own = new ReachableCode(beans, entry.bean());
             reflected.add(own.regionOf(entry.method()));
             ofCallbacks.addAll(own.fieldsOf(entry.method(), ThreadLocal.class));
-        });
+        }));
+
         WriteCallbacks callbacks = new WriteCallbacks(classes, region);
         callbacks.auditors(beans).forEach(this::add);
         callbacks.ofEntities(code).forEach(callback -> {
             bodies.addAll(callback.bodies());
             addStoredValues(callback);
         });
+    }
+
+    /** A hook for a missing library cannot run, and must not end the check of the other code. */
+    private static void ifLinkable(Runnable analysis) {
+        try {
+            analysis.run();
+        } catch (LinkageError | TypeNotPresentException e) {
+            LOG.debug("A persistence hook cannot be checked for thread-locals", e);
+        }
     }
 
     /** With their supertypes. */

@@ -68,7 +68,7 @@ final class CallerThreadLocals {
                 }
             }
         } catch (LinkageError | TypeNotPresentException e) {
-            LOG.debug("The thread-locals of branch {} cannot be checked", definition.branch(), e);
+            LOG.warn("The thread-locals of branch {} cannot be checked", definition.branch(), e);
         }
     }
 
