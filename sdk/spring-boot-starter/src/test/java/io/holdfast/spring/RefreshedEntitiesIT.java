@@ -53,7 +53,7 @@ class RefreshedEntitiesIT extends JpaApplication {
                     .withConfiguration(
                             AutoConfigurations.of(AopAutoConfiguration.class, TransactionAutoConfiguration.class))
                     .withPropertyValues("holdfast.wait=30s", "holdfast.fence.create=always").withBean(Banks.Bank.class)
-                    .withBean(Shop.class).run(context -> CallerEntitiesTest.inView(context, () -> {
+                    .withBean(Shop.class).run(context -> HallApplication.inView(context, () -> {
                         Shop shop = context.getBean(Shop.class);
                         TransactionalCallerTest.Code order = () -> shop
                                 .global(() -> context.getBean(Banks.Money.class).hold(1));

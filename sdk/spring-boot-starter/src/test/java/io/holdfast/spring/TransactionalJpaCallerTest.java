@@ -280,7 +280,7 @@ class TransactionalJpaCallerTest extends JpaApplication {
                     other.update(
                             "insert into Article (id, free, sold, version, note) values (1, 0, 0, 0, ''), (2, 0, 0, 0, '')");
 
-                    assertThatThrownBy(() -> CallerEntitiesTest.inView(context, () -> {
+                    assertThatThrownBy(() -> HallApplication.inView(context, () -> {
                         Article coupon = entities(context).find(Article.class, 1L);
                         other.update("update Article set note = 'used', version = 1 where id = 1");
                         shop.order(() -> context.getBean(Banks.Money.class).hold(idOfTry));

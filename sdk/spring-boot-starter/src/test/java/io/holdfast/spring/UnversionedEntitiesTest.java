@@ -215,14 +215,15 @@ class UnversionedEntitiesTest extends JpaApplication {
     }
 
     @Test
-    void aTryThatLocksAStaleEntityInNativeSqlGetsItsRow() {
+    void aTryThatLocksAStaleEntityInNativeSqlFails() {
         run(context -> {
-            context.getBean(Shop.class).order(() -> {
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
                 entities(context).find(Crate.class, 1L);
                 other().update("update Crate set free = 90");
                 context.getBean(Banks.Money.class).hold(30);
-            });
-            assertThat(row()).containsExactly(60, 30, "");
+            })).hasStackTraceContaining("differs from the database");
+
+            assertThat(row()).containsExactly(90, 0, "");
         });
     }
 

@@ -99,9 +99,12 @@ class VersionedEntitiesInViewTest extends JpaApplication {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void itsConfirmIsAConflictForTheRequestButNotForALaterTry(boolean isTransactional) {
+    void itsConfirmIsAConflictForTheRequest(boolean isTransactional) {
         inView((context, credit) -> {
             order(context, isTransactional);
+            if (isTransactional) {
+                transaction(context).executeWithoutResult(status -> entities(context).refresh(credit));
+            }
             order(context, isTransactional);
             assertThatThrownBy(() -> transaction(context).executeWithoutResult(status -> credit.spent = 0))
                     .isInstanceOf(OptimisticLockingFailureException.class);

@@ -5,10 +5,8 @@ import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.client.internal.participant.ListenerWork;
 import io.holdfast.fence.Fence;
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -67,9 +65,8 @@ public interface Surroundings {
     default void afterBranches(String gid) {
     }
 
-    /** As {@link #afterBranches}, for a transactional caller. It reloads only the fields that its local participants may have written. */
-    default void afterConfirms(String gid, Predicate<Field> mayBeWritten) {
-        afterBranches(gid);
+    /** Called instead of {@link #afterBranches} for a transactional caller. What it has cached stays as it is, but must not erase a Confirm. */
+    default void afterConfirms() {
     }
 
     /** Called instead of {@link #requireNoDatabaseTransaction} before a Saga that may start within the transaction of a fence. */

@@ -21,10 +21,7 @@ import io.holdfast.fence.internal.DecisionMarker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +48,6 @@ public final class CommitDecision implements LocalTransaction.Member {
     private final String gid;
     private final Thread caller = Thread.currentThread();
 
-    private final Set<Offer> localParticipants = new HashSet<>();
     private @Nullable Begun begun;
     private boolean isEnded;
     private int checkpoints;
@@ -144,9 +140,8 @@ public final class CommitDecision implements LocalTransaction.Member {
     /** For any thread. */
     void beforeCall(Contract contract, @Nullable Object input) {
         Offer participant = isCurrent() ? client.offer(contract) : null;
-        if (participant != null) {
-            localParticipants.add(participant);
-            Optional.ofNullable(input).ifPresent(participant::beforeCopy);
+        if (participant != null && input != null) {
+            participant.beforeCopy(input);
         }
     }
 
@@ -360,8 +355,7 @@ public final class CommitDecision implements LocalTransaction.Member {
         client.surroundings().beforeWaiting();
         if (outcome instanceof Outcome.Confirmed) {
             resolve(Decision.CONFIRM, "", mayWait ? wait : Duration.ZERO);
-            client.surroundings().afterConfirms(gid,
-                    field -> localParticipants.stream().anyMatch(participant -> participant.mayWrite(field)));
+            client.surroundings().afterConfirms();
         } else if (outcome instanceof Outcome.Cancelled<Void> cancelled) {
             if (progress == Progress.PREPARED) {
                 resolve(Decision.CANCEL, cancelled.reason(), Duration.ZERO);

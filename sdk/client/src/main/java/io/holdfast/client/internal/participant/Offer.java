@@ -145,11 +145,6 @@ public final class Offer implements Participant {
         advice.beforeReturn(result);
     }
 
-    /** See {@link ParticipantAdvice#mayWrite}. */
-    public boolean mayWrite(Field field) {
-        return advice.mayWrite(field);
-    }
-
     List<ThreadLocal<?>> threadLocals() {
         return advice.threadLocals();
     }

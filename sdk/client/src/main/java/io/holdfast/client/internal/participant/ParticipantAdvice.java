@@ -59,11 +59,6 @@ public interface ParticipantAdvice {
     default void beforeReturn(Object result) {
     }
 
-    /** Whether an operation may change this field of an object, or its content. */
-    default boolean mayWrite(Field field) {
-        return true;
-    }
-
     /** Whether an undo of the workflow is known to read this field of an object. */
     default boolean isReadByUndo(Field field) {
         return false;

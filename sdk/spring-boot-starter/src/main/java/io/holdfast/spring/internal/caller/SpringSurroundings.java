@@ -14,6 +14,7 @@ import io.holdfast.spring.internal.analysis.LaterWrites;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
+import io.holdfast.spring.internal.jpa.DetachedEntities;
 import io.holdfast.spring.internal.jpa.EntitiesInBody;
 import io.holdfast.spring.internal.jpa.LateBranches;
 import io.holdfast.spring.internal.jpa.OpenSessions;
@@ -36,11 +37,9 @@ import io.holdfast.spring.internal.transaction.LostListenerWork;
 import io.holdfast.spring.internal.transaction.MyBatisCaches;
 import io.holdfast.spring.internal.transaction.ThreadResources;
 import io.holdfast.spring.internal.transaction.TransactionGuard;
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -192,32 +191,29 @@ public final class SpringSurroundings extends TenantSurroundings {
         if (mayHaveIdleSession()) {
             StaleEntities.discardChanges(TransactionSynchronizationManager.getResourceMap().values(), gid);
             // Their changes belong to transactions that continue.
-            StaleEntities.reload(SuspendedSessions.holders(), gid, field -> true);
+            StaleEntities.reload(SuspendedSessions.holders(), gid);
+        }
+    }
+
+    @Override
+    public void afterConfirms() {
+        if (Library.HIBERNATE.isPresent()) {
+            if (mayHaveIdleSession()) {
+                DetachedEntities.acceptMerged();
+            }
+            guardOpenSessions();
         }
     }
 
     @Override
     public void afterBranches(String gid) {
-        reload(gid, field -> true);
-    }
-
-    @Override
-    public void afterConfirms(String gid, Predicate<Field> mayBeWritten) {
-        // The request may calculate with the objects that it holds, so this only guards those that are stale.
-        reload(gid, field -> false);
-        if (mayHaveIdleSession()) {
-            RereadEntities.afterConfirms(gid, mayBeWritten);
-        }
-    }
-
-    private void reload(String gid, Predicate<Field> mayBeWritten) {
         LocalTransaction open = Library.HIBERNATE.isPresent() && !CurrentScope.isActive() ? localTransaction() : null;
         if (open != null) {
             BypassedEntities.beforeUpdate(table -> true, false, open);
         }
         if (mayHaveIdleSession()) {
-            StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values(), gid, mayBeWritten);
-            StaleEntities.reload(SuspendedSessions.holders(), gid, mayBeWritten);
+            StaleEntities.reload(TransactionSynchronizationManager.getResourceMap().values(), gid);
+            StaleEntities.reload(SuspendedSessions.holders(), gid);
         } else if (Library.HIBERNATE.isPresent() && !CurrentScope.isActive()) {
             guardOpenSessions();
         }

@@ -51,7 +51,7 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
                 UncommittedTables.check(sql);
                 if (!RacingEntities.isMerging()) {
                     CalledTransactions.beforeStatementOfHibernate(sql);
-                    CallerEntities.beforeStatement(sql);
+                    CallerEntities.beforeStatement(sql, CalledTransactions.seesResultOfQuery());
                     RereadEntities.beforeStatement(sql);
                     FilteredFetches.beforeStatement(sql);
                 }
@@ -62,7 +62,9 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
     }
 
     private static void checkWrite(String sql) {
-        BodyWrites.check(sql);
+        if (!BodyWrites.isCall(sql)) {
+            BodyWrites.check(sql);
+        }
         if (RecordedSteps.isBetweenSteps() && SqlText.mayChangeData(sql)) {
             throw BetweenSteps.refusal();
         }
@@ -76,15 +78,24 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
         Connection ofSession = OpenSessions.connection(factory.getNativeEntityManagerFactory());
         DataSource database = factory.getDataSource();
         if (ofSession != null) {
-            BodyWrites.checkFunctions(sql, ofSession);
+            checkRoutines(sql, ofSession);
         } else if (database != null) {
             Connection connection = DataSourceUtils.getConnection(database);
             try {
-                BodyWrites.checkFunctions(sql, connection);
+                checkRoutines(sql, connection);
             } finally {
                 DataSourceUtils.releaseConnection(connection, database);
             }
+        } else if (BodyWrites.isCall(sql)) {
+            BodyWrites.check(sql);
         }
+    }
+
+    private static void checkRoutines(String sql, Connection connection) {
+        if (BodyWrites.isCall(sql)) {
+            BodyWrites.check(sql, connection);
+        }
+        BodyWrites.checkFunctions(sql, connection);
     }
 
     /** Hibernate accepts an instance, a class or its name. */

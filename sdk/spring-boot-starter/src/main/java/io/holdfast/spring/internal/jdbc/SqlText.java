@@ -32,7 +32,6 @@ public final class SqlText {
     private static final Pattern RETURNS_ROWS = Pattern.compile("(?i)\\b(?:returning|call|select)\\b");
     private static final Pattern TARGET = Pattern.compile(
             "(?i)\\b(?:into|update(?:\\s++(?:only|ignore|low_priority))*|delete\\s++from(?:\\s++only)?)\\s++([`\"]?(?:\\w++[`\"]?\\.[`\"]?)?\\w++)");
-    private static final Pattern EQUALS_PARAMETER = Pattern.compile("\\b(\\w++)[`\"]?\\s*+=\\s*+\\?");
     private static final Pattern QUALIFIERS = Pattern.compile(".*\\.|\\W");
     private static final String OTHER_QUOTED = "|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*(?!M?!).*?\\*/|(\\$\\w*+\\$).*?\\1";
     /** Literals, quoted names and comments: as in the standard, and with the backslash as an escape, as in MySQL. */
@@ -156,15 +155,6 @@ public final class SqlText {
     /** The table that a statement writes, with its schema if it names one, and without quotes. */
     public static Optional<String> target(String sql) {
         return TARGET.matcher(sql).results().findFirst().map(found -> found.group(1).replaceAll("[`\"]", ""));
-    }
-
-    /** In lower case: those that its condition requires to equal a parameter. */
-    public static Stream<String> comparedColumns(String sql) {
-        String text = sql.toLowerCase(Locale.ROOT);
-        int condition = text.indexOf("where");
-        return condition < 0
-                ? Stream.empty()
-                : EQUALS_PARAMETER.matcher(text.substring(condition)).results().map(found -> found.group(1));
     }
 
     /** The same as a {@link #tableName}. */

@@ -4,11 +4,9 @@ import io.holdfast.api.Operation;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.hibernate.SessionEventListener;
@@ -50,11 +48,6 @@ public final class BranchVersions implements PostUpdateEventListener {
             return size() > MAX_UPDATES;
         }
     });
-
-    /** @param kept the version that an entity has, although it has the values of the {@code stored} one */
-    private record Withheld(Object kept, Object stored) {}
-
-    private static final WeakIdentityMap<Withheld> WITHHELD = new WeakIdentityMap<>();
 
     private BranchVersions() {
     }
@@ -119,37 +112,9 @@ public final class BranchVersions implements PostUpdateEventListener {
             EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
             if (entry != null && EntityState.isLoaded(entry)
                     && !leadsTo(entry, version, entry.getVersion(), gid, Result::isOfTry)) {
-                if (leadsTo(entry, version, entry.getVersion(), gid, result -> true)) {
-                    WITHHELD.put(entity, new Withheld(version, entry.getVersion()));
-                }
                 EntityState.setVersion(entity, entry, version);
             }
         });
-    }
-
-    /** A later Try of the request reads the reloaded values, so it gets their versions. The result restores those that it has not changed. */
-    static Runnable lendToTry() {
-        List<Runnable> restores = new ArrayList<>(0);
-        OpenSessions.ofThread().forEach(session -> StaleEntities.loadedBy(session).forEach((entity, entry) -> {
-            Withheld versions = WITHHELD.get(entity);
-            if (versions != null && versions.kept().equals(entry.getVersion())
-                    && !EntityState.isChanged(entity, entry, session)) {
-                replace(entity, entry, versions.kept(), versions.stored());
-                restores.add(() -> {
-                    if (entry.equals(session.getPersistenceContextInternal().getEntry(entity))
-                            && PendingWrite.of(entity, session) == null) {
-                        replace(entity, entry, versions.stored(), versions.kept());
-                    }
-                });
-            }
-        }));
-        return () -> restores.forEach(Runnable::run);
-    }
-
-    private static void replace(Object entity, EntityEntry entry, Object expected, Object version) {
-        if (EntityState.isLoaded(entry) && expected.equals(entry.getVersion())) {
-            EntityState.setVersion(entity, entry, version);
-        }
     }
 
     /** Whether a row has a newer version that the branches of a transaction are not known to have written. */

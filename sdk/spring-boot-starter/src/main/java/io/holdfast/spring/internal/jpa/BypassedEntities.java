@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.jpa;
 
-import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -15,7 +14,6 @@ import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
-import org.hibernate.event.spi.LoadEventListener;
 import org.hibernate.event.spi.MergeContext;
 import org.hibernate.event.spi.MergeEvent;
 import org.hibernate.event.spi.MergeEventListener;
@@ -57,19 +55,6 @@ public final class BypassedEntities {
             @Override
             public void onMerge(MergeEvent event, MergeContext cascading) {
                 onMerge(event);
-            }
-        });
-        events.appendListeners(EventType.LOAD, (event, type) -> {
-            Map<Object, EntityEntry> suspects = OF_THREAD.get();
-            if (suspects != null && LoadEventListener.GET.equals(type) && ClientRuntime.operation() != null
-                    && event.getResult() != null) {
-                Object found = Hibernate.unproxy(event.getResult());
-                EntityEntry noted = suspects.get(found);
-                requireCurrent(suspects, found, event.getSession());
-                if (noted != null) {
-                    // Its caller gets the stale values back.
-                    suspects.put(found, noted);
-                }
             }
         });
     }

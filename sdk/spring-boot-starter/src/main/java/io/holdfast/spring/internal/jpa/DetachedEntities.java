@@ -17,6 +17,8 @@ import org.hibernate.event.spi.PostUpdateEventListener;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Remembers the entities that a Confirm may outdate after their session has ended: those of a transactional caller, and those that a
@@ -28,6 +30,7 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
     /** @param changed the attributes that the application has merged. They stay its own, even if it restores their first value */
     private record Known(List<Object> contents, BitSet changed) {}
 
+    private static final Logger LOG = LoggerFactory.getLogger(DetachedEntities.class);
     private static final WeakIdentityMap<Known> KNOWN = new WeakIdentityMap<>();
 
     private DetachedEntities() {
@@ -39,7 +42,7 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
         events.appendListeners(EventType.POST_UPDATE, listener);
     }
 
-    /** Called when a caller has committed, and again when it has refreshed its entities. */
+    /** Called when a caller has committed, and again after its listeners. */
     public static void rememberThoseOfThread() {
         OpenSessions.ofThread().forEach(session -> StaleEntities.loadedBy(session)
                 .forEach((entity, entry) -> remember(entity, entry.getPersister(), i -> entry.getLoadedState()[i],
@@ -52,8 +55,20 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
         rememberLoaded(entity, persister, session);
     }
 
-    /** A listener has saved the entity through another session, so its own one must no longer take those attributes for unsaved. */
-    static void acceptMerged(Object entity, EntityEntry entry, StoredCopies copies,
+    /** Where a listener has saved an entity through another session, its own one must no longer take those attributes for unsaved. */
+    public static void acceptMerged() {
+        for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
+            try (StoredCopies copies = new StoredCopies(session)) {
+                StaleEntities.loadedBy(session)
+                        .forEach((entity, entry) -> acceptMerged(entity, entry, copies, session));
+            } catch (RuntimeException e) {
+                // The outcome is final, and has to reach the caller.
+                LOG.warn("The entities that a listener has saved could not be read, so saving them again fails", e);
+            }
+        }
+    }
+
+    private static void acceptMerged(Object entity, EntityEntry entry, StoredCopies copies,
             SharedSessionContractImplementor session) {
         Known known = KNOWN.get(entity);
         if (known == null) {

@@ -176,14 +176,6 @@ public final class EntityState {
         return changed;
     }
 
-    /** Copies the attributes without associations. */
-    static void copyPlainValues(Object source, Object target, EntityPersister persister, IntPredicate isSelected) {
-        Type[] types = persister.getPropertyTypes();
-        IntStream.range(0, types.length)
-                .filter(i -> isPlain(types[i]) && !persister.getPropertyLaziness()[i] && isSelected.test(i))
-                .forEach(i -> persister.setValue(target, i, persister.getValue(source, i)));
-    }
-
     /** As {@link #staleAttribute}, except for a version and what the database may have generated: the current time or a default. */
     static boolean wouldRestoreValue(EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.jpa;
 
 import io.holdfast.spring.internal.jdbc.SqlText;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,15 @@ record PendingWrite(EntityPersister persister, SharedSessionContractImplementor 
         Object[] values = entry.getPersister().getValues(entity);
         return new PendingWrite(entry.getPersister(), session, entry.getStatus(),
                 IntStream.range(0, types.length).mapToObj(i -> content(types[i], values[i], session)).toList());
+    }
+
+    /** Whether a column that this would have written has its loaded value again. */
+    boolean isRevertedIn(Object entity, EntityEntry entry) {
+        Type[] types = persister.getPropertyTypes();
+        BitSet changed = EntityState.changedHere(entity, entry, session);
+        return IntStream.range(0, types.length).anyMatch(
+                i -> EntityState.isPlain(types[i]) && persister.getPropertyUpdateability()[i] && !changed.get(i)
+                        && !contents.get(i).equals(content(types[i], persister.getValue(entity, i), session)));
     }
 
     /** Whether one of these words names its table, or that of one of its collections. */

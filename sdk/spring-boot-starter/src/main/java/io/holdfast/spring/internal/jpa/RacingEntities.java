@@ -135,6 +135,10 @@ public final class RacingEntities {
                 .forEach(RacingEntities::guard);
     }
 
+    static boolean isGuarded(SharedSessionContractImplementor session) {
+        return GUARDS.containsKey(session);
+    }
+
     public static boolean guardsAny(Collection<Object> resources) {
         return sessions(resources).anyMatch(GUARDS::containsKey);
     }

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.annotations.Subselect;
@@ -21,6 +22,8 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 /** Finds the kinds of entity that the result of a statement can lead to, through associations. */
 final class ReachableTypes {
 
+    private static final Pattern ALL_COLUMNS = Pattern.compile("(?i)(?:\\b(?:select|distinct|returning)|[.,])\\s*+\\*");
+
     private ReachableTypes() {
     }
 
@@ -30,10 +33,21 @@ final class ReachableTypes {
     }
 
     /** Those that a statement may return. One that names no mapped table reads a view or function, and a subselect has no name. */
-    static List<EntityPersister> returnedBy(Set<String> words, SessionFactoryImplementor factory) {
+    static List<EntityPersister> returnedBy(String sql, SessionFactoryImplementor factory) {
+        Set<String> words = SqlText.words(sql);
         List<EntityPersister> named = namedIn(words, factory);
+        boolean selectsAll = ALL_COLUMNS.matcher(sql).find();
         return all(factory).stream().filter(one -> named.isEmpty() && words.contains("from") || named.contains(one)
-                || AnnotatedElementUtils.hasAnnotation(one.getMappedClass(), Subselect.class)).toList();
+                || AnnotatedElementUtils.hasAnnotation(one.getMappedClass(), Subselect.class))
+                .filter(one -> selectsAll || namesAllColumns(one, words)).toList();
+    }
+
+    /** Unlike a projection. */
+    private static boolean namesAllColumns(EntityPersister persister, Set<String> words) {
+        return IntStream.range(0, persister.getPropertyTypes().length)
+                .filter(i -> EntityState.isPlain(persister.getPropertyTypes()[i])
+                        && persister.getPropertyUpdateability()[i] && !persister.getPropertyLaziness()[i])
+                .allMatch(i -> namesColumn(persister, i, words));
     }
 
     private static List<EntityPersister> all(SessionFactoryImplementor factory) {
@@ -66,10 +80,14 @@ final class ReachableTypes {
 
     /** Whether the words include the table and a column of an attribute. */
     static boolean isNamed(EntityPersister persister, int attribute, Set<String> words) {
+        return isNamed(persister, words) && namesColumn(persister, attribute, words);
+    }
+
+    private static boolean namesColumn(EntityPersister persister, int attribute, Set<String> words) {
         List<String> columns = new ArrayList<>();
         persister.getAttributeMapping(attribute)
                 .forEachSelectable((index, column) -> columns.add(column.getSelectionExpression()));
-        return isNamed(persister, words) && columns.stream().map(SqlText::tableName).anyMatch(words::contains);
+        return columns.stream().map(SqlText::tableName).anyMatch(words::contains);
     }
 
     private static Stream<Class<?>> targetsOf(Type type, SessionFactoryImplementor factory) {

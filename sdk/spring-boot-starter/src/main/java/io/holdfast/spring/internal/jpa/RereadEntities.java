@@ -5,16 +5,12 @@ import io.holdfast.client.internal.caller.BodyScope;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.spring.internal.jdbc.SqlText;
-import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -23,8 +19,8 @@ import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.LoadEventListener;
 
 /**
- * Shows an open session the writes of branches that have their own: the Trys of a body without a database transaction, and the Confirms of a
- * transactional caller. An entity is reloaded when the application finds or queries it again. Belongs to that session.
+ * Shows an open session the writes of Trys that have their own, because their body has no database transaction. An entity is reloaded when
+ * the body finds or queries it again. Belongs to that session.
  */
 public final class RereadEntities implements SessionEventListener {
 
@@ -34,10 +30,7 @@ public final class RereadEntities implements SessionEventListener {
     private final transient SharedSessionContractImplementor session;
     private final transient AfterStatement afterQuery;
     private final transient Set<Object> loadedBeforeTry = Collections.newSetFromMap(new IdentityHashMap<>());
-    private final transient Map<Object, Confirmed> loadedBeforeConfirm = new IdentityHashMap<>();
     private boolean isReloading;
-
-    private record Confirmed(String gid, RefreshScope scope) {}
 
     private RereadEntities(SharedSessionContractImplementor session) {
         this.session = session;
@@ -64,23 +57,6 @@ public final class RereadEntities implements SessionEventListener {
         }
     }
 
-    public static void afterConfirms(String gid, Predicate<Field> mayBeWritten) {
-        Confirmed confirmed = new Confirmed(gid, new RefreshScope(mayBeWritten));
-        for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
-            StaleEntities.loadedBy(session).forEach((entity, entry) -> {
-                if (confirmed.scope().includes(entry.getPersister())) {
-                    OF_SESSION.computeIfAbsent(session, RereadEntities::new).loadedBeforeConfirm.put(entity, confirmed);
-                }
-            });
-        }
-    }
-
-    /** The Try of a later transaction may update any of those entities. */
-    static void beforeSharingTry() {
-        OpenSessions.ofThread().stream().flatMap(session -> Stream.ofNullable(OF_SESSION.get(session)))
-                .forEach(entities -> entities.reload(List.copyOf(entities.loadedBeforeConfirm.keySet())));
-    }
-
     /** Hibernate does not report the rows of a query that it has in its session. */
     public static void beforeStatement(String sql) {
         if (OF_SESSION.isEmpty() || !SqlText.mayReturnRows(sql) || RacingEntities.isMerging()) {
@@ -93,11 +69,7 @@ public final class RereadEntities implements SessionEventListener {
 
     private boolean isDue() {
         return !isReloading && !session.getPersistenceContextInternal().isFlushing()
-                && (followsTry() || !loadedBeforeConfirm.isEmpty());
-    }
-
-    private boolean followsTry() {
-        return !loadedBeforeTry.isEmpty() && CurrentScope.isInBody() && !CurrentScope.isDecidedHere();
+                && !loadedBeforeTry.isEmpty() && CurrentScope.isInBody() && !CurrentScope.isDecidedHere();
     }
 
     private void reloadTables(Set<String> words) {
@@ -110,22 +82,14 @@ public final class RereadEntities implements SessionEventListener {
         if (!isDue()) {
             return;
         }
-        List<EntityGraph.Node> nodes = EntityGraph.from(found, session).stream()
-                .filter(node -> EntityState.isLoaded(node.entry())).toList();
-        List<EntityGraph.Node> tried = nodes.stream()
-                .filter(node -> followsTry() && loadedBeforeTry.remove(node.entity())).toList();
-        tried.forEach(node -> loadedBeforeConfirm.remove(node.entity()));
+        List<EntityGraph.Node> tried = EntityGraph.from(found, session).stream()
+                .filter(node -> EntityState.isLoaded(node.entry()) && loadedBeforeTry.remove(node.entity())).toList();
         isReloading = true;
         try {
             if (!tried.isEmpty()) {
                 StaleEntities.requireReloadable(tried, session, TransactionContext.current().gid());
-                StaleEntities.reloadSome(tried, RefreshScope.ALL, session, TransactionContext.current().gid());
+                StaleEntities.reloadSome(tried, session, TransactionContext.current().gid());
             }
-            nodes.stream().filter(node -> loadedBeforeConfirm.containsKey(node.entity()))
-                    .collect(Collectors
-                            .groupingBy(node -> Objects.requireNonNull(loadedBeforeConfirm.remove(node.entity()))))
-                    .forEach((confirmed, due) -> StaleEntities.reloadSome(due, confirmed.scope(), session,
-                            confirmed.gid()));
         } catch (RuntimeException e) {
             // After a query, the exception does not reach the body.
             if (Scope.current() instanceof BodyScope body) {

@@ -13,7 +13,7 @@ import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 
 /**
- * Refuses a Try at REPEATABLE READ that follows an association which its caller has loaded, and which may be outdated. A reload would read
+ * Refuses a Try at REPEATABLE READ that follows an association which its caller has loaded, and which may be outdated. A comparison would read
  * the caller's snapshot again.
  *
  * @param usedFields those that the code of the Try reads or writes
@@ -55,16 +55,6 @@ public record SnapshotAssociations(Supplier<UsedFields> usedFields) {
         }
     }
 
-    /** Called for an entity that differs from its copy, which shows the writes of this transaction. */
-    void requireCurrent(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
-        EntityPersister persister = entry.getPersister();
-        for (int i : followedAttributes(persister)) {
-            if (!EntityState.hasSameAttribute(entity, copy, persister, i, session)) {
-                throw refusal(nameOf(persister, i));
-            }
-        }
-    }
-
     private List<Integer> followedAttributes(EntityPersister persister) {
         return IntStream.range(0, persister.getPropertyTypes().length)
                 .filter(i -> persister.getPropertyTypes()[i].isAssociationType() && isFollowed(persister, i)).boxed()
@@ -82,6 +72,6 @@ public record SnapshotAssociations(Supplier<UsedFields> usedFields) {
     private static IllegalStateException refusal(String subject) {
         return new IllegalStateException("this Try uses " + subject
                 + ", which its caller or an earlier Try has loaded, and"
-                + " which cannot be reloaded at REPEATABLE READ. Use @Transactional(isolation = Isolation.READ_COMMITTED) on the caller");
+                + " which cannot be checked at REPEATABLE READ. Use @Transactional(isolation = Isolation.READ_COMMITTED) on the caller");
     }
 }

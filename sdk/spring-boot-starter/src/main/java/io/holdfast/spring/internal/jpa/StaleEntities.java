@@ -4,7 +4,6 @@ import io.holdfast.client.internal.caller.Fingerprint;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityNotFoundException;
 import jakarta.persistence.PersistenceException;
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -43,13 +42,13 @@ public final class StaleEntities {
      * @param resources what Spring has bound to the thread, which has no database transaction
      * @param gid of the branches that have run
      */
-    public static void reload(Collection<Object> resources, String gid, Predicate<Field> mayBeWritten) {
-        sessions(resources).forEach(manager -> reload(manager, true, gid, new RefreshScope(mayBeWritten)));
+    public static void reload(Collection<Object> resources, String gid) {
+        sessions(resources).forEach(manager -> reload(manager, true, gid));
     }
 
     /** As {@link #reload}, but a session with unsaved changes is cleared, as Spring does after a rollback. */
     public static void discardChanges(Collection<Object> resources, String gid) {
-        sessions(resources).forEach(manager -> reload(manager, false, gid, RefreshScope.ALL));
+        sessions(resources).forEach(manager -> reload(manager, false, gid));
     }
 
     /** Whether a session has loaded entities. */
@@ -84,7 +83,7 @@ public final class StaleEntities {
                 .toList();
     }
 
-    private static void reload(EntityManager manager, boolean keepsChanges, String gid, RefreshScope scope) {
+    private static void reload(EntityManager manager, boolean keepsChanges, String gid) {
         SharedSessionContractImplementor session;
         try {
             session = manager.unwrap(SharedSessionContractImplementor.class);
@@ -100,13 +99,13 @@ public final class StaleEntities {
                 EntityEntry entry = one.getValue();
                 if (EntityState.isLoaded(entry)) {
                     loaded.add(new Loaded(one.getKey(), entry));
-                    DetachedEntities.acceptMerged(one.getKey(), entry, other, session);
+
                     hasChanges |= EntityState.isChanged(one.getKey(), entry, session);
                 } else {
                     hasChanges |= entry.getStatus() != Status.READ_ONLY;
                 }
             }
-            reload(loaded, scope, session, other,
+            reload(loaded, session, other,
                     !hasChanges ? null : keepsChanges ? UnsavedChanges.watch(session) : new UnsavedChanges(),
                     (entry, copy) -> BranchVersions.hasForeignUpdate(entry, copy, gid));
             keepVersions.run();
@@ -135,11 +134,11 @@ public final class StaleEntities {
     }
 
     /** As {@link #reload}, for some entities of a session. It leaves unsaved changes to check T16. */
-    static void reloadSome(List<EntityGraph.Node> entities, RefreshScope scope,
+    static void reloadSome(List<EntityGraph.Node> entities,
             SharedSessionContractImplementor session, String gid) {
         Runnable keepVersions = BranchVersions.beforeRefresh(session, gid);
         try (StoredCopies other = new StoredCopies(session)) {
-            reload(entities.stream().map(node -> new Loaded(node.entity(), node.entry())).toList(), scope, session,
+            reload(entities.stream().map(node -> new Loaded(node.entity(), node.entry())).toList(), session,
                     other, hasChanges(session) ? new UnsavedChanges() : null,
                     (entry, copy) -> BranchVersions.hasForeignUpdate(entry, copy, gid));
         }
@@ -171,7 +170,7 @@ public final class StaleEntities {
     * @param changes null if the session has none
     * @param isLeftToVersion selects entities that keep their values, because assigning a reloaded value again would skip the optimistic lock
     */
-    private static void reload(List<Loaded> loaded, RefreshScope scope, SharedSessionContractImplementor session,
+    private static void reload(List<Loaded> loaded, SharedSessionContractImplementor session,
             StoredCopies other, @Nullable UnsavedChanges changes, BiPredicate<EntityEntry, Object> isLeftToVersion) {
         EntityManager manager = (Session) session;
         ReplacedAttributes replaced = new ReplacedAttributes(session, "a global transaction");
@@ -187,11 +186,7 @@ public final class StaleEntities {
             if (copy != null) {
                 RevertedColumns.note(one.entity(), one.entry(), copy, session);
             }
-            if (copy != null && scope.leavesStale(one.entity(), copy, persister, session)) {
-                // A partial refresh would combine values that the row never had together.
-                neverRefreshed.add(one.entity());
-                RacingEntities.guard(session);
-            } else if (copy != null && EntityState.locksByValues(persister)
+            if (copy != null && EntityState.locksByValues(persister)
                     && !EntityState.changedByOthers(one.entry(), copy, session).isEmpty()) {
                 neverRefreshed.add(one.entity());
             } else if (changes != null
@@ -241,11 +236,29 @@ public final class StaleEntities {
         List<Runnable> restores = stale.isEmpty() || changes != null
                 ? List.of()
                 : loaded.stream()
-                        .map(one -> RefreshScope.keepExactValues(one.entity(), one.entry().getPersister(), session))
+                        .map(one -> keepExactValues(one.entity(), one.entry().getPersister(), session))
                         .toList();
         stale.forEach(one -> refresh(one.entity(), manager, session));
         restores.forEach(Runnable::run);
         replaced.watch();
+    }
+
+    /** The result undoes what Hibernate's refresh, which reads every column, has changed in values that were stored with less detail. */
+    private static Runnable keepExactValues(Object entity, EntityPersister persister,
+            SharedSessionContractImplementor session) {
+        @Nullable
+        Object[] before = persister.getValues(entity);
+        return () -> {
+            EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
+            for (int i = 0; entry != null && EntityState.isLoaded(entry) && i < before.length; i++) {
+                if (EntityState.isLessExact(before[i], persister.getValue(entity, i))) {
+                    @Nullable
+                    Object[] loaded = entry.getLoadedState();
+                    persister.setValue(entity, i, before[i]);
+                    loaded[i] = before[i];
+                }
+            }
+        };
     }
 
     /** Its set would no longer find it. */

@@ -34,7 +34,7 @@ final class Timestamps {
     }
 
     /** Whether an attribute appears to record when or by whom its row was changed. */
-    static boolean marksModification(EntityPersister persister, int attribute) {
+    private static boolean marksModification(EntityPersister persister, int attribute) {
         String name = persister.getPropertyNames()[attribute];
         Field field = ReflectionUtils.findField(persister.getMappedClass(), name);
         return MODIFICATION.matcher(name).find() || field != null

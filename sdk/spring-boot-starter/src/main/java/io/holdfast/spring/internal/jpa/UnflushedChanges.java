@@ -17,8 +17,12 @@ import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.engine.spi.Status;
 import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.MergeContext;
+import org.hibernate.event.spi.MergeEvent;
+import org.hibernate.event.spi.MergeEventListener;
 import org.hibernate.event.spi.RefreshContext;
 import org.hibernate.event.spi.RefreshEvent;
 import org.hibernate.event.spi.RefreshEventListener;
@@ -45,7 +49,7 @@ public final class UnflushedChanges implements LocalTransaction.Member {
     private Supplier<UsedFields> running = () -> UsedFields.NONE;
     private boolean isInTry;
     private boolean flushesOnlyInherited;
-    private @Nullable PendingWrite cleared;
+    private @Nullable IllegalStateException loss;
 
     private UnflushedChanges() {
     }
@@ -60,6 +64,22 @@ public final class UnflushedChanges implements LocalTransaction.Member {
             }
         });
         events.appendListeners(EventType.CLEAR, event -> afterClear(event.getSession()));
+        events.appendListeners(EventType.MERGE, new MergeEventListener() {
+            @Override
+            public void onMerge(MergeEvent event) {
+                UnflushedChanges changes = OF_THREAD.get();
+                if (changes != null && event.getResult() != null && Hibernate.isInitialized(event.getOriginal())
+                        && !event.getSession().getPersistenceContextInternal()
+                                .isEntryFor(Hibernate.unproxy(event.getOriginal()))) {
+                    changes.afterMergeOfCopy(Hibernate.unproxy(event.getResult()), event.getSession());
+                }
+            }
+
+            @Override
+            public void onMerge(MergeEvent event, MergeContext cascading) {
+                onMerge(event);
+            }
+        });
         events.prependListeners(EventType.EVICT, event -> beforeDiscard(event.getObject(), event.getSession()));
         events.prependListeners(EventType.REFRESH, new RefreshEventListener() {
             @Override
@@ -106,6 +126,7 @@ public final class UnflushedChanges implements LocalTransaction.Member {
     }
 
     private void attributeTo(Map<Object, PendingWrite> author) {
+        noteReadOnly();
         Map<Object, PendingWrite> pending = PendingWrite.ofThread();
         ofCaller.keySet().retainAll(pending.keySet());
         ofTrys.keySet().retainAll(pending.keySet());
@@ -189,6 +210,7 @@ public final class UnflushedChanges implements LocalTransaction.Member {
     private static void beforeFlush() {
         UnflushedChanges changes = OF_THREAD.get();
         if (changes != null && !OpenSessions.isFlushing()) {
+            changes.noteReadOnly();
             changes.flushesOnlyInherited = changes.isInTry && !changes.inherited.isEmpty()
                     && PendingWrite.ofThread().entrySet().stream()
                             .allMatch(one -> one.getValue().equals(changes.inherited.get(one.getKey())));
@@ -208,7 +230,27 @@ public final class UnflushedChanges implements LocalTransaction.Member {
         UnflushedChanges changes = OF_THREAD.get();
         if (changes != null) {
             changes.ofOthers().values().stream().filter(write -> write.session().equals(session)).findAny()
-                    .ifPresent(write -> changes.cleared = write);
+                    .ifPresent(write -> changes.loss = discarded("clear() has discarded", write));
+        }
+    }
+
+    /** Hibernate has no event for it. */
+    private void noteReadOnly() {
+        ofOthers().forEach((entity, write) -> {
+            EntityEntry entry = write.session().getPersistenceContextInternal().getEntry(entity);
+            if (entry != null && entry.getStatus() == Status.READ_ONLY && write.status() == Status.MANAGED
+                    && entry.isExistsInDatabase()) {
+                loss = discarded("setReadOnly() has discarded", write);
+            }
+        });
+    }
+
+    /** Until the flush, the version of an older copy still matches. */
+    private void afterMergeOfCopy(Object entity, SharedSessionContractImplementor session) {
+        PendingWrite write = ofOthers().get(entity);
+        EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
+        if (write != null && entry != null && EntityState.isLoaded(entry) && write.isRevertedIn(entity, entry)) {
+            loss = discarded("the merge of an older copy has discarded", write);
         }
     }
 
@@ -247,8 +289,9 @@ public final class UnflushedChanges implements LocalTransaction.Member {
 
     @Override
     public void verify() {
-        if (cleared != null) {
-            throw discarded("clear() has discarded", cleared);
+        noteReadOnly();
+        if (loss != null) {
+            throw loss;
         }
     }
 

@@ -58,7 +58,6 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final List<Method> withEntityPayload;
     private final Map<Method, ArgumentChanges> argumentChanges;
     private final CallerPayloads payloads;
-    private final Supplier<List<UsedFields>> usedFields;
     private volatile @Nullable Instance instance;
     private volatile @Nullable Method batched;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -75,9 +74,9 @@ final class AdvisedParticipant implements ParticipantAdvice {
         this.bean = bean;
         this.proxy = proxy;
 
-        usedFields = SingletonSupplier.of(() -> {
+        Supplier<List<UsedFields>> usedFields = SingletonSupplier.of(() -> {
             ReachableCode code = new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean));
-            return definition.operations().stream().map(operation -> UsedFields.of(code, operation, List.of(operation)))
+            return definition.operations().stream().map(operation -> UsedFields.of(code, operation))
                     .toList();
         });
         payloads = new CallerPayloads(definition, usedFields);
@@ -239,11 +238,6 @@ final class AdvisedParticipant implements ParticipantAdvice {
     @Override
     public void beforeReturn(Object result) {
         payloads.watch(result);
-    }
-
-    @Override
-    public boolean mayWrite(Field field) {
-        return usedFields.get().stream().anyMatch(used -> used.mayWrite(field));
     }
 
     @Override

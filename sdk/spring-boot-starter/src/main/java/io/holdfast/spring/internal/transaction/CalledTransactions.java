@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.transaction;
 import io.holdfast.fence.Transactions.Body;
 import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.SqlText;
+import io.holdfast.spring.internal.jpa.CallerEntities;
 import io.holdfast.spring.internal.jpa.UnflushedChanges;
 import io.holdfast.spring.internal.settings.Library;
 import java.lang.reflect.Method;
@@ -242,6 +243,11 @@ public final class CalledTransactions implements AutoCloseable {
         return calls == null ? null : calls.repositoryQuery;
     }
 
+    /** Whether the running query is that of a repository, whose result can be examined. */
+    public static boolean seesResultOfQuery() {
+        return repositoryQuery() != null;
+    }
+
     static @Nullable EntitiesBetweenCalls entities() {
         CalledTransactions calls = CURRENT.get();
         return calls == null ? null : calls.entities;
@@ -297,6 +303,7 @@ public final class CalledTransactions implements AutoCloseable {
         if (kind == TransactionalCall.MODIFYING_QUERY && result instanceof Number rows && rows.longValue() == 0) {
             afterMiss();
         }
+        CallerEntities.afterRepositoryQuery(result);
         return entities.withCurrentRows(result);
     }
 

@@ -79,7 +79,7 @@ public record DeclaredTransaction(TransactionDefinition attributes, boolean isRe
         boolean selectsSchema = !definition.beans().getBean(HoldfastSettings.class)
                 .verifiesThreadLocals(definition.branch());
         Supplier<UsedFields> usedFields = SingletonSupplier.of(() -> UsedFields
-                .of(new ReachableCode(definition.beans(), chain.target()), operation, definition.operations()));
+                .of(new ReachableCode(definition.beans(), chain.target()), operation));
         TransactionAttribute attribute = attribute(chain, operation);
         if (attribute == null) {
             return new DeclaredTransaction(NONE.attributes, false, null, managers, definition.requiresAtomicity(),

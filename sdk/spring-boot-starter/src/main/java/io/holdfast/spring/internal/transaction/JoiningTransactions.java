@@ -155,7 +155,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     @Override
     public void beforeStatement(String sql) {
         if (!WritingFunctions.mayBeCalledBy(sql)
-                || Library.HIBERNATE.isPresent() && (CallerEntities.isReloading() || RacingEntities.isMerging()
+                || Library.HIBERNATE.isPresent() && (CallerEntities.isComparing() || RacingEntities.isMerging()
                         || UnflushedChanges.isFlushingForOthers())) {
             return;
         }
@@ -188,7 +188,10 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         }
         if (callsWriter || SqlText.mayChangeData(sql)) {
             RacingEntities.beforeWriteOfTry();
-            CallerEntities.beforeWriteOfTry(sql);
+            CallerEntities.beforeWriteOfTry(sql, callsWriter || SqlText.words(sql).contains("call"));
+        }
+        if (SqlText.locks(sql)) {
+            CallerEntities.beforeLockOfTry();
         }
     }
 
