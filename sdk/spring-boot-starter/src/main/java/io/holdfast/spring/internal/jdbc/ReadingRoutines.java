@@ -17,7 +17,7 @@ final class ReadingRoutines {
             "(?i)\\s*+\\{?\\s*+(?:\\?\\s*+=\\s*+)?call\\s++(?:[\\w`\"]++\\.)?[`\"]?(\\w++)[`\"]?\\s*+(?:\\([^;()]*+\\))?[\\s;}]*+");
     private static final Pattern MAY_HAVE_EFFECT = Pattern.compile(
             "(?i)\\b(?:(?:insert|replace|truncate)\\b(?!\\s*+\\()|(?:update|delete|merge|create|drop|alter|rename"
-                    + "|refresh|grant|revoke|copy|load|outfile|dumpfile|execute|commit|rollback|start|lock|call|notify|pg_notify|global|password|dblink\\w*+)\\b|(?<=;|begin)\\s*+do\\b)");
+                    + "|refresh|grant|revoke|copy|load|outfile|dumpfile|execute|commit|rollback|start\\s++transaction|lock|call|notify|pg_notify|global|set\\s++password|dblink\\w*+)\\b|(?<=;|begin)\\s*+do\\b)");
 
     private final Map<String, Set<String>> words = new HashMap<>();
     private final Set<String> doubtful = new HashSet<>();
