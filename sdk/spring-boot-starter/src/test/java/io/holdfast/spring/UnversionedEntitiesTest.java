@@ -9,10 +9,12 @@ import io.holdfast.spring.TransactionalCallerTest.Shop;
 import io.holdfast.spring.internal.jpa.LateBranches;
 import jakarta.persistence.Column;
 import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
+import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -82,6 +84,11 @@ class UnversionedEntitiesTest extends JpaApplication {
         public LocalDate modifiedOn;
     }
 
+    @Embeddable
+    static class Tax {
+        public BigDecimal tax = new BigDecimal("11.8881");
+    }
+
     @Entity(name = "Tally")
     static class Tally {
         @Id
@@ -90,6 +97,9 @@ class UnversionedEntitiesTest extends JpaApplication {
         public double balance = 100_000_000;
         @Column(columnDefinition = "char(10)")
         public String label = "new";
+        @Column(columnDefinition = "numeric(8,2)")
+        public double unit = 10.0 / 3;
+        public Tax tax = new Tax();
         public String note = "";
     }
 
@@ -255,7 +265,7 @@ class UnversionedEntitiesTest extends JpaApplication {
     }
 
     @Test
-    void aValueThatTheDatabaseHasPaddedIsNoConflict() {
+    void aValueThatTheDatabaseHasNormalizedIsNoConflict() {
         run(context -> {
             context.getBean(Shop.class).order(() -> {
                 Tally tally = new Tally();
@@ -264,6 +274,7 @@ class UnversionedEntitiesTest extends JpaApplication {
                 tally.note = "ordered";
                 entities(context).flush();
                 assertThat(tally.label).isEqualTo("new");
+                assertThat(tally.unit).isEqualTo(10.0 / 3);
                 tally.label = "paid";
             });
             assertThat(other().queryForMap("select trim(label), note from Tally").values())
@@ -535,6 +546,37 @@ class UnversionedEntitiesTest extends JpaApplication {
                 assertThat(seen).isNotDone();
             });
             assertThat(seen).succeedsWithin(Duration.ofSeconds(30)).asString().isEqualTo("[70, 30, ]");
+        });
+    }
+
+    @Test
+    void theCallerCannotOverwriteTextInARowThatItHasInserted() {
+        run(context -> assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+            Tally tally = new Tally();
+            entities(context).persist(tally);
+            context.getBean(Banks.Money.class).hold(30);
+            entities(context).createNativeQuery("update Tally set note = 'backorder'").executeUpdate();
+            tally.note += "placed";
+        })).hasStackTraceContaining("could erase the write of a branch"));
+    }
+
+    @Test
+    void aSecondSaveOfADetachedEntityCannotEraseAConfirm() {
+        run(context -> {
+            Tally tally = new Tally();
+            context.getBean(Shop.class).order(() -> {
+                entities(context).persist(tally);
+                context.getBean(Banks.Money.class).hold(0);
+            });
+            Runnable save = () -> transaction(context).executeWithoutResult(status -> entities(context).merge(tally));
+            for (String note : List.of("queued", "", "mailed")) {
+                tally.note = note;
+                save.run();
+            }
+
+            other().update("update Tally set note = 'paid'");
+
+            assertThatThrownBy(save::run).hasStackTraceContaining("could erase the write of a branch");
         });
     }
 }

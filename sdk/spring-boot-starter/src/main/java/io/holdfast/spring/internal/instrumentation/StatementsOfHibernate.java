@@ -49,7 +49,7 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
                 DatabaseTransaction.beforeEntityStatement(factory.getDataSource(), sql);
                 ExpectedTenant.verify();
                 UncommittedTables.check(sql);
-                if (!RacingEntities.isMerging()) {
+                if (!RacingEntities.isComparing()) {
                     CalledTransactions.beforeStatementOfHibernate(sql);
                     CallerEntities.beforeStatement(sql, CalledTransactions.seesResultOfQuery());
                     RereadEntities.beforeStatement(sql);

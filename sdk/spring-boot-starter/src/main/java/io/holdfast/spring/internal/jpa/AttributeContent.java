@@ -79,6 +79,15 @@ final class AttributeContent {
         return content instanceof Basic basic ? basic.value() : null;
     }
 
+    /** Whether the database may have made one content of the other. It includes the parts of an embedded value. */
+    static boolean isNormalized(Object written, Object stored) {
+        if (written instanceof List<?> parts && stored instanceof List<?> others) {
+            return parts.size() == others.size()
+                    && IntStream.range(0, parts.size()).allMatch(i -> isNormalized(parts.get(i), others.get(i)));
+        }
+        return written.equals(stored) || EntityState.isNormalized(basicValue(written), basicValue(stored));
+    }
+
     /** What a collection contained when it was loaded. Hibernate stores the snapshot of a set as a map. */
     static @Nullable Object snapshotOf(PersistentCollection<?> collection) {
         Object snapshot = collection.getStoredSnapshot();

@@ -170,6 +170,11 @@ public final class CallerEntities {
         }
     }
 
+    /** Whether a Try has run in the open transaction of this thread. */
+    static boolean areShared() {
+        return OF_THREAD.get() != null;
+    }
+
     /** Whether the statements of this thread are those of a comparison. */
     public static boolean isComparing() {
         CallerEntities entities = OF_THREAD.get();

@@ -1,7 +1,8 @@
 package io.holdfast.spring.internal.jpa;
 
-import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
@@ -27,8 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class DetachedEntities implements MergeEventListener, PostUpdateEventListener {
 
-    /** @param changed the attributes that the application has merged. They stay its own, even if it restores their first value */
-    private record Known(List<Object> contents, BitSet changed) {}
+    /** @param merged the content that the application has last merged into each attribute that it has changed */
+    private record Known(List<Object> contents, Map<Integer, Object> merged) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(DetachedEntities.class);
     private static final WeakIdentityMap<Known> KNOWN = new WeakIdentityMap<>();
@@ -77,14 +78,14 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
         EntityPersister persister = entry.getPersister();
         @Nullable
         Object[] loaded = entry.getLoadedState();
-        synchronized (known.changed()) {
-            Object copy = known.changed().isEmpty() ? null : copies.of(entry);
+        synchronized (known.merged()) {
+            Object copy = known.merged().isEmpty() ? null : copies.of(entry);
             if (copy != null) {
-                for (int i : known.changed().stream().toArray()) {
+                for (int i : List.copyOf(known.merged().keySet())) {
                     if (!EntityState.hasOtherData(entity, copy, persister, i, session)) {
                         loaded[i] = persister.getPropertyTypes()[i]
                                 .deepCopy(persister.getValue(entity, i), session.getFactory());
-                        known.changed().clear(i);
+                        known.merged().remove(i);
                     }
                 }
             }
@@ -105,7 +106,7 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
         KNOWN.put(entity, new Known(IntStream.range(0, types.length)
                 .mapToObj(
                         i -> AttributeContent.of(types[i], isCompared(persister, i) ? values.apply(i) : null, session))
-                .toList(), before == null ? new BitSet() : before.changed()));
+                .toList(), before == null ? new HashMap<>(0) : before.merged()));
     }
 
     private static boolean isCompared(EntityPersister persister, int attribute) {
@@ -146,7 +147,7 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
         Object managed = Hibernate.unproxy(event.getResult());
         EntityEntry entry = session.getPersistenceContextInternal().getEntry(managed);
         if (entry != null && EntityState.isLoaded(entry)) {
-            synchronized (known.changed()) {
+            synchronized (known.merged()) {
                 keepNewerValues(known, managed, entry, session);
             }
             // It checks the collections, and a Confirm that commits before the flush.
@@ -156,7 +157,7 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
 
     /**
      * Refuses to overwrite a newer value, because nothing shows whether the application intends to restore the old one. Only a modification
-     * time and a value that the database has normalized are kept instead. Two equal
+     * time is kept instead. Two equal
      * numbers are a conflict, because each may be an increment.
      *
      * @param managed has the values of the merged entity
@@ -167,17 +168,21 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
         Type[] types = persister.getPropertyTypes();
         boolean hasConflict = false;
         for (int i = 0; i < types.length; i++) {
-            if (!isCompared(persister, i) || known.changed().get(i)) {
+            if (!isCompared(persister, i)) {
                 continue;
             }
-            Object before = known.contents().get(i);
+
             Object stored = entry.getLoadedState()[i];
             Object inRow = AttributeContent.of(types[i], stored, session);
             Object merged = AttributeContent.of(types[i], persister.getValue(managed, i), session);
+            // An earlier merge may be unflushed, or rolled back.
+            Object first = known.contents().get(i);
+            Object before = AttributeContent.isNormalized(first, inRow) ? first : known.merged().getOrDefault(i, first);
             Object value = AttributeContent.basicValue(before);
-            boolean mayBeGenerated = EntityState.isNormalized(value, stored)
+            boolean isUnchanged = AttributeContent.isNormalized(before, inRow);
+            boolean mayBeGenerated = isUnchanged
                     || Timestamps.isModificationTime(persister, i, value, stored);
-            if (merged.equals(before) && !inRow.equals(before) && mayBeGenerated) {
+            if (merged.equals(before) && mayBeGenerated && !isUnchanged) {
                 persister.setValue(managed, i, types[i].deepCopy(stored, session.getFactory()));
             } else if (!inRow.equals(before) && (!inRow.equals(merged) || stored instanceof Number)
                     && (persister.getPropertyInsertability()[i] || merged.equals(before))
@@ -186,7 +191,7 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
                 // The application may catch the exception, and flush.
                 persister.setValue(managed, i, types[i].deepCopy(stored, session.getFactory()));
             } else if (!merged.equals(before)) {
-                known.changed().set(i);
+                known.merged().put(i, merged);
             }
         }
         if (hasConflict) {

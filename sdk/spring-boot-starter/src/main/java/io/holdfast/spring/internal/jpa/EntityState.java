@@ -1,9 +1,12 @@
 package io.holdfast.spring.internal.jpa;
 
+import io.holdfast.client.internal.caller.Fingerprint;
+import jakarta.persistence.Embeddable;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.sql.Blob;
 import java.sql.Clob;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -11,6 +14,8 @@ import java.time.temporal.ChronoUnit;
 import java.time.temporal.Temporal;
 import java.util.BitSet;
 import java.util.Date;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -235,7 +240,21 @@ public final class EntityState {
             return Math.abs(exact - rounded.doubleValue()) <= Math.max(0.005,
                     written instanceof Float ? Math.abs(exact) * 1e-6 : 0);
         }
-        return written == null || written instanceof String;
+        // The trigger of a local Try can write text too.
+        return CallerEntities.areShared()
+                ? isReformatted(written, stored)
+                : written == null || written instanceof String;
+    }
+
+    /** A JSON column can also reorder its keys. */
+    private static boolean isReformatted(@Nullable Object written, @Nullable Object stored) {
+        return written instanceof String text && stored instanceof String other
+                && (text.strip().equalsIgnoreCase(other.strip())
+                        || (other.startsWith("{") || other.startsWith("[")) && tokensOf(text).equals(tokensOf(other)));
+    }
+
+    private static List<String> tokensOf(String json) {
+        return Stream.of(json.replaceAll("\\s++", "").split("[,{}\\[\\]]", -1)).sorted().toList();
     }
 
     private static boolean isPadded(@Nullable Object written, @Nullable Object stored) {
@@ -289,7 +308,7 @@ public final class EntityState {
                 && stored instanceof Temporal time) {
             return isRounded(written, time) && !ZoneId.from((Temporal) written).equals(ZoneId.from(time));
         }
-        return written instanceof BigDecimal && isRounded(written, stored);
+        return written instanceof Number && isRounded(written, stored);
     }
 
     /** A changed collection causes an update of its owner only to increment a version. */
@@ -303,8 +322,23 @@ public final class EntityState {
         if (written instanceof BigDecimal exact && stored instanceof BigDecimal rounded) {
             return exact.setScale(rounded.scale(), RoundingMode.HALF_UP).equals(rounded);
         }
+        if (written instanceof Double exact && stored instanceof Double rounded && Double.isFinite(exact)
+                && Double.isFinite(rounded)) {
+            BigDecimal decimal = BigDecimal.valueOf(rounded);
+            return isRounded(BigDecimal.valueOf(exact), decimal.setScale(Math.max(2, decimal.scale())));
+        }
         if (written instanceof Date exact && stored instanceof Date rounded) {
-            return Math.abs(exact.getTime() - rounded.getTime()) < 1000;
+            return Math.abs(exact.getTime() - rounded.getTime()) < 1000
+                    || Instant.ofEpochMilli(exact.getTime()).atZone(ZoneId.systemDefault())
+                            .truncatedTo(ChronoUnit.DAYS).toInstant().toEpochMilli() == rounded.getTime();
+        }
+        if (written != null && stored != null && written.getClass() == stored.getClass()
+                && written.getClass().isAnnotationPresent(Embeddable.class)) {
+            List<@Nullable Object> parts = Fingerprint.fields(written);
+            List<@Nullable Object> others = Fingerprint.fields(stored);
+            return !parts.isEmpty() && parts.size() == others.size() && IntStream.range(0, parts.size())
+                    .allMatch(i -> Objects.deepEquals(parts.get(i), others.get(i))
+                            || isNormalized(parts.get(i), others.get(i)));
         }
         return written instanceof Temporal exact && stored instanceof Temporal rounded
                 && exact.isSupported(ChronoUnit.SECONDS) && exact.until(rounded, ChronoUnit.SECONDS) == 0;

@@ -20,7 +20,6 @@ import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.MergeContext;
 import org.hibernate.event.spi.MergeEvent;
 import org.hibernate.event.spi.MergeEventListener;
-import org.hibernate.persister.entity.EntityPersister;
 
 /**
  * Protects the writes of branches from a session that could not be reloaded after them, for example because their Confirms are still running,
@@ -31,7 +30,7 @@ public final class RacingEntities {
 
     private static final Map<SharedSessionContractImplementor, Guard> GUARDS = new ConcurrentHashMap<>();
 
-    private static final ThreadLocal<Boolean> IS_MERGING = ThreadLocal.withInitial(() -> false);
+    private static final ThreadLocal<Boolean> IS_COMPARING = ThreadLocal.withInitial(() -> false);
     /** Each update costs a query, which would make a bulk operation exceed its timeout. */
     private static final int MAX_ENTITIES_OF_OPERATION = 500;
 
@@ -86,7 +85,7 @@ public final class RacingEntities {
                     && session.isTransactionInProgress()
                     && EntityState.isLoaded(event.getEntityEntry())
                     && EntityState.isChanged(event.getEntity(), event.getEntityEntry(), session)) {
-                merge(event.getEntity(), event.getEntityEntry(), session);
+                requireNoOverwrite(event.getEntity(), event.getEntityEntry(), session);
             }
         });
         events.appendListeners(EventType.POST_LOAD, event -> {
@@ -150,8 +149,8 @@ public final class RacingEntities {
     }
 
     /** Hibernate itself refuses the update of a row that is deleted or has a newer version. */
-    private static void merge(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
-        IS_MERGING.set(true);
+    private static void requireNoOverwrite(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        IS_COMPARING.set(true);
         try (StoredCopies copies = new StoredCopies(session)) {
             Object copy = copies.latestOf(entry);
             if (copy != null && !EntityState.hasOtherVersion(entry, copy)
@@ -161,27 +160,23 @@ public final class RacingEntities {
                 throw conflict(entry);
             }
         } finally {
-            IS_MERGING.remove();
+            IS_COMPARING.remove();
         }
     }
 
-    /** A row with the columns of two writers could have a state that neither intended, so only generated values are taken over. */
+    /** A row with the columns of two writers could have a state that neither intended, so nothing is taken over. */
     private static boolean mayUpdate(Object entity, EntityEntry entry, Object copy,
             SharedSessionContractImplementor session) {
-        EntityPersister persister = entry.getPersister();
-        BitSet foreign = EntityState.changedByOthers(entry, copy, session);
-        BitSet overwritten = (BitSet) foreign.clone();
+        BitSet overwritten = EntityState.changedByOthers(entry, copy, session);
         if (entity.getClass().isAnnotationPresent(DynamicUpdate.class)) {
             overwritten.and(EntityState.changedHere(entity, entry, session));
         }
-        return overwritten.isEmpty() && EntityState.merge(entity, entry, copy, session,
-                i -> !foreign.get(i) && !EntityState.isStoredLessExactly(entity, copy, persister, i)
-                        && persister.getPropertyUpdateability()[i]);
+        return overwritten.isEmpty();
     }
 
     /** Whether the statements of this thread are those of a guard, and not of the application. */
-    public static boolean isMerging() {
-        return IS_MERGING.get();
+    public static boolean isComparing() {
+        return IS_COMPARING.get();
     }
 
     /** The loaded state of a detached entity can include changes that were rolled back, so it cannot tell which ones to keep. */

@@ -59,7 +59,7 @@ public final class RereadEntities implements SessionEventListener {
 
     /** Hibernate does not report the rows of a query that it has in its session. */
     public static void beforeStatement(String sql) {
-        if (OF_SESSION.isEmpty() || !SqlText.mayReturnRows(sql) || RacingEntities.isMerging()) {
+        if (OF_SESSION.isEmpty() || !SqlText.mayReturnRows(sql) || RacingEntities.isComparing()) {
             return;
         }
         OpenSessions.ofThread().stream().flatMap(session -> Stream.ofNullable(OF_SESSION.get(session)))

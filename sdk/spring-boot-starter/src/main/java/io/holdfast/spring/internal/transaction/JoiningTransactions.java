@@ -155,7 +155,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     @Override
     public void beforeStatement(String sql) {
         if (!WritingFunctions.mayBeCalledBy(sql)
-                || Library.HIBERNATE.isPresent() && (CallerEntities.isComparing() || RacingEntities.isMerging()
+                || Library.HIBERNATE.isPresent() && (CallerEntities.isComparing() || RacingEntities.isComparing()
                         || UnflushedChanges.isFlushingForOthers())) {
             return;
         }
