@@ -35,6 +35,35 @@ class KotlinPayloadsTest {
         var remark = ""
     }
 
+    interface Keyed {
+        val key: Long
+    }
+
+    class NewKey : Keyed {
+        override val key = System.nanoTime()
+    }
+
+    data class Delegating(
+        val item: String,
+    ) : Keyed by NewKey()
+
+    data class Internal(
+        val item: String,
+    ) {
+        internal val key by lazy { System.nanoTime() }
+    }
+
+    data class Billed(
+        val pieces: Int,
+        val cents: Int = 7,
+    ) {
+        var note: String? = null
+
+        constructor(pieces: Int, cents: Int, note: String?) : this(pieces, cents) {
+            this.note = note
+        }
+    }
+
     @JvmInline
     value class Cents(
         val value: Long,
@@ -114,5 +143,18 @@ class KotlinPayloadsTest {
                 val ticket = plan.call { depot.reserve("south", listOf(), 2) }.get()
                 assertThat(sold).containsExactlyInAnyOrder("north [$line] 1", ticket.code)
             }
+    }
+
+    @Test
+    fun theStateOfADelegateIsCompared() {
+        for (payload in listOf(Delegating("tea"), Internal("tea"))) {
+            assertThatThrownBy { Payloads.snapshot(payload, payload.javaClass) }.hasMessageContaining("key")
+        }
+    }
+
+    @Test
+    fun aSecondaryConstructorDoesNotHideADefault() {
+        val json = """{"pieces":3,"note":"gift"}""".toByteArray()
+        assertThat(Payloads.read(json, Payloads.type(Billed::class.java))).usingRecursiveComparison().isEqualTo(Billed(3, 7, "gift"))
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record OperationReference(String branch, Operation operation, boolean isXa) {
 
     /** A method that takes a primitive value does not take null. */
-    private static final @Nullable Object[] PROBES = {null, 0L, 0, 0.0, 0f, (short) 0, (byte) 0, false, 'a'};
+    private static final @Nullable Object[] PROBES = {null, 0L, 0, 0.0, 0f, (short) 0, (byte) 0, false, 'a', ""};
 
     /** @throws IllegalArgumentException if it names no method of a branch */
     @SuppressWarnings({"unchecked", "NullAway"}) // the value only has to reach the stand-in
@@ -31,7 +31,7 @@ public record OperationReference(String branch, Operation operation, boolean isX
             }
         }
         throw new IllegalArgumentException("the argument does not refer to a branch method. Pass a method"
-                + " reference such as stock::sell",
+                + " reference such as stock::sell. For a Kotlin parameter that cannot be null, pass the interface and the Operation",
                 last);
     }
 

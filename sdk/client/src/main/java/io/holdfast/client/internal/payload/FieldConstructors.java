@@ -9,6 +9,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -54,8 +55,10 @@ final class FieldConstructors extends NopAnnotationIntrospector {
             }
             List<Constructor<?>> all = Stream.of(type.getDeclaredConstructors()).filter(one -> !one.isSynthetic())
                     .toList();
-            return all.stream().filter(one -> !hasAnnotatedNames(one)).flatMap(one -> match(one).stream())
-                    .max(Comparator.comparingInt(match -> match.fields().size()))
+            List<Match> matches = all.stream().filter(one -> !hasAnnotatedNames(one))
+                    .flatMap(one -> match(one).stream()).toList();
+            return matches.stream().max(Comparator.comparingInt(match -> match.fields().size()))
+                    .map(longest -> KotlinInstantiators.isKotlin(type) ? primaryAmong(matches, longest) : longest)
                     .filter(match -> all.stream().noneMatch(other -> takesPrecedence(other, match)));
         }
     };
@@ -85,6 +88,24 @@ final class FieldConstructors extends NopAnnotationIntrospector {
         };
     }
 
+    /** A longer, secondary constructor of Kotlin would bypass the default values. */
+    private static Match primaryAmong(List<Match> matches, Match longest) {
+        List<Field> needed = longest.fields().stream().filter(field -> Modifier.isFinal(field.getModifiers())).toList();
+        return matches.stream().filter(match -> isOfDataClass(match.constructor())).findFirst()
+                .or(() -> matches.stream()
+                        .filter(match -> match.fields().containsAll(needed)
+                                && KotlinInstantiators.defaultsOf(match.constructor()).isPresent())
+                        .min(Comparator.comparingInt(match -> match.fields().size())))
+                .orElse(longest);
+    }
+
+    private static boolean isOfDataClass(Constructor<?> constructor) {
+        return KotlinInstantiators.isKotlin(constructor.getDeclaringClass())
+                && Stream.of(constructor.getDeclaringClass().getDeclaredMethods())
+                        .anyMatch(method -> method.getName().equals("copy")
+                                && Arrays.equals(method.getParameterTypes(), constructor.getParameterTypes()));
+    }
+
     private static boolean declaresItsFormat(Class<?> type) {
         Stream<AnnotatedElement> members = Stream.<AnnotatedElement[]>of(type.getDeclaredConstructors(),
                 type.getDeclaredMethods(), type.getMethods(), type.getDeclaredFields()).flatMap(Stream::of);
@@ -99,7 +120,8 @@ final class FieldConstructors extends NopAnnotationIntrospector {
         }
         return hasAnnotatedNames(other) || hasNames(other) && Modifier.isPublic(other.getModifiers())
                 && (!Modifier.isPublic(match.constructor().getModifiers())
-                        || other.getParameterCount() > match.fields().size());
+                        || other.getParameterCount() > match.fields().size()
+                                && !KotlinInstantiators.isKotlin(other.getDeclaringClass()));
     }
 
     private static boolean hasAnnotatedNames(Constructor<?> constructor) {

@@ -48,10 +48,14 @@ final class KotlinInstantiators extends ValueInstantiators.Base {
                 : usual;
     }
 
+    static boolean isKotlin(Class<?> type) {
+        return Stream.of(type.getAnnotations())
+                .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
+    }
+
     /** An {@code object} keeps its instance in its own class, a companion object in the enclosing one. */
     private static Optional<Field> instanceField(Class<?> type) {
-        if (Stream.of(type.getAnnotations())
-                .noneMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"))) {
+        if (!isKotlin(type)) {
             return Optional.empty();
         }
         return Stream.concat(Stream.of(type), Stream.ofNullable(type.getDeclaringClass()))
@@ -67,6 +71,11 @@ final class KotlinInstantiators extends ValueInstantiators.Base {
                 || !(usual.getWithArgsCreator().getMember() instanceof Constructor<?> primary)) {
             return usual;
         }
+        return defaultsOf(primary).<ValueInstantiator>map(other -> new Defaults(usual, other)).orElse(usual);
+    }
+
+    /** The variant of a constructor that computes its default values. */
+    static Optional<Constructor<?>> defaultsOf(Constructor<?> primary) {
         int count = primary.getParameterCount();
         int total = count + (count + Integer.SIZE - 1) / Integer.SIZE + 1;
         return Stream.of(primary.getDeclaringClass().getDeclaredConstructors())
@@ -74,7 +83,7 @@ final class KotlinInstantiators extends ValueInstantiators.Base {
                         && other.getParameterTypes()[total - 1].getName().equals(MARKER)
                         && Arrays.equals(other.getParameterTypes(), 0, count, primary.getParameterTypes(), 0, count)
                         && other.trySetAccessible())
-                .findFirst().<ValueInstantiator>map(other -> new Defaults(usual, other)).orElse(usual);
+                .findFirst();
     }
 
     /** Returns the one instance of an {@code object}, which Kotlin compares by identity. */

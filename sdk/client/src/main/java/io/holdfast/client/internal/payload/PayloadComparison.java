@@ -82,6 +82,18 @@ public final class PayloadComparison {
         }
     };
 
+    /** With the objects to which a Kotlin class delegates its interfaces. Those are no properties, but can hold state. */
+    private static final ClassValue<List<Field>> COMPARED = new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+            return Stream.concat(FIELDS.get(type).stream(),
+                    Stream.<Class<?>>iterate(type, owner -> !isPlatformClass(owner), Class::getSuperclass)
+                            .flatMap(owner -> Stream.of(owner.getDeclaredFields()))
+                            .filter(PayloadComparison::isInterfaceDelegate))
+                    .toList();
+        }
+    };
+
     /** The objects whose fields are being compared; back references lead to them again. */
     private final IdentityHashMap<Object, Object> enclosing = new IdentityHashMap<>(4);
 
@@ -275,7 +287,8 @@ public final class PayloadComparison {
         if (losesCaseInsensitivity(map.keySet(), copy.keySet())) {
             return CASE_SENSITIVE;
         }
-        if (map instanceof Properties defaulted && !copy.keySet().containsAll(defaulted.stringPropertyNames())) {
+        if (map instanceof Properties defaulted && !copy.keySet().containsAll(defaulted.stringPropertyNames())
+                || map.getClass().getName().endsWith("MapWithDefaultImpl")) {
             return new Difference("", "has defaults, which would be lost");
         }
         if (map instanceof SortedMap) {
@@ -376,7 +389,7 @@ public final class PayloadComparison {
             return null;
         }
         try {
-            for (Field field : FIELDS.get(value.getClass())) {
+            for (Field field : COMPARED.get(value.getClass())) {
                 Difference found = compare(read(field, value), read(field, copy));
                 if ((NULL_COLLECTION.equals(found) || EMPTY_COLLECTION.equals(found))
                         && tolerated.contains(Tolerance.HIDDEN_BY_GETTER)) {
@@ -386,7 +399,9 @@ public final class PayloadComparison {
                             : compare(throughGetter(field, value), read(field, copy));
                 }
                 if (found != null) {
-                    return found.under("." + field.getName().replace(DELEGATE, ""));
+                    return isInterfaceDelegate(field)
+                            ? found
+                            : found.under("." + field.getName().replace(DELEGATE, ""));
                 }
             }
             return null;
@@ -397,6 +412,10 @@ public final class PayloadComparison {
         } finally {
             enclosing.remove(value);
         }
+    }
+
+    private static boolean isInterfaceDelegate(Field field) {
+        return field.getName().startsWith("$" + DELEGATE) && !Modifier.isStatic(field.getModifiers());
     }
 
     private static boolean isTransient(Field field) {
@@ -440,10 +459,11 @@ public final class PayloadComparison {
     private static @Nullable Method getterOf(Field field, Class<?> type) {
         String property = field.getName().replace(DELEGATE, "");
         for (Method getter : type.getDeclaredMethods()) {
-            if (getter.getParameterCount() == 0 && !getter.isBridge()
-                    && (getter.getName().equalsIgnoreCase("get" + property)
-                            || getter.getName().equalsIgnoreCase("is" + property)
-                            || getter.getName().equals(property))) {
+            // Kotlin appends the module to the name of an internal getter, and a hash to that of a value class.
+            String name = getter.getName().split("[$-]", 2)[0];
+            if (getter.getParameterCount() == 0 && !getter.isBridge() && !Modifier.isStatic(getter.getModifiers())
+                    && (name.equalsIgnoreCase("get" + property) || name.equalsIgnoreCase("is" + property)
+                            || name.equals(property))) {
                 return getter;
             }
         }
