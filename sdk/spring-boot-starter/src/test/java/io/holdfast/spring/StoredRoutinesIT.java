@@ -91,6 +91,8 @@ class StoredRoutinesIT {
                     "create procedure lookup(inout n int) language plpgsql as $$begin select max(id) into n from orders; end$$",
                     "create procedure viewing() language plpgsql as $$begin perform * from nested; end$$",
                     "create procedure clearing() language sql as $$delete from audit$$",
+                    "create function dispatch(h text) returns int language plpgsql as $$declare n int; begin execute format('select %I()', h) into n; return n; end$$",
+                    "create function evaluate(q text) returns int language plpgsql as $$declare n int; begin execute q into n; return n; end$$",
                     "create schema other",
                     "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
                     .forEach(new JdbcTemplate(database)::execute);
@@ -106,7 +108,8 @@ class StoredRoutinesIT {
 
                         for (String write : List.of("select bump()", "select built()", "select * from nested",
                                 "call viewing()", "call clearing()", "call lookup(bump())",
-                                "call lookup(0); call clearing()", "select escaped()", "select quoted()",
+                                "call lookup(0); call clearing()", "select dispatch('bump')",
+                                "select evaluate('select bump()')", "select escaped()", "select quoted()",
                                 "select rebuilt()", "select bump /* again */ ()",
                                 "select \"Post-Entry\"()")) {
                             assertThatThrownBy(() -> shop.global(() -> jdbc.execute(write)), write)

@@ -47,6 +47,9 @@ public final class WritingFunctions {
             .compile(
                     "(?i)\\b(?:(?:insert|merge)\\s++into|(?<!for\\s)update\\s++(?:['%]|[^;]*?\\bset\\b)|delete\\s++from|truncate\\s)"
                             + "|(?:;|\\b(?:begin|then|else|loop))\\s++execute\\b(?![^;]*\\binto\\b)");
+    /** Computed SQL that can run any code: it has a computed function name or expression, or does not begin in a literal. */
+    private static final Pattern COMPUTED_CODE = Pattern.compile("(?is)%(?:\\d++\\$)?[Is]\\s*+\\(|\\|\\|\\s*+'\"?\\("
+            + "|\\bselect\\s*+\\(?(?:%(?:\\d++\\$)?s|'\\s*+\\|\\|(?!\\s*+quote_))|\\A(?!.*['$][\\s(]*+(?:select|with)\\b)");
     /** Of PostgreSQL. The first group is a quoted name. */
     private static final Pattern LITERAL_OR_COMMENT = Pattern
             .compile("(?s)(\"[^\"\\n]*+\")|'[^']*+'|--[^\\n]*+|/\\*.*?\\*/"
@@ -201,7 +204,8 @@ public final class WritingFunctions {
                 }
                 // PostgreSQL itself refuses the writes of a function that is not volatile.
                 if (routines.getBoolean(3)
-                        && (WRITE.matcher(code).find() || isDynamic && DYNAMIC_WRITE.matcher(text).find())) {
+                        && (WRITE.matcher(code).find() || isDynamic
+                                && (DYNAMIC_WRITE.matcher(text).find() || COMPUTED_CODE.matcher(text).find()))) {
                     writing.add(name);
                 }
             }
