@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import javax.sql.DataSource;
+import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,8 @@ class CallerFlushesTest extends HallApplication {
                     .hasMessageContaining("setReadOnly() has discarded");
             assertThat(afterTry.apply(hall -> entities.merge(new Hall())))
                     .hasMessageContaining("an older copy has discarded");
+            assertThat(afterTry.apply(hall -> entities.unwrap(Session.class).setHibernateFlushMode(FlushMode.MANUAL)))
+                    .hasMessageContaining("FlushMode.MANUAL");
             assertThat(afterTry.apply(hall -> entities.clear())).hasMessageContaining("clear() has discarded");
             assertThat(afterTry.apply(hall -> {
                 hall.note = "tentative";

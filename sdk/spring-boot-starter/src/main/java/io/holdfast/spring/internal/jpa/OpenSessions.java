@@ -11,6 +11,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.hibernate.FlushMode;
 import org.hibernate.LockMode;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -125,5 +126,10 @@ public final class OpenSessions {
     static boolean isInEntityCallback() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("org.hibernate.")));
+    }
+
+    /** Whether the commit would leave a session unflushed. */
+    public static boolean haveManualFlushMode() {
+        return ofThread().stream().anyMatch(session -> session.getHibernateFlushMode() == FlushMode.MANUAL);
     }
 }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -187,6 +188,19 @@ public final class UnflushedChanges implements LocalTransaction.Member {
         if (!OpenSessions.isInEntityCallback()) {
             requireNoChangeOfCaller(reason);
             OpenSessions.flush(Integer.MAX_VALUE);
+        }
+    }
+
+    /** Called before the flush that precedes the decision, which Hibernate would have skipped. */
+    public static void requireNoneInManualMode() {
+        if (OpenSessions.haveManualFlushMode()) {
+            PendingWrite.ofThread().values().stream()
+                    .filter(write -> write.session().getHibernateFlushMode() == FlushMode.MANUAL).findAny()
+                    .ifPresent(write -> {
+                        throw new IllegalStateException("a session with FlushMode.MANUAL has unflushed changes to "
+                                + write.persister().getEntityName()
+                                + " at the commit of a global transaction. Call flush() to save them, or clear() to discard them");
+                    });
         }
     }
 

@@ -15,6 +15,7 @@ import io.holdfast.spring.internal.jdbc.CommittingProcedures;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.DetachedEntities;
 import io.holdfast.spring.internal.jpa.SessionConnections;
+import io.holdfast.spring.internal.jpa.UnflushedChanges;
 import io.holdfast.spring.internal.listener.PendingConfirms;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
@@ -441,6 +442,9 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
 
         if (!members.isEmpty()) {
             members.stream().filter(Member::preventsCommit).forEach(Member::verify);
+            if (decides() && Library.HIBERNATE.isPresent()) {
+                UnflushedChanges.requireNoneInManualMode();
+            }
             runQueued();
             if (deciding != null) {
                 orm.verify();

@@ -6,6 +6,7 @@ import io.holdfast.fence.internal.MessageMarkers;
 import io.holdfast.fence.internal.PendingWork;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
+import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.listener.RunningListeners;
 import io.holdfast.spring.internal.listener.TransactionProgress;
 import io.holdfast.spring.internal.settings.Library;
@@ -111,7 +112,11 @@ public final class SpringCommits implements Commits {
     /** Checks the messages of a transaction again after its last callback, which may have sent one or written to another shard. */
     static void requireAtomic(TransactionStatus transaction) {
         if (TransactionSynchronizationManager.isSynchronizationActive() && !markers().isEmpty()) {
-            transaction.flush();
+            if (Library.HIBERNATE.isPresent() && OpenSessions.haveManualFlushMode()) {
+                MyBatisBatches.runQueued();
+            } else {
+                transaction.flush();
+            }
             markers().forEach(Marker::requireAtomic);
         }
     }
