@@ -10,6 +10,7 @@ import io.holdfast.api.Confirm;
 import io.holdfast.api.Try;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Flush;
@@ -160,6 +161,7 @@ class TransactionalMyBatisCallerTest {
 
         public int id;
         transient int discount;
+        final transient List<String> coupons = new ArrayList<>();
     }
 
     @Branch("points")
@@ -223,6 +225,10 @@ class TransactionalMyBatisCallerTest {
                         batch.only().discount = 1;
                         points.reserve(batch.only());
                     })).hasMessageContaining("Order.discount, which is transient");
+                    assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                        batch.only().coupons.add("spring");
+                        points.reserve(batch.only());
+                    })).hasMessageContaining("Order.coupons, which is transient");
                 });
     }
 

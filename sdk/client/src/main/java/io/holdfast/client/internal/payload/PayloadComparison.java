@@ -132,6 +132,16 @@ public final class PayloadComparison {
         return new PayloadComparison(Tolerance.values()).compare(original, copy);
     }
 
+    /** Whether a deserialized copy has the same value in a field that is otherwise not compared. */
+    public static boolean survives(Field field, Object owner) {
+        try {
+            Object copy = Payloads.read(Payloads.write(owner), Payloads.type(owner.getClass()));
+            return copy != null && isExact(read(field, owner), read(field, copy));
+        } catch (IllegalAccessException | RuntimeException unreadable) {
+            return false;
+        }
+    }
+
     /** The fields that hold the content of a class, in the order of their declaration, with inherited ones last. */
     public static List<Field> fields(Class<?> type) {
         return FIELDS.get(type);

@@ -22,6 +22,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,10 +79,12 @@ final class CallerPayloads {
     }
 
     private void requireSent(Object owner, Field field) {
-        if (Modifier.isTransient(field.getModifiers()) && !Modifier.isFinal(field.getModifiers())
-                && !ReachableCode.isLibrary(field.getDeclaringClass())
-                && !isDefault(field, ReflectionUtils.getField(field, owner)) && isInput(field)
-                && !PayloadComparison.fields(owner.getClass()).contains(field)) {
+        if (Modifier.isTransient(field.getModifiers()) && !ReachableCode.isLibrary(field.getDeclaringClass())
+                && (Modifier.isFinal(field.getModifiers())
+                        ? !isLock(ReflectionUtils.getField(field, owner))
+                        : isInput(field))
+                && !PayloadComparison.fields(owner.getClass()).contains(field)
+                && !PayloadComparison.survives(field, owner)) {
             throw new IllegalArgumentException("[holdfast " + GeneratedIdCheck.CODE + "] the participant may read "
                     + nameOf(field) + ", which is transient and would not arrive. Make it an ordinary property");
         }
@@ -146,9 +150,9 @@ final class CallerPayloads {
                 + " Complete the object and insert its row before the call, or pass only the values that the branch needs");
     }
 
-    private static boolean isDefault(Field field, @Nullable Object value) {
-        return value == null || field.getType().isPrimitive()
-                && (value.equals(false) || value instanceof Number number && number.doubleValue() == 0);
+    private static boolean isLock(@Nullable Object value) {
+        return value instanceof Lock || value instanceof ReadWriteLock
+                || value != null && value.getClass() == Object.class;
     }
 
     /** What each participant has last received, by object. A loop may reuse one object for several calls. */
