@@ -93,6 +93,7 @@ class StoredRoutinesIT {
                     "create procedure clearing() language sql as $$delete from audit$$",
                     "create function dispatch(h text) returns int language plpgsql as $$declare n int; begin execute format('select %I()', h) into n; return n; end$$",
                     "create function evaluate(q text) returns int language plpgsql as $$declare n int; begin execute q into n; return n; end$$",
+                    "create table scans as select lo_from_bytea(0, 'old') as content",
                     "create schema other",
                     "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
                     .forEach(new JdbcTemplate(database)::execute);
@@ -120,6 +121,10 @@ class StoredRoutinesIT {
                                 "select 1 -- replaces bump()")) {
                             shop.global(() -> assertThat(jdbc.queryForObject(read, Integer.class)).isEqualTo(1));
                         }
+                        assertThatThrownBy(() -> shop
+                                .global(() -> shop.local(() -> jdbc.queryForObject("select content from scans",
+                                        (row, number) -> row.getBlob(1).setBytes(1, new byte[]{1})))))
+                                .hasMessageContaining("T13");
                         Map.of("search_path = other, public", "search path other, public", "app.tenant = 'a'",
                                 "a value of app.tenant", "app.shop = 'a'", "a value of app.shop", "app.site = 'a'",
                                 "a value of app.site", "app.clerk = 'a'", "a value of app.clerk")

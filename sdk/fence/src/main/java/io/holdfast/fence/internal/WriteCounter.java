@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** Tells whether code has written in a transaction, whichever library it has used: the database counts the rows of each session. */
 public final class WriteCounter {
 
-    /** Objects below this id belong to the system. */
+    /** Objects below this id belong to the system, which also stores the large objects of users. */
     private static final String POSTGRESQL = "select sum(pg_stat_get_xact_tuples_inserted(oid)"
             + " + pg_stat_get_xact_tuples_updated(oid) + pg_stat_get_xact_tuples_deleted(oid))"
-            + " from pg_class where oid >= 16384 and relkind = 'r' having current_setting('track_counts') = 'on'";
+            + " from pg_class where (oid >= 16384 or relname like 'pg_largeobject%') and relkind = 'r' having current_setting('track_counts') = 'on'";
     /** The handlers also count rows of log tables and, on MySQL, of the temporary tables of queries. So the statements are counted too. */
     private static final String MARIADB = "show session status where variable_name in ('Handler_write',"
             + " 'Handler_update', 'Handler_delete', 'Com_insert', 'Com_insert_select', 'Com_update', 'Com_update_multi',"

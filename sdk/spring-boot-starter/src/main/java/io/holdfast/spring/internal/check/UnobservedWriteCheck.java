@@ -43,8 +43,9 @@ final class UnobservedWriteCheck {
             "(?is)\\b(?:(?:insert|replace|merge)\\s++(?:ignore\\s++)?into|delete\\s++from|update\\s.*\\sset)\\s");
     private static final Pattern WRITING_QUERY = Pattern.compile(WRITE.pattern() + ".*\\breturning\\b");
     private static final Pattern QUERY = Pattern.compile("(?i)\\bselect\\s");
-    private static final Pattern DRIVER_WRITE = Pattern.compile("java\\.sql\\.ResultSet\\.(insert|update|delete)Row"
-            + "|org\\.postgresql\\..*\\.(copyIn|writeToCopy|createLO|unlink|delete|truncate(64)?)|org\\.postgresql\\..*(CopyOutputStream|LargeObject)\\.write");
+    private static final Pattern DRIVER_WRITE = Pattern
+            .compile("java\\.sql\\.ResultSet\\.(insert|update|delete)Row|java\\.sql\\.[BC]lob\\.(set\\w++|truncate)"
+                    + "|org\\.postgresql\\..*\\.(copyIn|writeToCopy|createLO|unlink|delete|truncate(64)?)|org\\.postgresql\\..*(CopyOutputStream|LargeObject)\\.write");
     /** A session of the application writes only in a transaction of its own. */
     private static final Pattern SESSION_WRITE = Pattern.compile("(jakarta\\.persistence|org\\.hibernate)\\..*\\."
             + "(commit|(in|from)(Stateless)?Transaction|(insert|update|upsert|delete)(Multiple)?)");
