@@ -14,6 +14,7 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
+import jakarta.persistence.PostLoad;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,6 +31,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -66,6 +68,8 @@ class UnversionedEntitiesTest extends JpaApplication {
 
     private static final int THROUGH_SYNONYM = 7;
     private static final int REJECTED = 13;
+    private static final AtomicInteger LOADS = new AtomicInteger();
+    private static volatile boolean isRated;
 
     @Entity(name = "Crate")
     static class Crate {
@@ -82,11 +86,23 @@ class UnversionedEntitiesTest extends JpaApplication {
         public List<String> history = new ArrayList<>(List.of("new"));
         public LocalDate soldOn;
         public LocalDate modifiedOn;
+        public Integer rating;
+
+        @PostLoad
+        void loaded() {
+            LOADS.incrementAndGet();
+            rating = isRated && rating == null ? Integer.valueOf(0) : rating;
+        }
     }
 
     @Embeddable
     static class Tax {
         public BigDecimal tax = new BigDecimal("11.8881");
+    }
+
+    @Embeddable
+    static class Address {
+        public String street;
     }
 
     @Entity(name = "Tally")
@@ -100,6 +116,7 @@ class UnversionedEntitiesTest extends JpaApplication {
         @Column(columnDefinition = "numeric(8,2)")
         public double unit = 10.0 / 3;
         public Tax tax = new Tax();
+        public Address address = new Address();
         public String note = "";
     }
 
@@ -577,6 +594,22 @@ class UnversionedEntitiesTest extends JpaApplication {
             other().update("update Tally set note = 'paid'");
 
             assertThatThrownBy(save::run).hasStackTraceContaining("could erase the write of a branch");
+        });
+    }
+
+    @Test
+    void aLoadCallbackIsNeitherAConflictNorRepeated() {
+        run(context -> {
+            LOADS.set(0);
+            isRated = true;
+            try {
+                context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(30));
+            } finally {
+                isRated = false;
+            }
+
+            assertThat(row()).containsExactly(70, 30, "");
+            assertThat(LOADS).as("in the Try and in the Confirm").hasValue(2);
         });
     }
 }

@@ -19,6 +19,7 @@ import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.RereadEntities;
 import io.holdfast.spring.internal.jpa.RevertedColumns;
 import io.holdfast.spring.internal.jpa.StaleMerges;
+import io.holdfast.spring.internal.jpa.StoredCopies;
 import io.holdfast.spring.internal.jpa.UnflushedChanges;
 import io.holdfast.spring.internal.transaction.EntitiesBetweenCalls;
 import io.holdfast.spring.internal.transaction.LateLocks;
@@ -65,7 +66,8 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
     private void watch(AbstractEntityManagerFactoryBean factory) {
         if (factory.getNativeEntityManagerFactory() instanceof SessionFactoryImplementor sessions) {
             EventListenerRegistry events = sessions.getServiceRegistry().requireService(EventListenerRegistry.class);
-            // Listeners are prepended, so the other checks see an entity before this one changes it.
+            StoredCopies.watch(events);
+            // Listeners are prepended, so the more specific checks report a conflict first.
             RacingEntities.watch(events, isOn.test(ReleasedLockCheck.CODE));
             HiddenEntities.watch(events);
             EntitiesBetweenSteps.watch(events);

@@ -85,7 +85,12 @@ final class AttributeContent {
             return parts.size() == others.size()
                     && IntStream.range(0, parts.size()).allMatch(i -> isNormalized(parts.get(i), others.get(i)));
         }
-        return written.equals(stored) || EntityState.isNormalized(basicValue(written), basicValue(stored));
+        if (written instanceof List<?> parts && stored == Absent.NULL) {
+            return parts.stream().allMatch(part -> isNormalized(part, stored));
+        }
+        return written.equals(stored)
+                || Stream.of(written, stored).allMatch(one -> one instanceof Basic || one == Absent.NULL)
+                        && StoredValues.isNormalized(basicValue(written), basicValue(stored));
     }
 
     /** What a collection contained when it was loaded. Hibernate stores the snapshot of a set as a map. */

@@ -79,10 +79,11 @@ public final class BypassedEntities {
         if (!entity.getClass().isAnnotationPresent(DynamicUpdate.class)) {
             return false;
         }
-        try (StoredCopies copies = new StoredCopies(session)) {
+        try (StoredCopies copies = StoredCopies.withoutCallbacks(session)) {
             Object copy = copies.latestOf(entry);
             return copy != null && EntityState.changedHere(entity, entry, session).stream()
-                    .noneMatch(i -> EntityState.isStale(entry, i, entry.getPersister().getValues(copy), session));
+                    .noneMatch(i -> EntityState.isStale(entry, i, StoredCopies.rowOf(copy, entry.getPersister()),
+                            session));
         }
     }
 
@@ -104,7 +105,7 @@ public final class BypassedEntities {
         }
         // A refresh replaces the entry, and a detached entity has none.
         EntityEntry entry = Objects.requireNonNullElse(session.getPersistenceContextInternal().getEntry(entity), noted);
-        try (StoredCopies copies = new StoredCopies(session)) {
+        try (StoredCopies copies = StoredCopies.withoutCallbacks(session)) {
             Optional.ofNullable(copies.latestOf(entry))
                     .flatMap(copy -> EntityState.staleAttribute(entry, copy, session)).ifPresent(attribute -> {
                         throw new OptimisticLockingFailureException(entry.getEntityName() + " " + entry.getId()

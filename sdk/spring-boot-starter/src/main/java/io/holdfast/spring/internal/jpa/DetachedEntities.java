@@ -59,7 +59,7 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
     /** Where a listener has saved an entity through another session, its own one must no longer take those attributes for unsaved. */
     public static void acceptMerged() {
         for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
-            try (StoredCopies copies = new StoredCopies(session)) {
+            try (StoredCopies copies = StoredCopies.withoutCallbacks(session)) {
                 StaleEntities.loadedBy(session)
                         .forEach((entity, entry) -> acceptMerged(entity, entry, copies, session));
             } catch (RuntimeException e) {

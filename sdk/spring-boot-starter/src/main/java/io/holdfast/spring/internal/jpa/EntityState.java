@@ -1,21 +1,6 @@
 package io.holdfast.spring.internal.jpa;
 
-import io.holdfast.client.internal.caller.Fingerprint;
-import jakarta.persistence.Embeddable;
-import java.math.BigDecimal;
-import java.math.RoundingMode;
-import java.sql.Blob;
-import java.sql.Clob;
-import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
-import java.time.temporal.Temporal;
 import java.util.BitSet;
-import java.util.Date;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -114,7 +99,8 @@ public final class EntityState {
             SharedSessionContractImplementor session) {
         Object value = persister.getValue(entity, attribute);
         Object stored = persister.getValue(copy, attribute);
-        return !hasSameAttribute(entity, copy, persister, attribute, session) && !isNormalized(value, stored)
+        return !hasSameAttribute(entity, copy, persister, attribute, session)
+                && !StoredValues.isNormalized(value, stored)
                 && !Timestamps.isModificationTime(persister, attribute, value, stored);
     }
 
@@ -133,7 +119,7 @@ public final class EntityState {
     public static Optional<String> staleAttribute(EntityEntry entry, Object copy,
             SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
-        Object[] stored = persister.getValues(copy);
+        Object[] stored = StoredCopies.rowOf(copy, persister);
         return IntStream.range(0, stored.length)
                 .filter(i -> isStale(entry, i, stored, session) && wouldOverwrite(entry, i, stored))
                 .mapToObj(i -> persister.getPropertyNames()[i]).findFirst();
@@ -143,7 +129,7 @@ public final class EntityState {
     public static Optional<String> outdatedAttribute(EntityEntry entry, Object copy,
             SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
-        Object[] stored = persister.getValues(copy);
+        Object[] stored = StoredCopies.rowOf(copy, persister);
         return IntStream.range(0, stored.length)
                 .filter(i -> isStale(entry, i, stored, session) && (wouldOverwrite(entry, i, stored)
                         || !persister.getPropertyUpdateability()[i] && entry.getLoadedState()[i] != null
@@ -153,13 +139,13 @@ public final class EntityState {
 
     /** The updatable attributes that another statement has changed since the entity was loaded. */
     static BitSet changedByOthers(EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
-        Object[] stored = entry.getPersister().getValues(copy);
+        Object[] stored = StoredCopies.rowOf(copy, entry.getPersister());
         @Nullable
         Object[] loaded = entry.getLoadedState();
         BitSet changed = new BitSet();
         IntStream.range(0, stored.length)
                 .filter(i -> isStale(entry, i, stored, session) && wouldOverwrite(entry, i, stored)
-                        && !isNormalized(loaded[i], stored[i])
+                        && !StoredValues.isNormalized(loaded[i], stored[i])
                         && !Timestamps.isModificationTime(entry.getPersister(), i, loaded[i], stored[i])
                         && !isOwnValue(entry, i, stored[i]))
                 .forEach(changed::set);
@@ -184,7 +170,7 @@ public final class EntityState {
     /** As {@link #staleAttribute}, except for a version and what the database may have generated: the current time or a default. */
     static boolean wouldRestoreValue(EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
         EntityPersister persister = entry.getPersister();
-        Object[] stored = persister.getValues(copy);
+        Object[] stored = StoredCopies.rowOf(copy, persister);
         return IntStream.range(0, stored.length)
                 .filter(i -> !Timestamps.isTouched(entry.getLoadedState()[i], stored[i])
                         && persister.getPropertyInsertability()[i]
@@ -207,16 +193,16 @@ public final class EntityState {
         @Nullable
         Object[] loaded = entry.getLoadedState();
         Object[] values = persister.getValues(entity);
-        Object[] stored = persister.getValues(copy);
+        Object[] stored = StoredCopies.rowOf(copy, persister);
         Type[] types = persister.getPropertyTypes();
         boolean isComplete = true;
         for (int i = 0; i < types.length; i++) {
             if (!isStale(entry, i, stored, session) || persister.isVersioned() && i == versionIndex(persister)
-                    || isPadded(loaded[i], stored[i]) || !isSelected.test(i)) {
+                    || StoredValues.isPadded(loaded[i], stored[i]) || !isSelected.test(i)) {
                 continue;
             }
             if (isPlain(types[i]) && hasSameContent(types[i], loaded[i], values[i], session)) {
-                persister.setValue(entity, i, stored[i]);
+                persister.setValue(entity, i, persister.getValue(copy, i));
                 loaded[i] = types[i].deepCopy(stored[i], session.getFactory());
             } else {
                 isComplete &= !wouldOverwrite(entry, i, stored) || isOwnValue(entry, i, stored[i]);
@@ -242,24 +228,8 @@ public final class EntityState {
         }
         // The trigger of a local Try can write text too.
         return CallerEntities.areShared()
-                ? isReformatted(written, stored)
+                ? StoredValues.isReformatted(written, stored)
                 : written == null || written instanceof String;
-    }
-
-    /** A JSON column can also reorder its keys. */
-    private static boolean isReformatted(@Nullable Object written, @Nullable Object stored) {
-        return written instanceof String text && stored instanceof String other
-                && (text.strip().equalsIgnoreCase(other.strip())
-                        || (other.startsWith("{") || other.startsWith("[")) && tokensOf(text).equals(tokensOf(other)));
-    }
-
-    private static List<String> tokensOf(String json) {
-        return Stream.of(json.replaceAll("\\s++", "").split("[,{}\\[\\]]", -1)).sorted().toList();
-    }
-
-    private static boolean isPadded(@Nullable Object written, @Nullable Object stored) {
-        return written instanceof String text && stored instanceof String padded
-                && padded.stripTrailing().equals(text.stripTrailing());
     }
 
     static void setVersion(Object entity, EntityEntry entry, Object version) {
@@ -281,67 +251,25 @@ public final class EntityState {
 
     private static boolean wouldOverwrite(EntityEntry entry, int staleAttribute, Object[] stored) {
         return entry.getPersister().getPropertyUpdateability()[staleAttribute]
-                && !isRounded(entry.getLoadedState()[staleAttribute], stored[staleAttribute])
-                && !isPadded(entry.getLoadedState()[staleAttribute], stored[staleAttribute]);
+                && !StoredValues.isRounded(entry.getLoadedState()[staleAttribute], stored[staleAttribute])
+                && !StoredValues.isPadded(entry.getLoadedState()[staleAttribute], stored[staleAttribute]);
     }
 
     /** Whether the stored value may differ without another writer having changed the data. Any writer may set the current time. */
     static boolean mayBeGenerated(@Nullable Object before, @Nullable Object stored) {
-        return Timestamps.isTouched(before, stored) || isNormalized(before, stored);
-    }
-
-    /** Two handles of a large object are never equal. */
-    static boolean isNormalized(@Nullable Object written, @Nullable Object stored) {
-        return written != null && (stored instanceof Blob || stored instanceof Clob) || isRounded(written, stored)
-                || isPadded(written, stored);
+        return Timestamps.isTouched(before, stored) || StoredValues.isNormalized(before, stored);
     }
 
     /** The application continues to calculate with the exact value that it has written. */
     static boolean isStoredLessExactly(Object entity, Object copy, EntityPersister persister, int attribute) {
         return !(persister.isVersioned() && attribute == versionIndex(persister))
-                && isLessExact(persister.getValue(entity, attribute), persister.getValue(copy, attribute));
-    }
-
-    /** Whether the stored value is the written one without its last digits, or without its offset. */
-    static boolean isLessExact(@Nullable Object written, @Nullable Object stored) {
-        if ((written instanceof OffsetDateTime || written instanceof ZonedDateTime)
-                && stored instanceof Temporal time) {
-            return isRounded(written, time) && !ZoneId.from((Temporal) written).equals(ZoneId.from(time));
-        }
-        return written instanceof Number && isRounded(written, stored);
+                && StoredValues.isLessExact(persister.getValue(entity, attribute), persister.getValue(copy, attribute));
     }
 
     /** A changed collection causes an update of its owner only to increment a version. */
     static boolean updatesRow(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
         return isChanged(entity, entry, session)
                 && (entry.getPersister().isVersioned() || !changedHere(entity, entry, session).isEmpty());
-    }
-
-    /** Whether the database may have made the stored value of the one that the session has written. */
-    private static boolean isRounded(@Nullable Object written, @Nullable Object stored) {
-        if (written instanceof BigDecimal exact && stored instanceof BigDecimal rounded) {
-            return exact.setScale(rounded.scale(), RoundingMode.HALF_UP).equals(rounded);
-        }
-        if (written instanceof Double exact && stored instanceof Double rounded && Double.isFinite(exact)
-                && Double.isFinite(rounded)) {
-            BigDecimal decimal = BigDecimal.valueOf(rounded);
-            return isRounded(BigDecimal.valueOf(exact), decimal.setScale(Math.max(2, decimal.scale())));
-        }
-        if (written instanceof Date exact && stored instanceof Date rounded) {
-            return Math.abs(exact.getTime() - rounded.getTime()) < 1000
-                    || Instant.ofEpochMilli(exact.getTime()).atZone(ZoneId.systemDefault())
-                            .truncatedTo(ChronoUnit.DAYS).toInstant().toEpochMilli() == rounded.getTime();
-        }
-        if (written != null && stored != null && written.getClass() == stored.getClass()
-                && written.getClass().isAnnotationPresent(Embeddable.class)) {
-            List<@Nullable Object> parts = Fingerprint.fields(written);
-            List<@Nullable Object> others = Fingerprint.fields(stored);
-            return !parts.isEmpty() && parts.size() == others.size() && IntStream.range(0, parts.size())
-                    .allMatch(i -> Objects.deepEquals(parts.get(i), others.get(i))
-                            || isNormalized(parts.get(i), others.get(i)));
-        }
-        return written instanceof Temporal exact && stored instanceof Temporal rounded
-                && exact.isSupported(ChronoUnit.SECONDS) && exact.until(rounded, ChronoUnit.SECONDS) == 0;
     }
 
     /** Hibernate takes a value without {@code equals} for changed, even if it was only read. */

@@ -116,7 +116,7 @@ final class OutdatedInputs {
         if (due.isEmpty()) {
             return;
         }
-        try (StoredCopies copies = new StoredCopies(session)) {
+        try (StoredCopies copies = StoredCopies.withoutCallbacks(session)) {
             copies.preload(due.stream().map(EntityGraph.Node::entry).toList());
             for (EntityGraph.Node node : due) {
                 comparedSinceLock.add(node.entity());
@@ -139,7 +139,7 @@ final class OutdatedInputs {
         // A locking query of the caller may have found a row that is newer than the snapshot. A view may not support a lock.
         if (isRepeatableRead && node.entry().getPersister().isMutable()
                 && (copy == null || outdatedAttribute(node, copy, session).isPresent())) {
-            try (StoredCopies copies = new StoredCopies(session)) {
+            try (StoredCopies copies = StoredCopies.withoutCallbacks(session)) {
                 note(node, copies.latestOf(node.entry()), session);
             }
         } else {
@@ -179,7 +179,7 @@ final class OutdatedInputs {
                     && !EntityState.isChangedCollection(persister.getValue(node.entity(), attribute), type, session);
         }
         return !persister.getPropertyUpdateability()[attribute] || mayBeWritten(persister, attribute)
-                ? EntityState.isStale(node.entry(), attribute, persister.getValues(copy), session)
+                ? EntityState.isStale(node.entry(), attribute, StoredCopies.rowOf(copy, persister), session)
                 : EntityState.changedByOthers(node.entry(), copy, session).get(attribute);
     }
 

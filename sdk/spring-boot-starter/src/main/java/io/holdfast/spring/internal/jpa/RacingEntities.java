@@ -151,7 +151,7 @@ public final class RacingEntities {
     /** Hibernate itself refuses the update of a row that is deleted or has a newer version. */
     private static void requireNoOverwrite(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
         IS_COMPARING.set(true);
-        try (StoredCopies copies = new StoredCopies(session)) {
+        try (StoredCopies copies = StoredCopies.withoutCallbacks(session)) {
             Object copy = copies.latestOf(entry);
             if (copy != null && !EntityState.hasOtherVersion(entry, copy)
                     && (StaleLists.wouldOverwrite(entity, entry, entry.getPersister().getValues(copy), session)
@@ -181,7 +181,7 @@ public final class RacingEntities {
 
     /** The loaded state of a detached entity can include changes that were rolled back, so it cannot tell which ones to keep. */
     private static void requireCurrent(EntityEntry entry, SharedSessionContractImplementor session) {
-        try (StoredCopies copies = new StoredCopies(session)) {
+        try (StoredCopies copies = StoredCopies.withoutCallbacks(session)) {
             Object copy = copies.latestOf(entry);
             if (copy != null && !EntityState.hasOtherVersion(entry, copy)
                     && EntityState.wouldRestoreValue(entry, copy, session)) {

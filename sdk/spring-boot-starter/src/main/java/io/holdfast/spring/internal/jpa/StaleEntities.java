@@ -251,7 +251,7 @@ public final class StaleEntities {
         return () -> {
             EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
             for (int i = 0; entry != null && EntityState.isLoaded(entry) && i < before.length; i++) {
-                if (EntityState.isLessExact(before[i], persister.getValue(entity, i))) {
+                if (StoredValues.isLessExact(before[i], persister.getValue(entity, i))) {
                     @Nullable
                     Object[] loaded = entry.getLoadedState();
                     persister.setValue(entity, i, before[i]);

@@ -2,8 +2,13 @@ package io.holdfast.spring.internal.jpa;
 
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.CacheMode;
@@ -14,7 +19,11 @@ import org.hibernate.Session;
 import org.hibernate.dialect.PostgreSQLDialect;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
+import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.PostLoadEventListener;
 import org.hibernate.jpa.SpecHints;
+import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.resource.jdbc.spi.PhysicalConnectionHandlingMode;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.CompositeType;
@@ -23,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads the rows of entities in a second session on the connection of their own. Hibernate's snapshot of a row omits embedded values. */
 public final class StoredCopies implements AutoCloseable {
+
+    /** The values of each copy before its callbacks and accessors have seen them. */
+    private static final WeakIdentityMap<WeakReference<Object[]>> ROWS = new WeakIdentityMap<>();
+    private static final Set<Object> WITHOUT_CALLBACKS = ConcurrentHashMap.newKeySet();
 
     private final Session copies;
     /** Whether this has begun a transaction on the connection. */
@@ -39,6 +52,42 @@ public final class StoredCopies implements AutoCloseable {
                     connection.setAutoCommit(false);
                     return commitsAtOnce;
                 });
+    }
+
+    /** For a comparison alone, which must not repeat the effects of {@code @PostLoad} methods. */
+    public static StoredCopies withoutCallbacks(SharedSessionContractImplementor session) {
+        StoredCopies stored = new StoredCopies(session);
+        WITHOUT_CALLBACKS.add(stored.copies);
+        return stored;
+    }
+
+    /** Called before the starter adds its other listeners. */
+    public static void watch(EventListenerRegistry events) {
+        List<PostLoadEventListener> usual = new ArrayList<>();
+        events.getEventListenerGroup(EventType.POST_LOAD).fireEventOnEachListener(usual,
+                (listener, all) -> all.add(listener));
+        events.getEventListenerGroup(EventType.POST_LOAD).clearListeners();
+        events.appendListeners(EventType.POST_LOAD, event -> {
+            if (event.getSession() == null || !WITHOUT_CALLBACKS.contains(event.getSession())) {
+                usual.forEach(listener -> listener.onPostLoad(event));
+            }
+        });
+    }
+
+    /** The attributes of a copy in the form of a loaded state, while its session is open. */
+    static Object[] rowOf(Object copy, EntityPersister persister) {
+        return Optional.ofNullable(ROWS.get(copy)).map(WeakReference::get).orElseGet(() -> persister.getValues(copy));
+    }
+
+    private @Nullable Object noted(@Nullable Object found) {
+        Object copy = Hibernate.unproxy(found);
+        EntityEntry entry = copy == null
+                ? null
+                : ((SharedSessionContractImplementor) copies).getPersistenceContextInternal().getEntry(copy);
+        if (copy != null && entry != null) {
+            ROWS.put(copy, new WeakReference<>(entry.getLoadedState()));
+        }
+        return copy;
     }
 
     private static boolean hasLargeObjects(SharedSessionContractImplementor session) {
@@ -70,14 +119,14 @@ public final class StoredCopies implements AutoCloseable {
 
     /** Null if the row is deleted. */
     public @Nullable Object of(EntityEntry entry) {
-        return Hibernate.unproxy(copies.find(entry.getPersister().getMappedClass(), entry.getId()));
+        return noted(copies.find(entry.getPersister().getMappedClass(), entry.getId()));
     }
 
     /** As {@link #of}, with a lock. Unlike a plain query, it sees what has committed since the snapshot of an InnoDB transaction. */
     public @Nullable Object latestOf(EntityEntry entry) {
         Class<?> type = entry.getPersister().getMappedClass();
         // A join for an eager association would lock that row too.
-        return Hibernate.unproxy(copies.find(type, entry.getId(),
+        return noted(copies.find(type, entry.getId(),
                 entry.getLockMode() == LockMode.PESSIMISTIC_READ
                         ? LockModeType.PESSIMISTIC_READ
                         : LockModeType.PESSIMISTIC_WRITE,
@@ -86,6 +135,7 @@ public final class StoredCopies implements AutoCloseable {
 
     @Override
     public void close() {
+        WITHOUT_CALLBACKS.remove(copies);
         try (copies) {
             if (endsTransaction) {
                 copies.doWork(connection -> {

@@ -82,7 +82,7 @@ public final class LateLocks implements FlushEntityEventListener {
     }
 
     private static void requireCurrent(EntityEntry entry, SharedSessionContractImplementor session) {
-        try (StoredCopies copies = new StoredCopies(session)) {
+        try (StoredCopies copies = StoredCopies.withoutCallbacks(session)) {
             Optional.ofNullable(LocalTry.isJoining() ? copies.latestOf(entry) : copies.of(entry))
                     .flatMap(copy -> EntityState.outdatedAttribute(entry, copy, session))
                     .ifPresent(attribute -> {

@@ -1,0 +1,107 @@
+package io.holdfast.spring.internal.jpa;
+
+import io.holdfast.client.internal.caller.Fingerprint;
+import jakarta.persistence.Embeddable;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.sql.Blob;
+import java.sql.Clob;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.Temporal;
+import java.util.Collection;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes how a value can change on its way through a column, without another writer. */
+final class StoredValues {
+
+    private StoredValues() {
+    }
+
+    /** Two handles of a large object are never equal. */
+    static boolean isNormalized(@Nullable Object written, @Nullable Object stored) {
+        return written != null && (stored instanceof Blob || stored instanceof Clob) || isRounded(written, stored)
+                || isPadded(written, stored);
+    }
+
+    /** Whether the stored value is the written one without its last digits, or without its offset. */
+    static boolean isLessExact(@Nullable Object written, @Nullable Object stored) {
+        if ((written instanceof OffsetDateTime || written instanceof ZonedDateTime)
+                && stored instanceof Temporal time) {
+            return isRounded(written, time) && !ZoneId.from((Temporal) written).equals(ZoneId.from(time));
+        }
+        return written instanceof Number && isRounded(written, stored);
+    }
+
+    /** Whether the database may have made the stored value of the one that the session has written. */
+    static boolean isRounded(@Nullable Object written, @Nullable Object stored) {
+        if (written == null || stored == null) {
+            return isEmpty(written) && isEmpty(stored);
+        }
+        if (written instanceof Duration exact && stored instanceof Duration rounded) {
+            return exact.minus(rounded).abs().toMillis() == 0;
+        }
+        if (written instanceof String text && stored instanceof String other) {
+            // A JSON column can reorder the keys of an object.
+            return other.contains("\": ") && (other.startsWith("{") || other.startsWith("[{")) && !text.contains("\": ")
+                    && tokensOf(text).equals(tokensOf(other));
+        }
+        if (written instanceof BigDecimal exact && stored instanceof BigDecimal rounded) {
+            return exact.setScale(rounded.scale(), RoundingMode.HALF_UP).equals(rounded);
+        }
+        if (written instanceof Double exact && stored instanceof Double rounded && Double.isFinite(exact)
+                && Double.isFinite(rounded)) {
+            BigDecimal decimal = BigDecimal.valueOf(rounded);
+            return isRounded(BigDecimal.valueOf(exact), decimal.setScale(Math.max(2, decimal.scale())));
+        }
+        if (written instanceof Date exact && stored instanceof Date rounded) {
+            return Math.abs(exact.getTime() - rounded.getTime()) < 1000
+                    || Instant.ofEpochMilli(exact.getTime()).atZone(ZoneId.systemDefault())
+                            .truncatedTo(ChronoUnit.DAYS).toInstant().toEpochMilli() == rounded.getTime();
+        }
+        if (written.getClass() == stored.getClass()
+                && written.getClass().isAnnotationPresent(Embeddable.class)) {
+            List<@Nullable Object> parts = Fingerprint.fields(written);
+            List<@Nullable Object> others = Fingerprint.fields(stored);
+            return !parts.isEmpty() && parts.size() == others.size() && IntStream.range(0, parts.size())
+                    .allMatch(i -> Objects.deepEquals(parts.get(i), others.get(i))
+                            || isNormalized(parts.get(i), others.get(i)));
+        }
+        return written instanceof Temporal exact && stored instanceof Temporal rounded
+                && exact.isSupported(ChronoUnit.SECONDS) && exact.until(rounded, ChronoUnit.SECONDS) == 0;
+    }
+
+    static boolean isPadded(@Nullable Object written, @Nullable Object stored) {
+        return written instanceof String text && stored instanceof String padded
+                && padded.stripTrailing().equals(text.stripTrailing());
+    }
+
+    /** A JSON column can also reorder its keys. */
+    static boolean isReformatted(@Nullable Object written, @Nullable Object stored) {
+        return written instanceof String text && stored instanceof String other
+                && (text.strip().equalsIgnoreCase(other.strip())
+                        || (other.startsWith("{") || other.startsWith("[")) && tokensOf(text).equals(tokensOf(other)));
+    }
+
+    private static List<String> tokensOf(String json) {
+        return Stream.of(json.replaceAll("\\s++", "").split("[,{}\\[\\]]", -1)).sorted().toList();
+    }
+
+    /** An embedded object without values is read as null, and a converter often reads null as an empty collection. */
+    private static boolean isEmpty(@Nullable Object value) {
+        return value == null || value instanceof Collection<?> items && items.isEmpty()
+                || value instanceof Map<?, ?> map && map.isEmpty()
+                || value.getClass().isAnnotationPresent(Embeddable.class)
+                        && Fingerprint.fields(value).stream().allMatch(StoredValues::isEmpty);
+    }
+}
