@@ -8,13 +8,17 @@ import io.holdfast.api.Branch;
 import io.holdfast.api.Cancel;
 import io.holdfast.api.CancelledException;
 import io.holdfast.api.Confirm;
+import io.holdfast.api.Decision;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.api.Try;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.BodyScope;
+import io.holdfast.client.internal.link.Choice;
+import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.fence.internal.TimedConnection;
@@ -48,12 +52,15 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.retry.annotation.Backoff;
 import org.springframework.retry.annotation.EnableRetry;
 import org.springframework.retry.annotation.Retryable;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
 /** The commit of a caller's database transaction decides its TCC. */
 class TransactionalCallerTest {
 
@@ -584,5 +591,32 @@ class TransactionalCallerTest {
                 }
             });
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCallerLearnsThatAnOperatorHasOverruledItsCommit(boolean usesTemplate) {
+        run(() -> {
+            Runnable body = () -> {
+                save();
+                context.getBean(Gateway.class).authorize(30);
+                String gid = TransactionContext.current().gid();
+                nextCommit.set(connection -> {
+                    context.getBean(ClientRuntime.class).link().resolve(gid, new Choice(Decision.CANCEL, "operator",
+                            Map.of(), List.of(), Duration.ZERO, Duration.ofSeconds(30), TraceContext.NONE));
+                    connection.commit();
+                });
+            };
+
+            assertThatThrownBy(() -> {
+                if (usesTemplate) {
+                    new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+                            .executeWithoutResult(status -> context.getBean(Holdfast.class).tcc().run(body::run).get());
+                } else {
+                    shop.retried(body::run);
+                }
+            }).isInstanceOf(UnknownOutcomeException.class).hasMessageContaining("an operator has ended");
+            expect("1 100/0/0 [try, cancel]");
+        });
     }
 }

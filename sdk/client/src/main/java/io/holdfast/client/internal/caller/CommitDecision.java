@@ -4,6 +4,7 @@ import io.holdfast.api.CancelledException;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.NoTransactionException;
+import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.Contract;
@@ -374,6 +375,14 @@ public final class CommitDecision implements LocalTransaction.Member {
                 return;
             }
         } catch (RefusedException | NoAnswerException e) {
+            TransactionStatus now = e instanceof RefusedException refused ? refused.transaction() : null;
+            if (now != null && !now.state().isUndecided() && now.decision() != decision) {
+                throw new UnknownOutcomeException(gid,
+                        "the database transaction is " + (decision == Decision.CONFIRM ? "committed" : "rolled back")
+                                + ", but an operator has ended transaction " + gid + " as " + now.state()
+                                + ". Reconcile its branches, and do not repeat the request",
+                        e);
+            }
             LOG.warn("The decision to {} transaction {} was not acknowledged, so the coordinator has to read it from"
                     + " the database: {}", decision, gid, e.getMessage());
         }

@@ -51,7 +51,10 @@ public interface LocalTransaction {
     /** Work that follows the transaction. */
     interface FollowUp {
 
-        /** @param mayWait false if waiting for participants could keep them from getting a connection */
+        /**
+         * @param mayWait false if waiting for participants could keep them from getting a connection
+         * @throws io.holdfast.api.UnknownOutcomeException for the caller; any other exception is only logged
+         */
         void run(boolean mayWait);
     }
 

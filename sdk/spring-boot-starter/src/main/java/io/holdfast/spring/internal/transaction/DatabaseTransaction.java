@@ -84,7 +84,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
     /** Null until a marker is expected. */
     private @Nullable Deciding deciding;
     private @Nullable OtherConnections others;
-    private @Nullable RuntimeException incompleteRollback;
+    private @Nullable RuntimeException inconsistency;
 
     private record Deciding(Connection connection, CommittingProcedures procedures) {}
 
@@ -470,8 +470,8 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         DatabaseTransaction transaction = IN_DOUBT.get();
         if (transaction != null && transaction.status.equals(ended)) {
             IN_DOUBT.remove();
-            if (transaction.incompleteRollback != null) {
-                throw transaction.incompleteRollback;
+            if (transaction.inconsistency != null) {
+                throw transaction.inconsistency;
             }
             UnknownCommit commit = Objects.requireNonNull(transaction.unknown);
             UnknownOutcomeException exception = new UnknownOutcomeException(commit.gid(),
@@ -519,10 +519,13 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void afterCompletion(int outcome) {
-                    if (unknown != null || incompleteRollback != null) {
+                    if (unknown != null || inconsistency != null) {
                         IN_DOUBT.set(DatabaseTransaction.this);
                     }
-                    runFollowUps(TransactionBoundary::afterRelease);
+                    runFollowUps(work -> TransactionBoundary.afterRelease(work, conflict -> {
+                        inconsistency = conflict;
+                        IN_DOUBT.set(DatabaseTransaction.this);
+                    }));
                 }
             });
         }
@@ -564,7 +567,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
             try {
                 members.forEach(Member::verifyRolledBack);
             } catch (IllegalStateException e) {
-                incompleteRollback = e;
+                inconsistency = e;
             }
         }
         end(0, ending);

@@ -11,6 +11,7 @@ import io.holdfast.spring.internal.settings.Library;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -88,10 +89,21 @@ public final class TransactionBoundary extends TransactionInterceptor {
             return super.invoke(invocation);
         } finally {
             CURRENT.set(outer);
-            if (attempts != null && call.unknown != null) {
-                attempts.setUserAttribute(PREVIOUS_ATTEMPT, call.unknown);
-            }
-            call.followUps.forEach(TransactionBoundary::run);
+            finish(call, attempts);
+        }
+    }
+
+    private static void finish(Call call, @Nullable ProxyMethodInvocation attempts) {
+        List<UnknownOutcomeException> conflicts = new ArrayList<>(0);
+        call.followUps.forEach(work -> run(work, conflicts::add));
+        conflicts.forEach(
+                conflict -> call.unknown = new Unknown(new UnknownCommit(conflict.gid(), () -> false), conflict));
+
+        if (attempts != null && call.unknown != null) {
+            attempts.setUserAttribute(PREVIOUS_ATTEMPT, call.unknown);
+        }
+        if (!conflicts.isEmpty()) {
+            throw conflicts.get(0);
         }
     }
 
@@ -158,22 +170,29 @@ public final class TransactionBoundary extends TransactionInterceptor {
         }
     }
 
-    /** Called in the last callback of a transaction. */
-    static void afterRelease(FollowUp work) {
+    /**
+     * Called in the last callback of a transaction.
+     *
+     * @param onConflict gets the exception for the caller, if no interceptor can throw it
+     */
+    static void afterRelease(FollowUp work, Consumer<UnknownOutcomeException> onConflict) {
         Call call = CURRENT.get();
         if (call != null && TransactionProgress.isCompletedByInterceptor()) {
             call.followUps.add(work);
         } else {
-            run(work);
+            run(work, onConflict);
         }
     }
 
-    private static void run(FollowUp work) {
+    private static void run(FollowUp work, Consumer<UnknownOutcomeException> onConflict) {
         boolean holdsConnection = TransactionSynchronizationManager.isActualTransactionActive()
                 || BoundConnections.isHeldByManager();
         boolean hasPermit = holdsConnection && WAITING_WITH_CONNECTION.tryAcquire();
         try {
             work.run(!holdsConnection || hasPermit);
+        } catch (UnknownOutcomeException e) {
+            LOG.error("A global transaction contradicts its database transaction", e);
+            onConflict.accept(e);
         } catch (RuntimeException e) {
             // The caller has to learn the outcome of its commit.
             LOG.error("A global transaction could not be completed after its database transaction", e);
