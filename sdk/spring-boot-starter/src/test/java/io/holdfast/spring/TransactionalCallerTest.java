@@ -619,4 +619,36 @@ class TransactionalCallerTest {
             expect("1 100/0/0 [try, cancel]");
         });
     }
+
+    static class Logging extends Banks.Bank {
+        Logging(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void hold(int amount) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    new JdbcTemplate(db).update("insert into orders values (?)", amount);
+                }
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theCallbackOfATryWritesAfterTheCommitThatItShares(boolean isAutoCommit) {
+        pool.setAutoCommit(isAutoCommit);
+        Banks.on(pool, Logging.class, Shop.class)
+                .withConfiguration(AutoConfigurations.of(JoiningAutoConfiguration.class)).run(started -> {
+                    Shop caller = started.getBean(Shop.class);
+                    Banks.Money money = started.getBean(Banks.Money.class);
+
+                    caller.order(() -> money.hold(0));
+                    caller.global(() -> caller.local(() -> money.hold(0)));
+
+                    assertThat(new JdbcTemplate(database).queryForList("select * from orders")).hasSize(2);
+                });
+    }
 }

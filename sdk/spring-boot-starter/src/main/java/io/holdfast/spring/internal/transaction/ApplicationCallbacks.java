@@ -29,6 +29,9 @@ final class ApplicationCallbacks {
 
     /** Whether it belongs to the application and overrides a method. */
     static boolean overrides(TransactionSynchronization callback, String name, Class<?>... parameters) {
+        if (callback instanceof CallbackOfTry deferred) {
+            return !deferred.isCheck() && overrides(deferred.callback(), name, parameters);
+        }
         Class<?> type = callback.getClass();
         if (OWN.contains(type.getNestHost()) || DATA_ACCESS.stream().anyMatch(type.getName()::startsWith)) {
             return false;
@@ -54,7 +57,7 @@ final class ApplicationCallbacks {
                         && listener.getTransactionPhase() != TransactionPhase.BEFORE_COMMIT) {
                     return "the " + listener.getTransactionPhase() + " listener " + listener.getListenerId();
                 }
-            } else if (overrides(callback, "afterCommit") || overrides(callback, "afterCompletion", int.class)) {
+            } else if (followsCommit(callback)) {
                 return "the synchronization " + type.getName();
             }
         }
@@ -63,5 +66,10 @@ final class ApplicationCallbacks {
 
     static boolean isListener(TransactionSynchronization callback) {
         return callback.getClass().getName().startsWith("org.springframework.transaction.event.");
+    }
+
+    /** Listeners of any phase count. */
+    static boolean followsCommit(TransactionSynchronization callback) {
+        return overrides(callback, "afterCommit") || overrides(callback, "afterCompletion", int.class);
     }
 }

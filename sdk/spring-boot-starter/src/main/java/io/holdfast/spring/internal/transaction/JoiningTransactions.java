@@ -8,14 +8,13 @@ import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.participant.CallerCommit;
 import io.holdfast.client.internal.propagation.BranchTenant;
 import io.holdfast.client.internal.propagation.CurrentScope;
-import io.holdfast.client.internal.propagation.OutsideScope;
-import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.fence.BranchCall;
 import io.holdfast.fence.internal.SqlErrors;
 import io.holdfast.fence.internal.TransactionalFence;
 import io.holdfast.fence.internal.routing.Routes;
 import io.holdfast.fence.internal.routing.RoutingDataSource;
 import io.holdfast.spring.internal.analysis.UsedFields;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jdbc.WritingFunctions;
@@ -276,11 +275,15 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         } finally {
             TransactionSynchronizationManager.getSynchronizations().stream()
                     .filter(callback -> !ofCaller.contains(callback))
-                    .map(callback -> isCheck(callback) || !isDeciding && ApplicationCallbacks.isListener(callback)
-                            ? new Deferred(callback)
+                    .map(callback -> isCheck(callback) || !isDeciding && ApplicationCallbacks.followsCommit(callback)
+                            ? new CallbackOfTry(callback, isCheck(callback))
                             : callback)
                     .forEach(all::add);
             activate(all);
+            if (all.stream().skip(ofCaller.size()).anyMatch(ApplicationCallbacks::followsCommit)) {
+                MyBatisBatches.register();
+                TransactionSynchronizationManager.registerSynchronization(new CommitOfListeners());
+            }
         }
     }
 
@@ -313,29 +316,14 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         }
     }
 
-    /** A callback of the Try. After the commit, it is no part of a body that may still be running. */
-    private record Deferred(TransactionSynchronization callback) implements TransactionSynchronization {
-
-        @Override
-        public int getOrder() {
-            return callback.getOrder();
-        }
-
-        @Override
-        public void beforeCommit(boolean isReadOnly) {
-            if (!isCheck(callback)) {
-                callback.beforeCommit(isReadOnly);
-            }
-        }
-
-        @Override
-        public void afterCommit() {
-            Scope.runIn(OutsideScope.INSTANCE, callback::afterCommit);
-        }
-
+    /** The listeners of its Confirm and Cancel get a commit even in a pool without auto-commit, so those of a Try need one too. */
+    private final class CommitOfListeners implements TransactionSynchronization {
         @Override
         public void afterCompletion(int status) {
-            Scope.runIn(OutsideScope.INSTANCE, () -> callback.afterCompletion(status));
+            DataSource database = fence.database.source();
+            if (status == STATUS_COMMITTED && BoundConnections.isHeldByJdbcManager(database)) {
+                var unused = ListenerCommits.on(database, caller.holder().getConnection());
+            }
         }
     }
 }
