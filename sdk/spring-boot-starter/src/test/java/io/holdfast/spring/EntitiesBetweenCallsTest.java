@@ -20,8 +20,10 @@ import jakarta.persistence.PostLoad;
 import jakarta.persistence.QueryHint;
 import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +68,7 @@ class EntitiesBetweenCallsTest extends JpaApplication {
         @Embedded
         public Amount balance = new Amount();
         public Instant used = Instant.EPOCH;
+        public BigDecimal rate = BigDecimal.ZERO;
         @ElementCollection
         public List<String> notes = new ArrayList<>();
         @OneToMany(mappedBy = "wallet", cascade = CascadeType.ALL)
@@ -717,5 +720,36 @@ class EntitiesBetweenCallsTest extends JpaApplication {
             });
         });
         assertThat(seen).hasValue(30);
+    }
+
+    @Test
+    void aReloadKeepsExactValuesAndTheOrderOfAList() {
+        check("Done", 125, calls -> {
+            Wallet wallet = calls.wallet();
+            calls.service.write(calls.wallets::addCard);
+            Collections.reverse(wallet.cards);
+            wallet.rate = new BigDecimal("0.125");
+            calls.wallets.save(wallet);
+            calls.service.write(calls.wallets::addCard);
+
+            calls.service.read(calls::wallet);
+
+            assertThat(wallet.cards).extracting(card -> card.id).containsExactly(2L, 1L, 3L);
+            wallet.balance.cents = wallet.rate.movePointRight(3).intValue();
+        });
+    }
+
+    @Test
+    void anElementThatAReloadHasAddedCannotBeCountedTwice() {
+        check("had already loaded", new Amount().cents, calls -> {
+            Wallet wallet = calls.wallet();
+            assertThat(wallet.cards).hasSize(1);
+            List<Card> added = new ArrayList<>();
+            calls.service.write(() -> added.addAll(calls.wallets.addCard()));
+            calls.service.read(calls::wallet);
+
+            wallet.cards.addAll(added);
+            wallet.balance.cents = wallet.cards.size();
+        });
     }
 }

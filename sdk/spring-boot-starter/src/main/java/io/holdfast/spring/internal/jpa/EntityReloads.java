@@ -82,7 +82,10 @@ public final class EntityReloads {
             if (EntityState.hasOtherVersion(entry, copy)) {
                 outdated.add(entity);
             }
+            List<KeptDetails> details = EntityGraph.from(List.of(entity), session).stream()
+                    .map(node -> new KeptDetails(node.entity(), node.entry().getPersister(), session)).toList();
             ((Session) session).refresh(entity);
+            details.forEach(KeptDetails::restore);
         } else if (!isMerged || hasStaleTransients || hasStaleCollection(entity, copy, persister, session)) {
             throw conflict(entry);
         }

@@ -2,7 +2,6 @@ package io.holdfast.spring.internal.jpa;
 
 import java.util.BitSet;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -180,15 +179,9 @@ public final class EntityState {
 
     /**
      * Takes over the stored attributes that the application has not changed; a refresh would discard unsaved changes, also by cascade. Returns
-     * false if an update of the entity would still overwrite a stored value. The session keeps the version that it has loaded.
+     * false if an update of the entity would still overwrite a stored value. The entity keeps its version, and the exact values that it has written.
      */
     static boolean merge(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session) {
-        return merge(entity, entry, copy, session, attribute -> true);
-    }
-
-    /** As the other method, for selected attributes.  */
-    static boolean merge(Object entity, EntityEntry entry, Object copy, SharedSessionContractImplementor session,
-            IntPredicate isSelected) {
         EntityPersister persister = entry.getPersister();
         @Nullable
         Object[] loaded = entry.getLoadedState();
@@ -198,7 +191,7 @@ public final class EntityState {
         boolean isComplete = true;
         for (int i = 0; i < types.length; i++) {
             if (!isStale(entry, i, stored, session) || persister.isVersioned() && i == versionIndex(persister)
-                    || StoredValues.isPadded(loaded[i], stored[i]) || !isSelected.test(i)) {
+                    || StoredValues.isPadded(loaded[i], stored[i]) || StoredValues.isLessExact(loaded[i], stored[i])) {
                 continue;
             }
             if (isPlain(types[i]) && hasSameContent(types[i], loaded[i], values[i], session)) {
@@ -258,12 +251,6 @@ public final class EntityState {
     /** Whether the stored value may differ without another writer having changed the data. Any writer may set the current time. */
     static boolean mayBeGenerated(@Nullable Object before, @Nullable Object stored) {
         return Timestamps.isTouched(before, stored) || StoredValues.isNormalized(before, stored);
-    }
-
-    /** The application continues to calculate with the exact value that it has written. */
-    static boolean isStoredLessExactly(Object entity, Object copy, EntityPersister persister, int attribute) {
-        return !(persister.isVersioned() && attribute == versionIndex(persister))
-                && StoredValues.isLessExact(persister.getValue(entity, attribute), persister.getValue(copy, attribute));
     }
 
     /** A changed collection causes an update of its owner only to increment a version. */

@@ -2,11 +2,17 @@ package io.holdfast.spring.internal.jpa;
 
 import jakarta.persistence.OptimisticLockException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
+import org.hibernate.Hibernate;
 import org.hibernate.SessionEventListener;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BagType;
 import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A refresh replaces the collections and embedded objects of an entity. This refuses a flush after a change to one of the former ones, which
@@ -59,12 +65,25 @@ final class ReplacedAttributes implements SessionEventListener {
     public void flushStart() {
         for (Attribute old : attributes) {
             Type type = old.persister().getPropertyTypes()[old.index()];
+            if (type instanceof BagType bag
+                    && session.getFactory().getMappingMetamodel().getCollectionDescriptor(bag.getRole()).isOneToMany()
+                    && hasDuplicate(old.persister().getValue(old.entity(), old.index()))) {
+                throw new OptimisticLockException(
+                        "this code has added an element to " + bag.getRole() + " that " + cause
+                                + " had already loaded into it. Add the element before you save it");
+            }
             // An object that was put back lacks what the reload has found.
             if (!old.isReplaced() || !old.content().equals(AttributeContent.of(type, old.value(), session))) {
                 throw new OptimisticLockException("this code has changed " + old.persister().getEntityName() + "."
                         + old.persister().getPropertyNames()[old.index()] + " through a reference obtained before "
-                        + cause + " reloaded the entity. Read the attribute again after the reload");
+                        + cause
+                        + " reloaded the entity. Read the attribute again after the reload. In a branch, @Transactional on its method prevents the reload");
             }
         }
+    }
+
+    private static boolean hasDuplicate(@Nullable Object collection) {
+        Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        return Hibernate.isInitialized(collection) && !EntityGraph.elementsOf(collection).stream().allMatch(seen::add);
     }
 }

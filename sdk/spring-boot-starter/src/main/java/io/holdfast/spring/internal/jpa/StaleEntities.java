@@ -233,32 +233,13 @@ public final class StaleEntities {
                 takeColumns(one, copy, session);
             }
         }
-        List<Runnable> restores = stale.isEmpty() || changes != null
+        List<KeptDetails> details = stale.isEmpty() || changes != null
                 ? List.of()
-                : loaded.stream()
-                        .map(one -> keepExactValues(one.entity(), one.entry().getPersister(), session))
+                : loaded.stream().map(one -> new KeptDetails(one.entity(), one.entry().getPersister(), session))
                         .toList();
         stale.forEach(one -> refresh(one.entity(), manager, session));
-        restores.forEach(Runnable::run);
+        details.forEach(KeptDetails::restore);
         replaced.watch();
-    }
-
-    /** The result undoes what Hibernate's refresh, which reads every column, has changed in values that were stored with less detail. */
-    private static Runnable keepExactValues(Object entity, EntityPersister persister,
-            SharedSessionContractImplementor session) {
-        @Nullable
-        Object[] before = persister.getValues(entity);
-        return () -> {
-            EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
-            for (int i = 0; entry != null && EntityState.isLoaded(entry) && i < before.length; i++) {
-                if (StoredValues.isLessExact(before[i], persister.getValue(entity, i))) {
-                    @Nullable
-                    Object[] loaded = entry.getLoadedState();
-                    persister.setValue(entity, i, before[i]);
-                    loaded[i] = before[i];
-                }
-            }
-        };
     }
 
     /** Its set would no longer find it. */
@@ -271,8 +252,7 @@ public final class StaleEntities {
     /** Unlike a refresh, this leaves the collections of the entity as the application has arranged them. */
     private static void takeColumns(Loaded one, Object copy,
             SharedSessionContractImplementor session) {
-        EntityState.merge(one.entity(), one.entry(), copy, session,
-                i -> !EntityState.isStoredLessExactly(one.entity(), copy, one.entry().getPersister(), i));
+        EntityState.merge(one.entity(), one.entry(), copy, session);
         if (EntityState.hasOtherVersion(one.entry(), copy)) {
             EntityState.setVersion(one.entity(), one.entry(), one.entry().getPersister().getVersion(copy));
         }

@@ -6,7 +6,6 @@ import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -76,7 +75,9 @@ public final class StoredCopies implements AutoCloseable {
 
     /** The attributes of a copy in the form of a loaded state, while its session is open. */
     static Object[] rowOf(Object copy, EntityPersister persister) {
-        return Optional.ofNullable(ROWS.get(copy)).map(WeakReference::get).orElseGet(() -> persister.getValues(copy));
+        WeakReference<Object[]> known = ROWS.get(copy);
+        Object[] row = known == null ? null : known.get();
+        return row == null ? persister.getValues(copy) : row;
     }
 
     private @Nullable Object noted(@Nullable Object found) {

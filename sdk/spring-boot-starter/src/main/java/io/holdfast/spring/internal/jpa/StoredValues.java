@@ -40,7 +40,9 @@ final class StoredValues {
                 && stored instanceof Temporal time) {
             return isRounded(written, time) && !ZoneId.from((Temporal) written).equals(ZoneId.from(time));
         }
-        return written instanceof Number && isRounded(written, stored);
+        return (written instanceof Number
+                || written != null && written.getClass().isAnnotationPresent(Embeddable.class))
+                && isRounded(written, stored);
     }
 
     /** Whether the database may have made the stored value of the one that the session has written. */
