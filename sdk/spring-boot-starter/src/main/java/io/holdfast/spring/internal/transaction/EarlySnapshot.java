@@ -120,6 +120,9 @@ public final class EarlySnapshot implements CallObserver {
     public void beforeStatement(String text) {
         String sql = SqlText.withoutLiterals(text);
         // A prepared statement is reported again when it runs.
+        if (isOfCaller && text.equals(lastStatement) && isProcedure(sql)) {
+            return;
+        }
         isCachedQuery = isNextQueryCached || isCachedQuery && text.equals(lastStatement);
         isNextQueryCached = false;
         lastStatement = text;
