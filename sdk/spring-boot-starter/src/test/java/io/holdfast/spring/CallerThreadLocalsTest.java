@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TimeZone;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Update;
 import org.apache.ibatis.annotations.UpdateProvider;
@@ -40,6 +41,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.data.annotation.CreatedBy;
 import org.springframework.data.domain.AuditorAware;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -358,6 +360,7 @@ class CallerThreadLocalsTest {
 
     @AfterEach
     void clear() {
+        LocaleContextHolder.resetLocaleContext();
         SitePrefix.SITE.remove();
         OwnerFill.USER.remove();
         Attributes.CURRENT.remove();
@@ -462,5 +465,26 @@ class CallerThreadLocalsTest {
                     OwnerFill.USER.set("clerk");
                     assertThatThrownBy(() -> order(context)).hasMessageContaining("OwnerFill.USER");
                 });
+    }
+
+    static class ByTimeZone extends Banks.Bank {
+        ByTimeZone(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(amount + LocaleContextHolder.getTimeZone().getRawOffset());
+        }
+    }
+
+    @Test
+    void anyAuditorAndTheTimeZoneCount() {
+        Banks.with(Shop.class, Banks.Bank.class, Auditing.class).run(context -> assertThatThrownBy(() -> order(context))
+                .hasMessageContaining("CallerThreadLocalsTest.SITE"));
+
+        LocaleContextHolder.setTimeZone(TimeZone.getTimeZone("GMT+09:17"));
+        Banks.with(Shop.class, ByTimeZone.class)
+                .run(context -> assertThatThrownBy(() -> order(context)).hasMessageContaining("LocaleContextHolder"));
     }
 }

@@ -237,7 +237,7 @@ abstract class HallApplication extends JpaApplication {
 
     /** Its argument is the id of a hall. */
     static class Subtracting extends OnlyTrying {
-        static volatile BiFunction<EntityManager, Long, Hall> finder;
+        static volatile BiFunction<EntityManager, Long, Hall> finder = (entities, id) -> entities.find(Hall.class, id);
 
         Subtracting(EntityManagerFactory factory) {
             super(factory);
@@ -264,7 +264,7 @@ abstract class HallApplication extends JpaApplication {
                     ? entities.createQuery("from Attendance", Attendance.class).getSingleResult()
                     : entities.find(Attendance.class, 1L);
             assertThat(attendance.seats).isZero();
-            Style.book(entities, null);
+            entities.persist(new Booking());
         }
     }
 

@@ -39,6 +39,7 @@ import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.h2.api.Trigger;
 import org.hibernate.Hibernate;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,7 +103,7 @@ class UnversionedEntitiesTest extends JpaApplication {
 
     @Embeddable
     static class Address {
-        public String street;
+        public @Nullable String street;
     }
 
     @Entity(name = "Tally")

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.analysis;
 
 import io.holdfast.spring.internal.analysis.ClassCode.Member;
 import java.lang.reflect.Method;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -13,9 +14,15 @@ public enum LibraryContext {
     USER("org.springframework.security.core.context.SecurityContextHolder", "getContext", "setContext",
             "getContext.getAuthentication"),
     LOCALE("org.springframework.context.i18n.LocaleContextHolder", "get.*", "set.*", "getLocale"),
+    TIME_ZONE("org.springframework.context.i18n.LocaleContextHolder", "get(TimeZone|LocaleContext)", "set.*",
+            "getTimeZone.getID"),
     RPC("org.apache.dubbo.rpc.RpcContext", "get(ServerAttachment|Context|ServiceContext)", "restore.*",
             "getServerAttachment.getObjectAttachments"),
-    LOG("org.slf4j.MDC", "get", "put.*|setContextMap", "getCopyOfContextMap");
+    LOG("org.slf4j.MDC", "get", "put.*|setContextMap", "getCopyOfContextMap"),
+    LOG4J("org.apache.logging.log4j.ThreadContext", "get", "put.*", "getContext");
+
+    private static final Pattern LOCALIZES = Pattern
+            .compile("org\\.springframework\\..*(MessageSourceAccessor|ConversionService|DateTimeContextHolder)");
 
     private final String holder;
     private final String readers;
@@ -35,6 +42,14 @@ public enum LibraryContext {
 
     boolean isReadBy(Member call) {
         return call.owner().equals(holder) && call.name().matches(readers);
+    }
+
+    /** Also by code that may only pass the context on, or use a default of its own. */
+    boolean mayBeReadBy(Member call) {
+        return isReadBy(call)
+                || (this == LOG || this == LOG4J) && call.owner().equals(holder) && call.name().startsWith("get")
+                || (this == LOCALE || this == TIME_ZONE) && LOCALIZES.matcher(call.owner()).matches()
+                        && !call.signature().contains("Ljava/util/Locale;");
     }
 
     boolean isSetBy(Member call) {

@@ -17,9 +17,9 @@ import org.springframework.core.type.AnnotationMetadata;
 /** Finds the classes of an application that JPA or MyBatis may call during any statement: entities, listeners, converters, resolvers and plugins. Thread-safe. */
 final class PersistenceHooks {
 
-    /** A filter of Hibernate gets its parameters from a {@code Supplier}. Auditors run only for the entities that declare them. */
+    /** A filter of Hibernate gets its parameters from a {@code Supplier}.  */
     private static final Pattern CONTRACT = Pattern.compile(
-            "(jakarta\\.persistence|org\\.hibernate|org\\.springframework\\.data\\.spel)\\..*|java\\.util\\.function\\.Supplier"
+            "(jakarta\\.persistence|org\\.hibernate|org\\.springframework\\.data\\.(spel|auditing|mapping))\\..*|java\\.util\\.function\\.Supplier"
                     + "|org\\.apache\\.ibatis\\.(plugin|type|scripting|reflection|executor|cache)\\..*|com\\.baomidou\\..*\\.(plugins|handlers|incrementer|parser)\\..*");
     /** The factory method of such a bean can declare a hook as a lambda. */
     private static final Pattern CONFIGURES = Pattern.compile(CONTRACT.pattern()

@@ -73,13 +73,13 @@ public final class ThreadLocalReads {
                 .forEach(type -> reflected.add(code.regionOf(type, signature -> true)));
         PossibleCallbacks possible = new PossibleCallbacks(beans, classes, region);
         possible.types().forEach(type -> ifLinkable(() -> reflected.add(code.regionOf(type, signature -> true))));
-        possible.methodsOfBeans().forEach(entry -> ifLinkable(() -> {
+        WriteCallbacks callbacks = new WriteCallbacks(classes, region);
+        Stream.concat(possible.methodsOfBeans(), callbacks.possibleAuditors(beans)).forEach(entry -> ifLinkable(() -> {
             ReachableCode own = new ReachableCode(beans, entry.bean());
             reflected.add(own.regionOf(entry.method()));
             ofCallbacks.addAll(own.fieldsOf(entry.method(), ThreadLocal.class));
         }));
 
-        WriteCallbacks callbacks = new WriteCallbacks(classes, region);
         callbacks.auditors(beans).forEach(this::add);
         callbacks.ofEntities(code).forEach(callback -> {
             bodies.addAll(callback.bodies());
@@ -139,9 +139,9 @@ public final class ThreadLocalReads {
     public List<LibraryContext> possibleOfLibraries() {
         return Stream.of(LibraryContext.values())
                 .filter(context -> reflected.stream().flatMap(region -> region.bodies().stream())
-                        .flatMap(body -> body.calls().stream()).anyMatch(context::isReadBy)
-                        || bodies.stream().flatMap(body -> body.calls().stream()).anyMatch(context::isReadBy)
-                                && !isOnlyLogged((body, call) -> context.isReadBy(call)))
+                        .flatMap(body -> body.calls().stream()).anyMatch(context::mayBeReadBy)
+                        || bodies.stream().flatMap(body -> body.calls().stream()).anyMatch(context::mayBeReadBy)
+                                && !isOnlyLogged((body, call) -> context.mayBeReadBy(call)))
                 .toList();
     }
 

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.analysis;
 
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -59,13 +60,27 @@ final class WriteCallbacks {
     /** The beans that fill in audit columns. */
     Stream<IndirectCode> auditors(ConfigurableListableBeanFactory beans) {
         boolean hasAuditor = written.stream().anyMatch(entity -> Supertypes.of(entity)
-                .flatMap(type -> Stream.of(type.getDeclaredFields()))
+                .flatMap(WriteCallbacks::attributesOf)
                 .anyMatch(field -> has(field, SPRING_DATA + "annotation.LastModifiedBy")
                         || created.contains(entity.getName()) && has(field, SPRING_DATA + "annotation.CreatedBy")));
         boolean fillsRows = region.calls().stream().anyMatch(call -> WritingCalls.includes(call)
                 && Supertypes.of(call.type()).anyMatch(type -> type.getName().startsWith("com.baomidou.")));
         return Stream.concat(hasAuditor ? codeOf(SPRING_DATA + "domain.AuditorAware", beans) : Stream.empty(),
                 fillsRows ? codeOf("com.baomidou.mybatisplus.core.handlers.MetaObjectHandler", beans) : Stream.empty());
+    }
+
+    /** As {@link #auditors}, whichever entities the region writes. */
+    Stream<IndirectCode> possibleAuditors(ConfigurableListableBeanFactory beans) {
+        return Stream.of("domain.AuditorAware", "auditing.DateTimeProvider")
+                .flatMap(contract -> codeOf(SPRING_DATA + contract, beans));
+    }
+
+    private static Stream<AnnotatedElement> attributesOf(Class<?> type) {
+        return Stream.concat(Stream.of(type.getDeclaredMethods()), Stream.of(type.getDeclaredFields())
+                .flatMap(field -> !Modifier.isStatic(field.getModifiers()) && field.getType() != type
+                        && has(field.getType(), JPA + "Embeddable")
+                                ? Stream.concat(Stream.of(field), Stream.of(field.getType().getDeclaredFields()))
+                                : Stream.of(field)));
     }
 
     private Stream<IndirectCode> codeOf(String contract, ConfigurableListableBeanFactory beans) {
