@@ -2,6 +2,7 @@ package io.holdfast.client;
 
 import io.holdfast.api.NoTransactionException;
 import io.holdfast.client.internal.caller.BodyScope;
+import io.holdfast.client.internal.caller.Refusals;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.client.internal.propagation.Coroutines;
@@ -105,8 +106,9 @@ public interface TransactionContext {
      */
     static void independently(Runnable code) {
         if (Scope.current() instanceof BranchScope branch) {
-            throw new IllegalStateException("branch " + branch.branch() + " cannot leave its transaction. Use"
-                    + " REQUIRES_NEW, and set holdfast.branches.NAME.fence explicitly. If the caller is @Transactional, move this work into the caller");
+            throw Refusals.lastingInTry(new IllegalStateException("branch " + branch.branch()
+                    + " cannot leave its transaction. Use"
+                    + " REQUIRES_NEW, and set holdfast.branches.NAME.fence explicitly. If the caller is @Transactional, move this work into the caller"));
         }
         Runnable child = Scope.current() instanceof BodyScope parent ? parent.transaction().asParentOf(code) : code;
         Runnable block = () -> Scope.runIn(OutsideScope.INDEPENDENT, child);

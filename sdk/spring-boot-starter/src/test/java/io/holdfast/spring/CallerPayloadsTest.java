@@ -1,65 +1,106 @@
 package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.api.Branch;
 import io.holdfast.api.Cancel;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Try;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** A Confirm gets a copy, so its caller cannot complete the original later. */
+/** A transactional caller cannot rely on sharing objects with a local Try. */
 class CallerPayloadsTest {
 
-    public static class Parcel {
-        public String note = "";
-        public List<String> items = new ArrayList<>();
+    public static class Line {
+        public int pieces;
     }
 
-    @Branch("parcels")
-    interface Parcels {
+    public record Cart(List<Line> lines) {}
+
+    @Branch("picking")
+    interface Picking {
         @Try
-        Parcel pack(int number);
+        List<Line> reserve(Cart cart);
 
         @Confirm
-        void ship(Parcel parcel);
+        void ship(List<Line> reserved);
 
         @Cancel
-        void unpack(int number);
+        void release(Cart cart);
     }
 
-    static class Reading implements Parcels {
+    static class Picker implements Picking {
         @Override
-        public Parcel pack(int number) {
-            return new Parcel();
+        public List<Line> reserve(Cart cart) {
+            return cart.lines().stream().filter(line -> line.pieces > 0).toList();
         }
 
         @Override
-        public void ship(Parcel parcel) {
-            // The check does not depend on what this reads.
+        public void ship(List<Line> reserved) {
+            // The tests look at the Try only.
         }
 
         @Override
-        public void unpack(int number) {
-            // Nothing is reserved.
+        public void release(Cart cart) {
+            // A rollback reverts the Try.
+        }
+    }
+
+    @Branch("sorting")
+    interface Sorting {
+        @Try
+        void reserve(List<Integer> ids);
+
+        @Confirm
+        void ship(List<Integer> ids);
+
+        @Cancel
+        void release(List<Integer> ids);
+    }
+
+    static class Sorter implements Sorting {
+        @Override
+        public void reserve(List<Integer> ids) {
+            Collections.sort(ids);
+        }
+
+        @Override
+        public void ship(List<Integer> ids) {
+            // The tests look at the Try only.
+        }
+
+        @Override
+        public void release(List<Integer> ids) {
+            // A rollback reverts the Try.
         }
     }
 
     @Test
-    void aLaterChangeIsRefused() {
-        Banks.on(Banks.database(), Shop.class, Reading.class).run(context -> {
-            Function<Consumer<Parcel>, Throwable> afterTry = change -> catchThrowable(() -> context.getBean(Shop.class)
-                    .order(() -> change.accept(context.getBean(Parcels.class).pack(1))));
-            assertThat(afterTry.apply(parcel -> parcel.items.add("tea")))
-                    .hasMessageContaining("Parcel.items was modified");
-            assertThat(afterTry.apply(parcel -> parcel.note = "gift")).hasMessageContaining("Parcel.note was assigned");
-            assertThat(afterTry.apply(parcel -> parcel.items = new ArrayList<>())).isNull();
-        });
+    void anElementWithoutEqualsIsNeitherRepeatedNorReturned() {
+        Banks.with(Shop.class, Picker.class).withPropertyValues("holdfast.branches.picking.fence=local")
+                .run(context -> {
+                    Shop shop = context.getBean(Shop.class);
+                    Picking picking = context.getBean(Picking.class);
+                    Line line = new Line();
+
+                    shop.order(() -> assertThat(picking.reserve(new Cart(List.of(line)))).isEmpty());
+                    assertThatThrownBy(() -> shop.order(() -> picking.reserve(new Cart(List.of(line, line)))))
+                            .hasStackTraceContaining("a Line occurs twice");
+                    line.pieces = 1;
+                    assertThatThrownBy(() -> shop.order(() -> picking.reserve(new Cart(List.of(line)))))
+                            .hasStackTraceContaining("returned by it");
+                });
+    }
+
+    @Test
+    void aTryCannotSortItsArgument() {
+        Banks.with(Shop.class, Sorter.class).withPropertyValues("holdfast.branches.sorting.fence=local")
+                .run(context -> assertThatThrownBy(() -> context.getBean(Shop.class)
+                        .order(() -> context.getBean(Sorting.class).reserve(List.of(2, 1))))
+                        .hasStackTraceContaining("reserve modified"));
     }
 }

@@ -10,6 +10,7 @@ import io.holdfast.api.CancelledException;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Decision;
 import io.holdfast.api.GlobalTransaction;
+import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.Try;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Holdfast;
@@ -650,5 +651,24 @@ class TransactionalCallerTest {
 
                     assertThat(new JdbcTemplate(database).queryForList("select * from orders")).hasSize(2);
                 });
+    }
+
+    @Test
+    void aRefusalFailsTheCallerEvenIfItIsCaught() {
+        run(() -> {
+            assertThatThrownBy(() -> shop.order(() -> {
+                save();
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean isReadOnly) {
+                        assertThatThrownBy(() -> reserve()).isInstanceOf(NoTransactionException.class);
+                    }
+                });
+            })).hasMessageContaining("after the body");
+
+            inGateway = () -> assertThatThrownBy(this::save).isInstanceOf(IllegalStateException.class);
+            assertThatThrownBy(() -> shop.order(this::buy)).hasMessageContaining("second connection");
+            expect(CANCELLED);
+        });
     }
 }

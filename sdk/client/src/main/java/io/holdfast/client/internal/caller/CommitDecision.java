@@ -22,6 +22,7 @@ import io.holdfast.fence.internal.DecisionMarker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
@@ -142,7 +143,7 @@ public final class CommitDecision implements LocalTransaction.Member {
     void beforeCall(Contract contract, @Nullable Object input) {
         Offer participant = isCurrent() ? client.offer(contract) : null;
         if (participant != null && input != null) {
-            participant.beforeCopy(input);
+            participant.beforeCopy(contract.forward().getParameterCount() > 1 ? (List<?>) input : List.of(input));
         }
     }
 

@@ -46,7 +46,7 @@ public final class StandIn implements InvocationHandler {
             return Capture.result(method);
         }
         if (!method.equals(contract.forward())) {
-            throw lasting(new IllegalStateException("[holdfast K01] " + method.getName()
+            throw Refusals.lasting(new IllegalStateException("[holdfast K01] " + method.getName()
                     + " is called by the coordinator, after the decision. Remove the call"));
         }
         return transaction(method).call(contract, input);
@@ -68,7 +68,7 @@ public final class StandIn implements InvocationHandler {
             return body.transaction();
         }
         if (contract.isSaga()) {
-            throw lasting(
+            throw Refusals.lasting(
                     new IllegalStateException(method.getName() + " is a Saga action and cannot be called"
                             + " directly. Use holdfast.saga().then(" + contract.name() + "::" + method.getName() + ","
                             + " input)."
@@ -90,22 +90,12 @@ public final class StandIn implements InvocationHandler {
         String problem = scope instanceof BranchScope branch
                 ? "in the " + name(branch.operation()) + " of branch " + branch.branch()
                         + ". Call both branches from the body, or use holdfast.tcc() under the fence intent"
-                : "outside a transaction. Annotate the calling method with @GlobalTransaction, or use"
-                        + " holdfast.tcc()";
-        throw lasting(new NoTransactionException("", "branch " + contract.name() + " was called " + problem, null));
-    }
-
-    /** Fails the operation or body even if that catches the refusal, because the effect that it expects is missing. */
-    private static RuntimeException lasting(RuntimeException refusal) {
-        Scope scope = Scope.current();
-        if (scope instanceof BranchScope branch) {
-            branch.checkAtEnd(() -> {
-                throw refusal;
-            });
-        } else if (scope instanceof BodyScope body) {
-            body.transaction().abort(refusal);
-        }
-        return refusal;
+                : CommitDecision.committingHere() != null
+                        ? "in a callback of the commit, after the body of its transaction has ended"
+                        : "outside a transaction. Annotate the calling method with @GlobalTransaction, or use"
+                                + " holdfast.tcc()";
+        throw Refusals
+                .lasting(new NoTransactionException("", "branch " + contract.name() + " was called " + problem, null));
     }
 
     private static String name(Operation operation) {

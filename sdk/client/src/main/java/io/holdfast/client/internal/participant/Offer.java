@@ -136,8 +136,8 @@ public final class Offer implements Participant {
     }
 
     /** See {@link ParticipantAdvice#beforeCopy}. */
-    public void beforeCopy(Object input) {
-        advice.beforeCopy(input);
+    public void beforeCopy(List<?> arguments) {
+        advice.beforeCopy(arguments);
     }
 
     /** See {@link ParticipantAdvice#beforeReturn}. */

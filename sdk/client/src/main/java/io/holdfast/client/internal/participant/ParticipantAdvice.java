@@ -52,7 +52,7 @@ public interface ParticipantAdvice {
     }
 
     /** Called before a transactional caller in this process serializes the arguments of a Try. */
-    default void beforeCopy(Object input) {
+    default void beforeCopy(List<?> arguments) {
     }
 
     /** Called before such a caller gets the result of a Try. */

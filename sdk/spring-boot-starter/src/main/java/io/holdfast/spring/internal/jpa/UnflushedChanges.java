@@ -178,9 +178,10 @@ public final class UnflushedChanges implements LocalTransaction.Member {
             attributeTo(ofCaller);
         }
         if (!ofCaller.isEmpty()) {
-            throw new IllegalStateException(reason + ", and a flush would also save the caller's changes to "
+            loss = new IllegalStateException(reason + ", and a flush would also save the caller's changes to "
                     + ofCaller.values().iterator().next().persister().getEntityName()
                     + ". Call flush() before that point, for example at the end of each Try");
+            throw loss;
         }
     }
 
@@ -288,7 +289,8 @@ public final class UnflushedChanges implements LocalTransaction.Member {
         if (writes.keySet().stream().anyMatch(ofOthers()::containsKey)) {
             writes.forEach((entity, write) -> {
                 if (!write.equals(inherited.get(entity))) {
-                    throw discarded("refresh() or detach() would discard", write);
+                    loss = discarded("refresh() or detach() would discard", write);
+                    throw loss;
                 }
             });
             requireNoChangeOfCaller("refresh() or detach() would discard unflushed changes that the Confirms rely on");

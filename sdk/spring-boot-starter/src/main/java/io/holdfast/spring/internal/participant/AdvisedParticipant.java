@@ -199,7 +199,9 @@ final class AdvisedParticipant implements ParticipantAdvice {
 
     @Override
     public ArgumentChanges argumentChanges(Method operation) {
-        return argumentChanges.getOrDefault(operation, ArgumentChanges.ALLOWED);
+        return payloads.replacesBeanCall()
+                ? ArgumentChanges.REFUSED
+                : argumentChanges.getOrDefault(operation, ArgumentChanges.ALLOWED);
     }
 
     @Override
@@ -229,15 +231,15 @@ final class AdvisedParticipant implements ParticipantAdvice {
     }
 
     @Override
-    public void beforeCopy(Object input) {
+    public void beforeCopy(List<?> arguments) {
         // A queued insert has not assigned its key yet.
         MyBatisBatches.runQueued();
-        payloads.watch(input);
+        payloads.watchArguments(arguments);
     }
 
     @Override
     public void beforeReturn(Object result) {
-        payloads.watch(result);
+        payloads.watchResult(result);
     }
 
     @Override

@@ -2,14 +2,17 @@ package io.holdfast.spring.internal.participant;
 
 import io.holdfast.api.Confirm;
 import io.holdfast.client.internal.caller.LocalTransaction;
+import io.holdfast.client.internal.caller.Refusals;
 import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.spring.internal.analysis.HeldObjects;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.analysis.UsedFields;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.settings.CheckSwitches;
+import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
+import io.holdfast.spring.internal.transaction.LocalTry;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -24,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +50,21 @@ final class CallerPayloads {
         this.usedFields = usedFields;
     }
 
-    /** For the arguments of a Try before they are copied, and for its result. */
-    void watch(Object payload) {
+    /** Whether the running Try has a transactional caller in this application, whose code may have shared its objects with it. */
+    boolean replacesBeanCall() {
+        return isOn && Library.JDBC.isPresent() && LocalTry.isRunning();
+    }
+
+    /** Called before they are copied. */
+    void watchArguments(List<?> arguments) {
+        watch(arguments, passed -> passed.identities = new CopiedIdentities(arguments));
+    }
+
+    void watchResult(Object result) {
+        watch(result, passed -> passed.identities.requireNoneIn(result));
+    }
+
+    private void watch(Object payload, Consumer<Passed> identityCheck) {
         DatabaseTransaction caller = DatabaseTransaction.current();
         if (caller == null || !isOn) {
             return;
@@ -55,14 +72,16 @@ final class CallerPayloads {
         for (Object part : HeldObjects.inPayload(payload)) {
             fieldsOf(part).forEach(field -> requireSent(part, field));
         }
-        if (!hasConfirm) {
-            return;
-        }
+
         Passed passed = PASSED.get();
         if (passed == null || !passed.caller.equals(caller)) {
             passed = new Passed(caller);
             PASSED.set(passed);
             caller.enlist(passed);
+        }
+        identityCheck.accept(passed);
+        if (!hasConfirm) {
+            return;
         }
         Map<Object, Runnable> checks = new IdentityHashMap<>();
         addChecks(payload, "an argument or result", checks);
@@ -85,8 +104,9 @@ final class CallerPayloads {
                         : isInput(field))
                 && !PayloadComparison.fields(owner.getClass()).contains(field)
                 && !PayloadComparison.survives(field, owner)) {
-            throw new IllegalArgumentException("[holdfast " + GeneratedIdCheck.CODE + "] the participant may read "
-                    + nameOf(field) + ", which is transient and would not arrive. Make it an ordinary property");
+            throw Refusals.lasting(new IllegalArgumentException("[holdfast " + GeneratedIdCheck.CODE
+                    + "] the participant may read "
+                    + nameOf(field) + ", which is transient and would not arrive. Make it an ordinary property"));
         }
     }
 
@@ -125,7 +145,7 @@ final class CallerPayloads {
     }
 
     @SuppressWarnings("JavaUtilDate") // payloads may contain one
-    private static List<?> contentOf(Object part) {
+    static List<?> contentOf(Object part) {
         if (part instanceof Map<?, ?> map) {
             return Stream.concat(map.keySet().stream(), map.values().stream()).toList();
         }
@@ -159,6 +179,7 @@ final class CallerPayloads {
     private static final class Passed implements LocalTransaction.Member {
         private final DatabaseTransaction caller;
         private final Map<CallerPayloads, Map<Object, Runnable>> checks = new HashMap<>();
+        private CopiedIdentities identities = new CopiedIdentities(List.of());
 
         Passed(DatabaseTransaction caller) {
             this.caller = caller;

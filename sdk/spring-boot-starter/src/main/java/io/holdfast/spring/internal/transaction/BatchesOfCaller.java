@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.client.internal.caller.Refusals;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,9 +98,9 @@ public final class BatchesOfCaller implements Interceptor {
             }
             DatabaseTransaction transaction = DatabaseTransaction.current();
             if (mayBeDiscarded && transaction != null && transaction.decides()) {
-                throw new IllegalStateException(
+                throw Refusals.lasting(new IllegalStateException(
                         "the results of this MyBatis batch are unknown: a branch call has flushed a part of it, and a"
-                                + " query or another session has followed. Flush the batch before calling the branch");
+                                + " query or another session has followed. Flush the batch before calling the branch"));
             }
             result = new ArrayList<>(retained);
         }

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.internal.caller.LocalTransaction;
+import io.holdfast.client.internal.caller.Refusals;
 import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.fence.internal.AbortedTransactions;
@@ -182,6 +183,14 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
     }
 
     void beforeStatement(String sql) {
+        try {
+            check(sql);
+        } catch (IllegalStateException refusal) {
+            throw phase == Phase.OPEN ? Refusals.lasting(refusal) : refusal;
+        }
+    }
+
+    private void check(String sql) {
         hasLateStatement |= phase == Phase.COMMITTING;
         if (writes != null) {
             writes.startCounting();

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.client.internal.caller.Refusals;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.fence.internal.IntentFence;
@@ -210,9 +211,9 @@ public final class LocalTry {
     }
 
     public static IllegalStateException secondConnection(String reason, String advice) {
-        return new IllegalStateException(
+        return Refusals.lasting(new IllegalStateException(
                 "this Try needs a second connection while its caller holds one, because " + reason
                         + ". Concurrent callers would exhaust the pool. " + advice
-                        + ", or remove @Transactional from the caller");
+                        + ", or remove @Transactional from the caller"));
     }
 }

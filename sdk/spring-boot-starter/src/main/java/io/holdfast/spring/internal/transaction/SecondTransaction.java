@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.client.TransactionContext;
+import io.holdfast.client.internal.caller.Refusals;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +23,9 @@ public enum SecondTransaction {
     /** @throws IllegalStateException unless it may */
     void requireAllowed() {
         if (optOut != null) {
-            throw new IllegalStateException("branch " + TransactionContext.current().branch()
+            throw Refusals.lastingInTry(new IllegalStateException("branch " + TransactionContext.current().branch()
                     + " begins a second read-write transaction, whose writes would remain if the operation fails."
-                    + " Use propagation REQUIRED, or " + optOut + " if these writes may remain");
+                    + " Use propagation REQUIRED, or " + optOut + " if these writes may remain"));
         }
     }
 }
