@@ -119,4 +119,23 @@ class CallerFlushesTest extends HallApplication {
             assertThat(other().queryForList("select seats from Booking", Integer.class)).containsExactly(1);
         });
     }
+
+    @Test
+    void theQueryOfATryNeverFlushesWhatItIsStillBuilding() {
+        run(Style.ENTITY, Taking.class, context -> {
+            Function<String, Consumer<EntityManager>> pricing = sql -> entities -> {
+                Booking booking = new Booking();
+                booking.hall = entities.find(Hall.class, 1L);
+                booking.hall.bookings.add(booking);
+                booking.price = new JdbcTemplate(context.getBean(DataSource.class)).queryForObject(sql, Integer.class);
+            };
+
+            Seats.beforeLock = pricing.apply("select free from Hall where id = 2");
+            assertThatThrownBy(() -> order(context, 1, 1)).hasStackTraceContaining("a flush would also save");
+            Seats.beforeLock = pricing.apply("select free from Quota");
+            order(context, 1, 1);
+
+            assertThat(other().queryForList("select price from Booking", Integer.class)).containsExactly(5, 5);
+        });
+    }
 }

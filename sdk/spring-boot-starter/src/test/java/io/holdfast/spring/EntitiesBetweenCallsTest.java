@@ -752,4 +752,20 @@ class EntitiesBetweenCallsTest extends JpaApplication {
             wallet.balance.cents = wallet.cards.size();
         });
     }
+
+    @Test
+    void aCallDoesNotInsertWhatTheOperationIsStillBuilding() {
+        check("Done", 0, calls -> {
+            Card card = new Card();
+            card.wallet = calls.wallet();
+            card.id = 2;
+            card.wallet.cards.add(card);
+
+            calls.service.write(() -> sql.queryForList("select 1"));
+            card.id = 3;
+            calls.entities.flush();
+
+            assertThat(sql.queryForList("select id from Card order by id", Long.class)).containsExactly(1L, 3L);
+        });
+    }
 }

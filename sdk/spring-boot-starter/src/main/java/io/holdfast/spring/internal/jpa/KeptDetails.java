@@ -10,9 +10,10 @@ import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BagType;
+import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
-/** What a refresh would take from an entity because the database does not store it: exact values, and the order of its lists. For one thread. */
+/** What a refresh would take from an entity because the database does not store it: exact values, the transient fields of embedded objects, and the order of its lists. For one thread. */
 final class KeptDetails {
     private final Object entity;
     private final EntityPersister persister;
@@ -31,12 +32,14 @@ final class KeptDetails {
         EntityEntry entry = session.getPersistenceContextInternal().getEntry(entity);
         for (int i = 0; entry != null && EntityState.isLoaded(entry) && i < before.length; i++) {
             Object now = persister.getValue(entity, i);
-            if (StoredValues.isLessExact(before[i], now)) {
+            Type type = persister.getPropertyTypes()[i];
+            if (StoredValues.isLessExact(before[i], now) || type.isComponentType() && EntityState.isPlain(type)
+                    && AttributeContent.of(type, before[i], session).equals(AttributeContent.of(type, now, session))) {
                 @Nullable
                 Object[] loaded = entry.getLoadedState();
                 persister.setValue(entity, i, before[i]);
-                loaded[i] = persister.getPropertyTypes()[i].deepCopy(before[i], session.getFactory());
-            } else if (persister.getPropertyTypes()[i] instanceof BagType bag
+                loaded[i] = type.deepCopy(before[i], session.getFactory());
+            } else if (type instanceof BagType bag
                     && !session.getFactory().getMappingMetamodel().getCollectionDescriptor(bag.getRole()).hasOrdering()
                     && before[i] instanceof List<?> old && Hibernate.isInitialized(old)
                     && now instanceof List<?> list) {

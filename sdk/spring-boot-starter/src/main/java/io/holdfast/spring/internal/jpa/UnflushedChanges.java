@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.jpa;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.spring.internal.analysis.UsedFields;
+import io.holdfast.spring.internal.jdbc.IndirectReads;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import java.lang.reflect.Method;
 import java.util.BitSet;
@@ -48,6 +49,7 @@ public final class UnflushedChanges implements LocalTransaction.Member {
     /** The Trys that have made those changes, each by the code that it runs. */
     private final Set<Supplier<UsedFields>> authors = new HashSet<>();
     private Supplier<UsedFields> running = () -> UsedFields.NONE;
+    private @Nullable IndirectReads indirectReads;
     private boolean isInTry;
     private boolean flushesOnlyInherited;
     private @Nullable IllegalStateException loss;
@@ -166,20 +168,40 @@ public final class UnflushedChanges implements LocalTransaction.Member {
             // A Try can also read its own tables through a view or function.
             if (changes.ofTrys.values().stream().anyMatch(write -> write.mayWriteAny(words))
                     || SqlText.mayReturnRows(sql) && ClientRuntime.operation() != null && changes.authors.stream()
-                            .anyMatch(author -> author.get().equals(changes.running.get()))) {
+                            .anyMatch(author -> author.get().equals(changes.running.get()))
+                            && changes.mayReadIndirectly(sql)) {
                 changes.flushTrys(READS_UNFLUSHED);
             }
         }
     }
 
-    /** Hibernate flushes only a whole session, and the caller may yet complete or discard its changes. */
-    private void requireNoChangeOfCaller(String reason) {
+    private boolean mayReadIndirectly(String sql) {
+        if (indirectReads == null) {
+            indirectReads = new IndirectReads(ofTrys.values().iterator().next().session().getJdbcCoordinator()
+                    .getLogicalConnection().getPhysicalConnection());
+        }
+        return indirectReads.arePossibleIn(sql);
+    }
+
+    /** Hibernate flushes only a whole session. Empty unless that includes something which the application may yet complete or discard. */
+    private Optional<String> unfinishedWork() {
         if (!isInTry) {
             attributeTo(ofCaller);
         }
-        if (!ofCaller.isEmpty()) {
-            loss = new IllegalStateException(reason + ", and a flush would also save the caller's changes to "
-                    + ofCaller.values().iterator().next().persister().getEntityName()
+        return ofCaller.values().stream().findAny()
+                .map(write -> "the caller's changes to " + write.persister().getEntityName())
+                .or(() -> PendingWrite.ofThread().entrySet().stream()
+                        .filter(one -> !one.getValue().equals(inherited.get(one.getKey()))).findAny()
+                        .map(one -> "this Try's changes to " + one.getValue().persister().getEntityName()))
+                .or(() -> UncascadedEntities.ofThread(Integer.MAX_VALUE).exist()
+                        ? Optional.of("a new entity by cascade")
+                        : Optional.empty());
+    }
+
+    private void requireNoUnfinishedWork(String reason) {
+        String work = unfinishedWork().orElse(null);
+        if (work != null) {
+            loss = new IllegalStateException(reason + ", and a flush would also save " + work
                     + ". Call flush() before that point, for example at the end of each Try");
             throw loss;
         }
@@ -187,7 +209,7 @@ public final class UnflushedChanges implements LocalTransaction.Member {
 
     private void flushTrys(String reason) {
         if (!OpenSessions.isInEntityCallback()) {
-            requireNoChangeOfCaller(reason);
+            requireNoUnfinishedWork(reason);
             OpenSessions.flush(Integer.MAX_VALUE);
         }
     }
@@ -212,7 +234,7 @@ public final class UnflushedChanges implements LocalTransaction.Member {
             MergedAnnotation<?> query = MergedAnnotations.from(method)
                     .get("org.springframework.data.jpa.repository.Modifying");
             if (query.isPresent() && query.getBoolean("clearAutomatically") && changes.isInTry
-                    && changes.ofCaller.isEmpty()) {
+                    && changes.unfinishedWork().isEmpty()) {
                 OpenSessions.flush(Integer.MAX_VALUE);
             }
         }
@@ -293,7 +315,7 @@ public final class UnflushedChanges implements LocalTransaction.Member {
                     throw loss;
                 }
             });
-            requireNoChangeOfCaller("refresh() or detach() would discard unflushed changes that the Confirms rely on");
+            requireNoUnfinishedWork("refresh() or detach() would discard unflushed changes that the Confirms rely on");
             session.flush();
         }
     }

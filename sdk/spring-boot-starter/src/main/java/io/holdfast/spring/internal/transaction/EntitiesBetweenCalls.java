@@ -9,6 +9,7 @@ import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.ReadOnlyCall;
 import io.holdfast.spring.internal.jpa.RepositoryRows;
 import io.holdfast.spring.internal.jpa.StoredCopies;
+import io.holdfast.spring.internal.jpa.UncascadedEntities;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,6 +55,8 @@ public final class EntitiesBetweenCalls {
     private final ImmutableEntities immutables = new ImmutableEntities();
     private final EntityReloads reloads = new EntityReloads();
     private final Map<SharedSessionContractImplementor, AfterStatement> afterLocks = new IdentityHashMap<>(1);
+    /** Those of the operation itself, when the running call began. */
+    private UncascadedEntities unfinished = UncascadedEntities.NONE;
     private long call;
     private long firstLoadingCall = Long.MAX_VALUE;
     private long lastBypassingCall;
@@ -139,9 +142,14 @@ public final class EntitiesBetweenCalls {
     }
 
     void before(TransactionalCall kind) {
+        unfinished = kind.writes() && kind != TransactionalCall.MODIFYING_QUERY
+                ? UncascadedEntities.ofThread(maxFlushedBy(kind))
+                : UncascadedEntities.NONE;
         if (kind.bypassesEntities()) {
-            // The call may clear the session, or read the rows with SQL.
-            OpenSessions.flush(Integer.MAX_VALUE);
+            if (!unfinished.exist()) {
+                // The call may clear the session, or read the rows with SQL.
+                OpenSessions.flush(Integer.MAX_VALUE);
+            }
             lastBypassingCall = call + 1;
         }
         call++;
@@ -153,9 +161,13 @@ public final class EntitiesBetweenCalls {
         if (readOnly != null) {
             OpenSessions.ofThread().forEach(readOnly::requireUnchanged);
         }
-        if (kind.writes()) {
-            OpenSessions.flush(kind == TransactionalCall.ENTITY_WRITE ? MAX_FLUSHED_BY_SAVE : Integer.MAX_VALUE);
+        if (kind.writes() && !unfinished.remain()) {
+            OpenSessions.flush(maxFlushedBy(kind));
         }
+    }
+
+    private static int maxFlushedBy(TransactionalCall kind) {
+        return kind == TransactionalCall.ENTITY_WRITE ? MAX_FLUSHED_BY_SAVE : Integer.MAX_VALUE;
     }
 
     void endCall() {
