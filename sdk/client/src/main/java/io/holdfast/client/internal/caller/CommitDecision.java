@@ -294,7 +294,8 @@ public final class CommitDecision implements LocalTransaction.Member {
             if (now != null && now.reason().isEmpty() && now.state().decision() == Decision.CANCEL) {
                 reason = "its deadline has expired, or a service that joined it has cancelled it, for example for a refused write";
             }
-            throw new CancelledException(gid, "cancelled: " + transaction.requests().explain(reason), e);
+            throw new CancelledException(gid, "cancelled: " + transaction.requests().explain(reason),
+                    now == null ? e : null);
         } catch (NoAnswerException e) {
             // If it is prepared after all, the check finds no marker.
             throw new CancelledException(gid, "the coordinator did not respond before the commit: " + e.getMessage(),
