@@ -492,4 +492,18 @@ class JoiningTest {
         receive(signing, signed, () -> {
         });
     }
+
+    @Test
+    void anotherRequestWithTheSameHeaderIsNoRetry(Holdfast holdfast, TestCoordinator coordinator) {
+        assertCancelled(holdfast.tcc().run(() -> {
+            OutgoingRequest request = outgoing();
+            for (String target : List.of("POST /seat/1", "POST /seat/2")) {
+                IncomingRequest forwarded = IncomingRequest.of((ClientRuntime) holdfast, request.header(), null,
+                        target);
+                forwarded.handle(() -> stock.reserve("tea"));
+                forwarded.end();
+            }
+            request.answered(200);
+        }), coordinator);
+    }
 }

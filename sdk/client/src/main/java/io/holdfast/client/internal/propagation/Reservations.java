@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ public final class Reservations {
     private final String target;
     private final List<Registration.Tried> pending = new ArrayList<>();
     private final List<String> fingerprints = new ArrayList<>();
+    private final Set<String> contracts = new TreeSet<>();
     /** A streamed response may record several times. */
     private int batches;
 
@@ -36,6 +39,7 @@ public final class Reservations {
 
     public synchronized void add(Planned planned, byte @Nullable [] result) {
         pending.add(new Registration.Tried(planned.branch().branchId(), result));
+        contracts.add(planned.contract().name());
         fingerprints.add(hash(planned.contract().name(),
                 Base64.getEncoder().encodeToString(planned.branch().payload())));
     }
@@ -61,6 +65,9 @@ public final class Reservations {
         List<NewBranch> markers = new ArrayList<>();
         // The same header again is a replay, which the fences skip, provided that it reserves the same.
         markers.add(marker(path.text() + ".request-" + request.substring(0, 8), reserved));
+        // A redirect or a forwarded header gives another request the same branch ids, so the fence would skip its Trys.
+        contracts.forEach(name -> markers
+                .add(marker(path.text() + ".target-" + hash(name, "").substring(0, 8), hash(target, ""))));
         if (path.isUnobserved()) {
             markers.add(marker("once-" + hash(path.masked(), reserved), path.text()));
         }
@@ -69,6 +76,7 @@ public final class Reservations {
         }
         Registration record = new Registration(markers, false, pending, limit);
         pending.clear();
+        contracts.clear();
         fingerprints.clear();
         return record;
     }
