@@ -8,8 +8,12 @@ import io.holdfast.api.Cancel;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Try;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** A transactional caller cannot rely on sharing objects with a local Try. */
@@ -19,7 +23,7 @@ class CallerPayloadsTest {
         public int pieces;
     }
 
-    public record Cart(List<Line> lines) {}
+    public record Cart(Collection<Line> lines) {}
 
     @Branch("picking")
     interface Picking {
@@ -90,6 +94,10 @@ class CallerPayloadsTest {
                     shop.order(() -> assertThat(picking.reserve(new Cart(List.of(line)))).isEmpty());
                     assertThatThrownBy(() -> shop.order(() -> picking.reserve(new Cart(List.of(line, line)))))
                             .hasStackTraceContaining("a Line occurs twice");
+                    Set<Line> sorted = new TreeSet<>(Comparator.comparingInt((Line one) -> one.pieces));
+                    sorted.add(line);
+                    assertThatThrownBy(() -> shop.order(() -> picking.reserve(new Cart(sorted))))
+                            .hasStackTraceContaining("may not find the same keys");
                     line.pieces = 1;
                     assertThatThrownBy(() -> shop.order(() -> picking.reserve(new Cart(List.of(line)))))
                             .hasStackTraceContaining("returned by it");

@@ -44,7 +44,8 @@ public final class UncascadedEntities {
                 for (Map.Entry<Object, EntityEntry> one : session.getPersistenceContextInternal()
                         .reentrantSafeEntityEntries()) {
                     cascadedBy(one.getKey(), one.getValue().getPersister()).stream().filter(Objects::nonNull)
-                            .map(value -> new Referenced(value, session)).filter(Referenced::isUncascaded)
+                            .map(value -> new Referenced(Objects.requireNonNull(value), session))
+                            .filter(Referenced::isUncascaded)
                             .forEach(found::add);
                 }
             }
