@@ -89,7 +89,7 @@ abstract class HallApplication extends JpaApplication {
         public Hall hall;
         public int seats = 3;
         @Column(updatable = false)
-        public Integer price;
+        public @Nullable Integer price;
         public Integer total;
 
         int getSeats() {
