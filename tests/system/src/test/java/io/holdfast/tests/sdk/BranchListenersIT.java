@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.holdfast.api.Action;
 import io.holdfast.api.Branch;
 import io.holdfast.api.Compensate;
+import io.holdfast.api.RejectedException;
 import io.holdfast.client.Holdfast;
 import io.holdfast.client.Messages;
 import io.holdfast.client.TenantSource;
@@ -92,7 +93,9 @@ class BranchListenersIT {
 
         @Override
         public void undo(String name) {
-            throw new AssertionError("compensated " + name);
+            JOBS.getOrDefault("undo " + name, () -> {
+                throw new AssertionError("compensated " + name);
+            }).run();
         }
     }
 
@@ -431,13 +434,19 @@ class BranchListenersIT {
         TransactionTemplate reports = new TransactionTemplate(
                 shop.getBean("reports", PlatformTransactionManager.class));
 
-        inBranch(null, () -> shop.publishEvent(new Committed(() -> {
+        JOBS.put("undo booked", () -> shop.publishEvent(new Committed(() -> {
             reports.executeWithoutResult(status -> {
                 saga("withdrawn");
                 status.setRollbackOnly();
             });
             reports.executeWithoutResult(status -> saga("reported"));
         })));
+
+        JOBS.put("rejecting", () -> {
+            throw new RejectedException("sold out");
+        });
+        Job job = shop.getBean(Holdfast.class).branch(Job.class);
+        shop.getBean(Holdfast.class).saga().then(job::run, "booked").then(job::run, "rejecting").start();
 
         awaitOnce("reported as null");
         assertThat(DONE).doesNotContain("withdrawn as null");
