@@ -8,6 +8,7 @@ import io.holdfast.api.Cancel;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Try;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,14 +17,30 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A transactional caller cannot rely on sharing objects with a local Try. */
+/** A transactional caller shares its objects with a local Try, but not with its Confirm. */
 class CallerPayloadsTest {
 
     public static class Line {
         public int pieces;
     }
 
-    public record Cart(Collection<Line> lines) {}
+    public record Voucher(String code, int cents) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Voucher voucher && voucher.code.equals(code);
+        }
+
+        @Override
+        public int hashCode() {
+            return code.hashCode();
+        }
+    }
+
+    public record Cart(Collection<Line> lines, List<Voucher> vouchers) {
+        Cart(Collection<Line> lines) {
+            this(lines, List.of());
+        }
+    }
 
     @Branch("picking")
     interface Picking {
@@ -84,7 +101,7 @@ class CallerPayloadsTest {
     }
 
     @Test
-    void anElementWithoutEqualsIsNeitherRepeatedNorReturned() {
+    void anElementWithoutEqualsIsNotRepeated() {
         Banks.with(Shop.class, Picker.class).withPropertyValues("holdfast.branches.picking.fence=local")
                 .run(context -> {
                     Shop shop = context.getBean(Shop.class);
@@ -98,9 +115,6 @@ class CallerPayloadsTest {
                     sorted.add(line);
                     assertThatThrownBy(() -> shop.order(() -> picking.reserve(new Cart(sorted))))
                             .hasStackTraceContaining("may not find the same keys");
-                    line.pieces = 1;
-                    assertThatThrownBy(() -> shop.order(() -> picking.reserve(new Cart(List.of(line)))))
-                            .hasStackTraceContaining("returned by it");
                 });
     }
 
@@ -108,7 +122,33 @@ class CallerPayloadsTest {
     void aTryCannotSortItsArgument() {
         Banks.with(Shop.class, Sorter.class).withPropertyValues("holdfast.branches.sorting.fence=local")
                 .run(context -> assertThatThrownBy(() -> context.getBean(Shop.class)
-                        .order(() -> context.getBean(Sorting.class).reserve(List.of(2, 1))))
+                        .order(() -> context.getBean(Sorting.class).reserve(new ArrayList<>(List.of(2, 1)))))
                         .hasStackTraceContaining("reserve modified"));
+    }
+
+    @Test
+    void aTryGetsTheObjectsOfItsCaller() {
+        Banks.with(Shop.class, Picker.class).withPropertyValues("holdfast.branches.picking.fence=local")
+                .run(context -> {
+                    Line line = new Line();
+                    line.pieces = 1;
+
+                    context.getBean(Shop.class)
+                            .order(() -> assertThat(context.getBean(Picking.class).reserve(new Cart(List.of(line))))
+                                    .singleElement().isSameAs(line));
+                });
+    }
+
+    @Test
+    void anElementIsNotReplacedWithAnEqualOne() {
+        Banks.with(Shop.class, Picker.class).withPropertyValues("holdfast.branches.picking.fence=local")
+                .run(context -> {
+                    Cart cart = new Cart(List.of(), new ArrayList<>(List.of(new Voucher("spring", 5))));
+
+                    assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                        context.getBean(Picking.class).reserve(cart);
+                        cart.vouchers().set(0, new Voucher("spring", 50));
+                    })).hasStackTraceContaining("Cart.vouchers was modified");
+                });
     }
 }

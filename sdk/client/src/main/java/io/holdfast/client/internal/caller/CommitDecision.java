@@ -15,6 +15,7 @@ import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.participant.Offer;
+import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.trace.TraceScope;
 import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.fence.internal.CallerConnection;
@@ -22,7 +23,6 @@ import io.holdfast.fence.internal.DecisionMarker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
@@ -143,7 +143,7 @@ public final class CommitDecision implements LocalTransaction.Member {
     void beforeCall(Contract contract, @Nullable Object input) {
         Offer participant = isCurrent() ? client.offer(contract) : null;
         if (participant != null && input != null) {
-            participant.beforeCopy(contract.forward().getParameterCount() > 1 ? (List<?>) input : List.of(input));
+            participant.beforeCopy(Arguments.ofInput(contract.forward(), input));
         }
     }
 

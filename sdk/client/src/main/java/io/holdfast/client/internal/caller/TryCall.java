@@ -16,13 +16,16 @@ import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.TraceContext;
 import io.holdfast.client.internal.participant.Offer;
+import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.trace.TraceLocation;
 import io.holdfast.client.internal.trace.TraceScope;
 import io.holdfast.fence.FenceResult;
 import io.holdfast.fence.Passage;
+import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The Try of one branch, called until it has an answer, in this process or in the service that does the branch. */
@@ -147,7 +150,7 @@ public final class TryCall {
         try {
             client.surroundings().beforeWaiting();
             passage = client.surroundings().runTry(offer.access().fence(), caller.remaining(),
-                    () -> offer.tryHere(request));
+                    () -> offer.tryHere(request, sharedArguments(offer)));
         } catch (RejectedException | OngoingException | CancelledException e) {
             throw e;
         } catch (Exception e) {
@@ -166,6 +169,15 @@ public final class TryCall {
         throw new CancelledException(gid, passage.result() == FenceResult.REFUSED
                 ? "branch " + request.branchId() + " was cancelled before its Try"
                 : "the Try of branch " + request.branchId() + " already ran, but its return value was lost", null);
+    }
+
+    /** The Try of a transactional caller replaces the call of a bean, and may store its arguments in the caller's entities. */
+    private @Nullable List<?> sharedArguments(Offer offer) {
+        Method method = planned.contract().forward();
+        Object input = planned.input();
+        return input != null && caller.isDecidedByCommit() && method.equals(offer.contract().forward())
+                ? Arguments.ofInput(method, input)
+                : null;
     }
 
     private Held elsewhere(BranchRequest request) {

@@ -243,7 +243,7 @@ public final class Offer implements Participant {
 
     private Passage passValid(BranchRequest request) throws Exception {
         try {
-            return pass(request);
+            return pass(request, null);
         } catch (RejectedException invalid) {
             if (invalid.getCause() instanceof InvalidPayloadException && Lookups.isMessage(link, request.gid())) {
                 throw new IllegalStateException("the payload of a committed message is invalid: " + invalid.getMessage()
@@ -293,11 +293,15 @@ public final class Offer implements Participant {
         return new Answer.Done(result != FenceResult.RAN, hasResult ? contract.result(passage.value()) : null);
     }
 
-    /** Calls Try for a caller in this process. Like every operation, it gets the payload as it was registered. */
-    public Passage tryHere(BranchRequest request) throws Exception {
+    /**
+     * Calls Try for a caller in this process.
+     *
+     * @param shared the caller's own arguments; null if the Try gets a copy, like every other operation
+     */
+    public Passage tryHere(BranchRequest request, @Nullable List<?> shared) throws Exception {
         long beganNanos = System.nanoTime();
         try {
-            return pass(request);
+            return pass(request, shared);
         } finally {
             long took = System.nanoTime() - beganNanos;
             long before = usualNanos;
@@ -310,26 +314,26 @@ public final class Offer implements Participant {
         return usualNanos < QUICK_NANOS;
     }
 
-    private Passage pass(BranchRequest request) throws Exception {
+    private Passage pass(BranchRequest request, @Nullable List<?> shared) throws Exception {
         BranchScope scope = new BranchScope(request, this);
         Thread receiver = Thread.currentThread();
         return access.inScope(scope, () -> deliveries.deliver(request,
-                () -> receiver.equals(Thread.currentThread()) ? pass(request, scope) : passDuplicate(request)));
+                () -> receiver.equals(Thread.currentThread()) ? pass(request, scope, shared) : passDuplicate(request)));
     }
 
     /** A test can duplicate a delivery on another thread. Like a real duplicate, it has a scope of its own. */
     private Passage passDuplicate(BranchRequest request) throws Exception {
         BranchScope scope = new BranchScope(request, this);
-        return access.inScope(scope, () -> pass(request, scope));
+        return access.inScope(scope, () -> pass(request, scope, null));
     }
 
-    private Passage pass(BranchRequest request, BranchScope scope) throws Exception {
+    private Passage pass(BranchRequest request, BranchScope scope, @Nullable List<?> shared) throws Exception {
         Delivery delivery = new Delivery(
                 new BranchCall(request.gid(), request.branchId(), request.operation()), request.timeout(),
                 undoing(request));
         FencedInvocation.Attempt attempt = (Callable<@Nullable Object> method) -> access.onRoute(request, scope,
                 () -> passFence(delivery, scope, () -> behindFence(request, scope, method)));
-        return new FencedInvocation(branch(), request.operation(), attempt).run(gate -> invoke(request, gate));
+        return new FencedInvocation(branch(), request.operation(), attempt).run(gate -> invoke(request, shared, gate));
     }
 
     private Passage passFence(Delivery delivery, BranchScope scope, Callable<@Nullable Object> method)
@@ -387,19 +391,26 @@ public final class Offer implements Participant {
         }
     }
 
-    @SuppressWarnings("NullAway") // it does not infer the type of the lambda
     @Nullable
     Object invoke(BranchRequest request, ParticipantAdvice.Gate gate) throws Exception {
+        return invoke(request, null, gate);
+    }
+
+    @SuppressWarnings("NullAway") // it does not infer the type of the lambda
+    private @Nullable Object invoke(BranchRequest request, @Nullable List<?> shared, ParticipantAdvice.Gate gate)
+            throws Exception {
         Method method = contract.operations().get(request.operation());
         if (method == null) {
             // The database confirms and cancels an XA branch.
             return gate.pass(() -> contract.method(request.operation()));
         }
         @Nullable
-        Object[] arguments = Arguments.read(method, request.payload());
+        Object[] copies = Arguments.read(method, request.payload());
+        @Nullable
+        Object[] arguments = shared == null ? copies : shared.toArray();
         boolean isReadAgain = method.equals(contract.forward()) && !isWorkflow();
         if (isReadAgain) {
-            Arguments.requireRepeatable(method, request.payload(), arguments);
+            Arguments.requireRepeatable(method, request.payload(), copies);
         }
         AtomicBoolean hasPassed = new AtomicBoolean();
         return advice.invoke(participant, method, arguments, remainder -> {

@@ -4,7 +4,7 @@ import java.lang.reflect.Method;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** Fails a Try or action that modifies its arguments. They are copies, so code that relies on the change would use the old value. */
+/** Fails a Try or action that modifies its arguments. Later operations get copies, and would use the old value. */
 public enum ArgumentChanges {
     ALLOWED,
     /** A method may sort a collection, for example to lock rows in a consistent order. */
@@ -14,7 +14,7 @@ public enum ArgumentChanges {
     /**
      * Runs an operation and returns its result.
      *
-     * @param arguments read from {@code payload}
+     * @param arguments with the content of {@code payload}
      * @throws IllegalStateException if the operation has modified them; the message names the field
      */
     public @Nullable Object verify(Method method, byte[] payload, @Nullable Object[] arguments,
@@ -32,8 +32,8 @@ public enum ArgumentChanges {
                     : PayloadComparison.between(arguments[i], originals[i]);
             if (change != null) {
                 throw new IllegalStateException("[holdfast P14] " + method.getName() + " modified "
-                        + method.getParameters()[i].getName() + change.path() + ". Its arguments are copies, so"
-                        + " the caller, Confirm, Cancel and Compensate would not see the change. Set the value in"
+                        + method.getParameters()[i].getName() + change.path() + ". Payloads are copied, so"
+                        + " Confirm, Cancel, Compensate and a remote caller would not see the change. Set the value in"
                         + " the caller, return it from the Try, or modify a copy. Declare a field that is only a cache transient");
             }
         }

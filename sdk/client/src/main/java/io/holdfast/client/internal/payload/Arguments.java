@@ -39,6 +39,11 @@ public final class Arguments {
         };
     }
 
+    /** The reverse of {@link #asInput}. */
+    public static List<?> ofInput(Method method, Object input) {
+        return method.getParameterCount() > 1 ? (List<?>) input : List.of(input);
+    }
+
     /**
      * @param input see {@link #asInput}
      * @throws IllegalArgumentException if an argument does not survive serialization

@@ -234,12 +234,12 @@ final class AdvisedParticipant implements ParticipantAdvice {
     public void beforeCopy(List<?> arguments) {
         // A queued insert has not assigned its key yet.
         MyBatisBatches.runQueued();
-        payloads.watchArguments(arguments);
+        payloads.watch(arguments);
     }
 
     @Override
     public void beforeReturn(Object result) {
-        payloads.watchResult(result);
+        payloads.watch(List.of(result));
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -25,16 +26,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Check P14 for a transactional caller: a local branch must not read from its copy what only the caller's object has. Thread-safe. */
+/**
+ * Check P14 for a transactional caller. It shares its objects with a local Try, but Confirm gets a copy, which must still equal them at the
+ * commit. Thread-safe.
+ */
 final class CallerPayloads {
 
     private static final ThreadLocal<@Nullable Passed> PASSED = new ThreadLocal<>();
@@ -55,36 +59,26 @@ final class CallerPayloads {
         return isOn && Library.JDBC.isPresent() && LocalTry.isRunning();
     }
 
-    /** Called before they are copied. */
-    void watchArguments(List<?> arguments) {
-        watch(arguments, passed -> passed.identities = new CopiedIdentities(arguments));
-    }
-
-    void watchResult(Object result) {
-        watch(result, passed -> passed.identities.requireNoneIn(result));
-    }
-
-    private void watch(Object payload, Consumer<Passed> identityCheck) {
+    /** @param values the arguments of a Try before they are copied, or its result */
+    void watch(List<?> values) {
         DatabaseTransaction caller = DatabaseTransaction.current();
-        if (caller == null || !isOn) {
+        if (caller == null || !isOn || !hasConfirm) {
             return;
         }
-        for (Object part : HeldObjects.inPayload(payload)) {
+        for (Object part : HeldObjects.inPayload(values)) {
             fieldsOf(part).forEach(field -> requireSent(part, field));
         }
 
+        CopiedIdentities.requirePreserved(values);
         Passed passed = PASSED.get();
         if (passed == null || !passed.caller.equals(caller)) {
             passed = new Passed(caller);
             PASSED.set(passed);
             caller.enlist(passed);
         }
-        identityCheck.accept(passed);
-        if (!hasConfirm) {
-            return;
-        }
+
         Map<Object, Runnable> checks = new IdentityHashMap<>();
-        addChecks(payload, "an argument or result", checks);
+        addChecks(values, "an argument or result", checks);
         passed.checks.computeIfAbsent(this, participant -> new IdentityHashMap<>()).putAll(checks);
     }
 
@@ -130,7 +124,7 @@ final class CallerPayloads {
         }
         checks.put(part, () -> {
             // A cart is usually emptied once its items are reserved.
-            if (!contentOf(part).isEmpty() && !contentOf(part).equals(content)) {
+            if (!contentOf(part).isEmpty() && !PayloadComparison.isExact(content, contentOf(part))) {
                 throw tooLate(name + " was modified");
             }
             values.forEach((field, value) -> {
@@ -151,6 +145,15 @@ final class CallerPayloads {
         }
         if (part instanceof Optional<?> optional) {
             return optional.stream().toList();
+        }
+        if (part instanceof AtomicReference<?> reference) {
+            return Collections.singletonList(reference.get());
+        }
+        if (part instanceof Map.Entry<?, ?> entry) {
+            return Arrays.asList(entry.getKey(), entry.getValue());
+        }
+        if (part instanceof Appendable || part.getClass().getPackageName().equals("java.util.concurrent.atomic")) {
+            return List.of(part.toString());
         }
         if (part instanceof Date date) {
             return List.of(date.getTime());
@@ -179,7 +182,6 @@ final class CallerPayloads {
     private static final class Passed implements LocalTransaction.Member {
         private final DatabaseTransaction caller;
         private final Map<CallerPayloads, Map<Object, Runnable>> checks = new HashMap<>();
-        private CopiedIdentities identities = new CopiedIdentities(List.of());
 
         Passed(DatabaseTransaction caller) {
             this.caller = caller;

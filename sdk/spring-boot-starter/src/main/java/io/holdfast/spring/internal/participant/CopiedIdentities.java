@@ -24,24 +24,14 @@ final class CopiedIdentities {
     private final Set<Class<?>> ofOthers = new HashSet<>();
     private final Set<Class<?>> repeated = new HashSet<>();
 
-    /** @throws IllegalArgumentException if the element of a collection would arrive as two objects */
-    CopiedIdentities(List<?> values) {
-        values.forEach(value -> visit(value, false));
-        refuseElementsAmong(repeated, "occurs twice in a payload");
-        repeated.stream().filter(type -> ofElements.contains(type) && ofOthers.contains(type)).findAny()
-                .ifPresent(type -> {
-                    throw refusal("a " + type.getSimpleName()
-                            + " is passed both in a collection and beside it, and would arrive as two objects. Pass its id or a copy");
-                });
+    private CopiedIdentities() {
     }
 
-    /** A Try that returns a whole argument only passes it on to its Confirm. */
-    void requireNoneIn(Object result) {
-        CopiedIdentities returned = new CopiedIdentities(List.of(result));
-        if (!ofOthers.contains(result.getClass())) {
-            returned.ofOthers.addAll(returned.ofElements);
-            refuseElementsAmong(returned.ofOthers, "is passed to a Try and returned by it");
-        }
+    /** @throws IllegalArgumentException if the element of a collection would arrive as two objects */
+    static void requirePreserved(List<?> values) {
+        CopiedIdentities identities = new CopiedIdentities();
+        values.forEach(value -> identities.visit(value, false));
+        identities.repeated.stream().filter(identities.ofElements::contains).forEach(identities::requireRepeatable);
     }
 
     private void visit(@Nullable Object part, boolean isElement) {
@@ -73,12 +63,15 @@ final class CopiedIdentities {
         enclosing.remove(part);
     }
 
-    private void refuseElementsAmong(Set<Class<?>> types, String reason) {
-        types.stream().filter(type -> ofElements.contains(type) && !Fingerprint.hasEquals(type)).findAny()
-                .ifPresent(type -> {
-                    throw refusal("a " + type.getSimpleName() + " " + reason
-                            + ", and its copies would not be equal. Implement equals, or pass ids");
-                });
+    private void requireRepeatable(Class<?> element) {
+        if (!Fingerprint.hasEquals(element)) {
+            throw refusal("a " + element.getSimpleName()
+                    + " occurs twice in a payload, and its copies would not be equal. Implement equals, or pass ids");
+        }
+        if (ofOthers.contains(element)) {
+            throw refusal("a " + element.getSimpleName()
+                    + " is passed both in a collection and beside it, and would arrive as two objects. Pass its id or a copy");
+        }
     }
 
     private static boolean findsByEquals(SortedSet<?> keys) {
