@@ -506,4 +506,22 @@ class JoiningTest {
             request.answered(200);
         }), coordinator);
     }
+
+    @Test
+    void twoRequestsWithOneHeaderDoNotShareAReservationInAThirdService(Holdfast holdfast, TestCoordinator coordinator) {
+        assertCancelled(holdfast.tcc().run(() -> {
+            OutgoingRequest request = outgoing();
+            for (String target : List.of("POST /seat/1", "POST /seat/2")) {
+                IncomingRequest forwarded = IncomingRequest.of((ClientRuntime) holdfast, request.header(), null,
+                        target);
+                forwarded.handle(() -> {
+                    OutgoingRequest nested = outgoing();
+                    receive(holdfast, nested.header(), () -> stock.reserve("tea"));
+                    nested.answered(200);
+                });
+                forwarded.end();
+            }
+            request.answered(200);
+        }), coordinator);
+    }
 }

@@ -260,7 +260,7 @@ public final class OpenTransaction {
     }
 
     /** Whether this is a request that arrived with no time left. It can reserve nothing. */
-    boolean isExpired() {
+    public boolean isExpired() {
         return role == Role.GUEST && terms.deadline().isZero();
     }
 

@@ -30,6 +30,7 @@ public final class IncomingRequest {
     private boolean hasWaited;
     private boolean hasFailed;
     private volatile boolean isCommand;
+    private volatile int recordedRequests;
 
     private IncomingRequest(ClientRuntime client, JoinHeader header, String target) {
         this.client = client;
@@ -105,7 +106,8 @@ public final class IncomingRequest {
 
     /** Whether a caller that saw the response now could not confirm yet, or could confirm before a check has cancelled. */
     public boolean isPending() {
-        return reservations.hasPending() || isCommand && !transaction.checks().isEmpty()
+        return reservations.hasPending() || transaction.requests().count() > recordedRequests
+                || isCommand && !transaction.checks().isEmpty()
                 || !transaction.activity().isIdle();
     }
 
@@ -120,6 +122,7 @@ public final class IncomingRequest {
             hasWaited = !activity.isIdle();
         }
         verify();
+        recordNestedRequests();
         record(activity.ifIdle(() -> reservations.take(ClientRuntime.ANSWER_LIMIT)));
     }
 
@@ -131,6 +134,7 @@ public final class IncomingRequest {
         verify();
         Throwable failure = transaction.finish();
         if (failure == null) {
+            recordNestedRequests();
             record(reservations.take(ClientRuntime.ANSWER_LIMIT));
         } else {
             transaction.cancel(failure);
@@ -184,6 +188,16 @@ public final class IncomingRequest {
             LOG.atError().setCause(e)
                     .log("Cancelling transaction {} because a joined request failed verification", transaction.gid());
             transaction.abort(e);
+        }
+    }
+
+    private void recordNestedRequests() {
+        int sent = transaction.requests().count();
+        if (sent > recordedRequests) {
+            recordedRequests = sent;
+            if (!transaction.isExpired() && transaction.mayHaveReserved(reservations.path())) {
+                record(reservations.ofNestedRequests(ClientRuntime.ANSWER_LIMIT));
+            }
         }
     }
 

@@ -81,6 +81,11 @@ public final class Reservations {
         return record;
     }
 
+    /** For a request whose own requests have reserved. Another one with the same header gives those the same branch ids. */
+    Registration ofNestedRequests(Duration limit) {
+        return new Registration(List.of(marker(path.text() + ".target", hash(target, ""))), false, List.of(), limit);
+    }
+
     private static NewBranch marker(String id, String content) {
         return new NewBranch(id, "", ('"' + content + '"').getBytes(StandardCharsets.UTF_8), List.of());
     }

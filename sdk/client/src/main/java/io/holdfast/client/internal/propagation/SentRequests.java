@@ -50,6 +50,10 @@ public final class SentRequests {
         return !inFlight.isEmpty();
     }
 
+    synchronized int count() {
+        return last - first;
+    }
+
     synchronized boolean isEmpty() {
         return last == first;
     }
