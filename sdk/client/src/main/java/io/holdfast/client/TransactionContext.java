@@ -106,7 +106,7 @@ public interface TransactionContext {
      */
     static void independently(Runnable code) {
         if (Scope.current() instanceof BranchScope branch) {
-            throw Refusals.lastingInTry(new IllegalStateException("branch " + branch.branch()
+            throw Refusals.lasting(new IllegalStateException("branch " + branch.branch()
                     + " cannot leave its transaction. Use"
                     + " REQUIRES_NEW, and set holdfast.branches.NAME.fence explicitly. If the caller is @Transactional, move this work into the caller"));
         }

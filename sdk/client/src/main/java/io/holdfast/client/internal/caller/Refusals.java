@@ -1,6 +1,5 @@
 package io.holdfast.client.internal.caller;
 
-import io.holdfast.api.Operation;
 import io.holdfast.client.internal.participant.BranchScope;
 import io.holdfast.client.internal.propagation.Scope;
 import java.util.Objects;
@@ -25,12 +24,5 @@ public final class Refusals {
             Objects.requireNonNull(committing.deciding()).veto(refusal);
         }
         return refusal;
-    }
-
-    /** For a refusal that would otherwise keep a decided transaction from ever completing. */
-    public static <E extends RuntimeException> E lastingInTry(E refusal) {
-        return Scope.current() instanceof BranchScope branch && branch.operation() == Operation.TRY
-                ? lasting(refusal)
-                : refusal;
     }
 }

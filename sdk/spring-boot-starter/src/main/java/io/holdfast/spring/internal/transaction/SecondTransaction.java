@@ -23,7 +23,7 @@ public enum SecondTransaction {
     /** @throws IllegalStateException unless it may */
     void requireAllowed() {
         if (optOut != null) {
-            throw Refusals.lastingInTry(new IllegalStateException("branch " + TransactionContext.current().branch()
+            throw Refusals.lasting(new IllegalStateException("branch " + TransactionContext.current().branch()
                     + " begins a second read-write transaction, whose writes would remain if the operation fails."
                     + " Use propagation REQUIRED, or " + optOut + " if these writes may remain"));
         }
