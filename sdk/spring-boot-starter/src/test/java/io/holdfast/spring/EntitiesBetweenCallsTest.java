@@ -768,4 +768,16 @@ class EntitiesBetweenCallsTest extends JpaApplication {
             assertThat(sql.queryForList("select id from Card order by id", Long.class)).containsExactly(1L, 3L);
         });
     }
+
+    @Test
+    void aStatementDoesNotMissTheWritesOfACallThatCouldNotBeFlushed() {
+        check("would miss the changes", 0, calls -> {
+            Card card = new Card();
+            card.id = 2;
+            calls.wallet().cards.add(card);
+
+            calls.coupons.save(new Coupon(5));
+            sql.update("update Wallet set cents = (select count(*) from Coupon)");
+        });
+    }
 }

@@ -110,7 +110,17 @@ public final class OpenSessions {
 
     /** Skips a session that has more entities, or cannot be flushed now. */
     public static void flush(int maxEntities) {
-        for (SharedSessionContractImplementor session : ofThread()) {
+        flush(ofThread(), maxEntities);
+    }
+
+    /** Flushes the sessions that a commit would flush. */
+    public static void flushAsCommit() {
+        flush(ofThread().stream().filter(session -> session.getHibernateFlushMode() != FlushMode.MANUAL).toList(),
+                Integer.MAX_VALUE);
+    }
+
+    private static void flush(List<SharedSessionContractImplementor> sessions, int maxEntities) {
+        for (SharedSessionContractImplementor session : sessions) {
             int entities = session.getPersistenceContextInternal().getNumberOfManagedEntities();
             if (entities > 0 && entities <= maxEntities && session.isTransactionInProgress()
                     && !TransactionSynchronizationManager.isCurrentTransactionReadOnly() && !isInEntityCallback()) {

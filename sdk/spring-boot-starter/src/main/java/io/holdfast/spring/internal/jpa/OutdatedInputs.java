@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.LockMode;
 import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.engine.spi.Status;
 import org.hibernate.persister.entity.EntityPersister;
@@ -41,9 +42,11 @@ final class OutdatedInputs {
     private boolean hasUnknownWrites;
 
     private record Finding(EntityGraph.Node node, String attribute, SharedSessionContractImplementor session) {
-        /** A refresh replaces the entry, and a detached entity has none. */
+        /** Until a refresh or another load replaces the entry. The Try can still use an entity that it has only detached. */
         boolean stillApplies() {
-            return node.entry().equals(session.getPersistenceContextInternal().getEntry(node.entity()));
+            PersistenceContext managed = session.getPersistenceContextInternal();
+            Object current = managed.getEntity(node.entry().getEntityKey());
+            return current == null || node.entry().equals(managed.getEntry(current));
         }
 
         RuntimeException refusal() {

@@ -6,6 +6,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.sql.Blob;
 import java.sql.Clob;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -19,11 +20,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Recognizes how a value can change on its way through a column, without another writer. */
 final class StoredValues {
+
+    private static final double ARITHMETIC_ERROR = 1e-9;
+    private static final JsonMapper JSON = JsonMapper.builder().enable(JsonNodeFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .build();
 
     private StoredValues() {
     }
@@ -56,7 +63,7 @@ final class StoredValues {
         if (written instanceof String text && stored instanceof String other) {
             // A JSON column can reorder the keys of an object.
             return other.contains("\": ") && (other.startsWith("{") || other.startsWith("[{")) && !text.contains("\": ")
-                    && tokensOf(text).equals(tokensOf(other));
+                    && isSameJson(text, other);
         }
         if (written instanceof BigDecimal exact && stored instanceof BigDecimal rounded) {
             return exact.setScale(rounded.scale(), RoundingMode.HALF_UP).equals(rounded);
@@ -64,12 +71,16 @@ final class StoredValues {
         if (written instanceof Double exact && stored instanceof Double rounded && Double.isFinite(exact)
                 && Double.isFinite(rounded)) {
             BigDecimal decimal = BigDecimal.valueOf(rounded);
-            return isRounded(BigDecimal.valueOf(exact), decimal.setScale(Math.max(2, decimal.scale())));
+            // A remainder that becomes zero was more likely cleared.
+            return (rounded != 0 || Math.abs(exact) < ARITHMETIC_ERROR)
+                    && isRounded(BigDecimal.valueOf(exact), decimal.setScale(Math.max(2, decimal.scale())));
         }
         if (written instanceof Date exact && stored instanceof Date rounded) {
+            // A Timestamp was read from its column, which therefore keeps the time of day.
             return Math.abs(exact.getTime() - rounded.getTime()) < 1000
-                    || Instant.ofEpochMilli(exact.getTime()).atZone(ZoneId.systemDefault())
-                            .truncatedTo(ChronoUnit.DAYS).toInstant().toEpochMilli() == rounded.getTime();
+                    || !(exact instanceof Timestamp && rounded instanceof Timestamp)
+                            && Instant.ofEpochMilli(exact.getTime()).atZone(ZoneId.systemDefault())
+                                    .truncatedTo(ChronoUnit.DAYS).toInstant().toEpochMilli() == rounded.getTime();
         }
         if (written.getClass() == stored.getClass()
                 && written.getClass().isAnnotationPresent(Embeddable.class)) {
@@ -92,11 +103,15 @@ final class StoredValues {
     static boolean isReformatted(@Nullable Object written, @Nullable Object stored) {
         return written instanceof String text && stored instanceof String other
                 && (text.strip().equalsIgnoreCase(other.strip())
-                        || (other.startsWith("{") || other.startsWith("[")) && tokensOf(text).equals(tokensOf(other)));
+                        || (other.startsWith("{") || other.startsWith("[")) && isSameJson(text, other));
     }
 
-    private static List<String> tokensOf(String json) {
-        return Stream.of(json.replaceAll("\\s++", "").split("[,{}\\[\\]]", -1)).sorted().toList();
+    private static boolean isSameJson(String text, String other) {
+        try {
+            return JSON.readTree(text).equals(JSON.readTree(other));
+        } catch (JacksonException notJson) {
+            return false;
+        }
     }
 
     /** An embedded object without values is read as null, and a converter often reads null as an empty collection. */

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.AfterStatement;
+import io.holdfast.spring.internal.jpa.CallFlush;
 import io.holdfast.spring.internal.jpa.EntityGraph;
 import io.holdfast.spring.internal.jpa.EntityReloads;
 import io.holdfast.spring.internal.jpa.EntityState;
@@ -55,8 +56,7 @@ public final class EntitiesBetweenCalls {
     private final ImmutableEntities immutables = new ImmutableEntities();
     private final EntityReloads reloads = new EntityReloads();
     private final Map<SharedSessionContractImplementor, AfterStatement> afterLocks = new IdentityHashMap<>(1);
-    /** Those of the operation itself, when the running call began. */
-    private UncascadedEntities unfinished = UncascadedEntities.NONE;
+    private final CallFlush flush = new CallFlush();
     private long call;
     private long firstLoadingCall = Long.MAX_VALUE;
     private long lastBypassingCall;
@@ -142,9 +142,10 @@ public final class EntitiesBetweenCalls {
     }
 
     void before(TransactionalCall kind) {
-        unfinished = kind.writes() && kind != TransactionalCall.MODIFYING_QUERY
+        UncascadedEntities unfinished = kind.writes() && kind != TransactionalCall.MODIFYING_QUERY
                 ? UncascadedEntities.ofThread(maxFlushedBy(kind))
                 : UncascadedEntities.NONE;
+        flush.beforeCall(unfinished);
         if (kind.bypassesEntities()) {
             if (!unfinished.exist()) {
                 // The call may clear the session, or read the rows with SQL.
@@ -161,8 +162,8 @@ public final class EntitiesBetweenCalls {
         if (readOnly != null) {
             OpenSessions.ofThread().forEach(readOnly::requireUnchanged);
         }
-        if (kind.writes() && !unfinished.remain()) {
-            OpenSessions.flush(maxFlushedBy(kind));
+        if (kind.writes()) {
+            flush.afterCall(maxFlushedBy(kind));
         }
     }
 
@@ -187,6 +188,7 @@ public final class EntitiesBetweenCalls {
 
     /** For a statement of another library. */
     void beforeBypassing(String sql) {
+        flush.requireVisibleTo(sql);
         if (hasAny() && SqlText.mayChangeData(sql)) {
             overwritten.beforeWrite(sql);
         }

@@ -113,6 +113,7 @@ public final class SpringCommits implements Commits {
     static void requireAtomic(TransactionStatus transaction) {
         if (TransactionSynchronizationManager.isSynchronizationActive() && !markers().isEmpty()) {
             if (Library.HIBERNATE.isPresent() && OpenSessions.haveManualFlushMode()) {
+                OpenSessions.flushAsCommit();
                 MyBatisBatches.runQueued();
             } else {
                 transaction.flush();

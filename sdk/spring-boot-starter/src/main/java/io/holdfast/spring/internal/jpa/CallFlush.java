@@ -1,0 +1,54 @@
+package io.holdfast.spring.internal.jpa;
+
+import io.holdfast.client.internal.caller.Refusals;
+import io.holdfast.spring.internal.jdbc.SqlText;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The flush that stands for the commit of a method that an operation calls. It is omitted while it would also insert an entity that the
+ * operation is still building. Belongs to one transaction.
+ */
+public final class CallFlush {
+    private final Map<Object, PendingWrite> omitted = new IdentityHashMap<>(1);
+    private UncascadedEntities unfinished = UncascadedEntities.NONE;
+    private Map<Object, PendingWrite> beforeCall = Map.of();
+
+    /** @param ofOperation those that exist when the call begins */
+    public void beforeCall(UncascadedEntities ofOperation) {
+        unfinished = ofOperation;
+        beforeCall = unfinished.exist() ? PendingWrite.ofThread() : Map.of();
+    }
+
+    /** @param maxEntities a larger session is skipped */
+    public void afterCall(int maxEntities) {
+        if (!unfinished.remain()) {
+            OpenSessions.flush(maxEntities);
+            omitted.clear();
+            return;
+        }
+        PendingWrite.ofThread().forEach((entity, write) -> {
+            if (!write.equals(beforeCall.get(entity))) {
+                omitted.put(entity, write);
+            }
+        });
+    }
+
+    /** @throws IllegalStateException if this statement, which bypasses Hibernate, would miss the writes of a call */
+    public void requireVisibleTo(String sql) {
+        if (omitted.isEmpty()) {
+            return;
+        }
+        Set<String> words = SqlText.words(sql);
+        omitted.forEach((entity, write) -> {
+            if (write.mayWriteAny(words) && PendingWrite.of(entity, write.session()) != null) {
+                throw Refusals.lasting(new IllegalStateException(
+                        "this statement would miss the changes that an earlier call has made to "
+                                + write.persister().getEntityName()
+                                + ", because a flush would also have inserted a new entity by cascade."
+                                + " Save that entity before the call, or call flush()"));
+            }
+        });
+    }
+}
