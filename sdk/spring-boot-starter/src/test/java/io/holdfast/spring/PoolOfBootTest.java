@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -8,7 +9,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.holdfast.api.GlobalTransaction;
 import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
+import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -268,6 +271,23 @@ class PoolOfBootTest {
 
             assertThatThrownBy(tasks.get(0)::get).hasMessageContaining("T13");
             assertThat(jdbc(context).queryForList("select id from note")).isEmpty();
+        });
+    }
+
+    @Test
+    void aTracingWrapperIsNotTakenForTheUserOfAConnection() {
+        run(context -> {
+            DataSource pool = context.getBean(DataSource.class);
+            DataSource traced = (DataSource) Proxy.newProxyInstance(getClass().getClassLoader(),
+                    new Class<?>[]{DataSource.class},
+                    (proxy, method, arguments) -> method.getName().equals("isWrapperFor")
+                            ? false
+                            : method.invoke(pool, arguments));
+            inTry = () -> assertThatCode(() -> CallerConnection.another(traced).close()).doesNotThrowAnyException();
+
+            context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(30));
+
+            assertThat(Banks.account(pool)).isEqualTo(Banks.PAID);
         });
     }
 }

@@ -49,7 +49,8 @@ public final class CallerConnection {
         return poolOf(source) != null;
     }
 
-    static Connection another(DataSource source) throws SQLException {
+    /** A connection for statements of Holdfast. While the caller holds one, it bypasses an exhausted pool if it can. */
+    public static Connection another(DataSource source) throws SQLException {
         HikariAccess pool = isHeld() ? poolOf(source) : null;
         return pool == null ? source.getConnection() : pool.connectNow();
     }

@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.check;
 import io.holdfast.client.internal.participant.DatabaseCheck;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.PreparingDataSource;
+import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.WrongSetupException;
 import java.sql.Connection;
@@ -55,7 +56,7 @@ public final class DatabaseChecks implements DatabaseCheck {
         if (use == null || passed.contains(new Passed(use, route))) {
             return;
         }
-        try (Connection own = transaction == null ? use.database().getConnection() : null) {
+        try (Connection own = transaction == null ? CallerConnection.another(use.database()) : null) {
             verify(use, Objects.requireNonNull(own == null ? transaction : own));
         } catch (WrongSetupException e) {
             throw e;

@@ -9,7 +9,9 @@ import io.holdfast.spring.internal.transaction.LocalTry;
 import java.lang.StackWalker.StackFrame;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /** Applies checks T13 and P10 to the connections of a pool that no other check sees, whatever code takes them. Thread-safe. */
@@ -30,12 +32,24 @@ record DirectConnections(boolean checksWrites, boolean checksTrys) {
     /** @throws IllegalStateException if a Try would wait for the pool of which its caller holds a connection */
     void beforeConnect(DataSource pool) {
         if (checksTrys && LocalTry.isRunning()) {
-            STACK.walk(frames -> frames.dropWhile(frame -> !connects(frame))
-                    .filter(frame -> !connects(frame) && !INFRASTRUCTURE.matcher(frame.getClassName()).matches())
-                    .findFirst()).filter(user -> !HOLDFAST.matcher(user.getClassName()).matches())
+            STACK.walk(DirectConnections::foreignUser)
                     .ifPresent(user -> LocalTry.requireOtherPools(List.of(new SecondConnectionCheck.Use(pool,
                             user.getClassName() + "." + user.getMethodName() + " takes a connection from the pool"))));
         }
+    }
+
+    /** The caller of the outermost wrapper around the pool; empty if that is Holdfast. A wrapper can have frames of any name. */
+    private static Optional<StackFrame> foreignUser(Stream<StackFrame> stack) {
+        StackFrame user = null;
+        for (StackFrame frame : stack.dropWhile(one -> !connects(one))
+                .takeWhile(one -> connects(one) || !HOLDFAST.matcher(one.getClassName()).matches()).toList()) {
+            if (connects(frame)) {
+                user = null;
+            } else if (user == null && !INFRASTRUCTURE.matcher(frame.getClassName()).matches()) {
+                user = frame;
+            }
+        }
+        return Optional.ofNullable(user);
     }
 
     private static boolean connects(StackFrame frame) {
