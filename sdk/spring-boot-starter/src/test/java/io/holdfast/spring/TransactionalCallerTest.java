@@ -647,7 +647,14 @@ class TransactionalCallerTest {
                     Banks.Money money = started.getBean(Banks.Money.class);
 
                     caller.order(() -> money.hold(0));
-                    caller.global(() -> caller.local(() -> money.hold(0)));
+                    caller.global(() -> caller.local(() -> {
+                        money.hold(0);
+                        assertThat(TransactionSynchronizationManager.getSynchronizations())
+                                .as("the application finds its callback")
+                                .filteredOn(callback -> callback.getClass().getEnclosingClass() == Logging.class)
+                                .singleElement()
+                                .satisfies(TransactionSynchronizationManager::registerSynchronization);
+                    }));
 
                     assertThat(new JdbcTemplate(database).queryForList("select * from orders")).hasSize(2);
                 });

@@ -53,7 +53,7 @@ final class OutdatedInputs {
             return new OptimisticLockingFailureException("this Try uses " + attribute + " of "
                     + node.entry().getEntityName() + " " + node.entry().getId()
                     + ", which was already in the session of its caller, and which differs from the database. Refresh the entity in the"
-                    + " Try, or lock it where it is first loaded. Keep both sides of an association complete");
+                    + " Try, or lock it where it is first loaded. Under open-in-view, call clear() between two transactions. Keep both sides of an association complete");
         }
     }
 

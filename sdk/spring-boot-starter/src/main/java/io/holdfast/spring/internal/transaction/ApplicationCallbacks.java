@@ -22,16 +22,14 @@ final class ApplicationCallbacks {
             MyBatisBatches.class, MyBatisCaches.class, SpringCaches.class, CalledTransactions.class,
             FailedCommits.class, DatabaseTransaction.class, JoiningTransactions.class, UncommittedTables.class,
             ListenerWrites.class, EndOfTransaction.class, SharedTransaction.class, BranchTimeout.class,
-            OtherDatabases.class, OtherConnections.class, VerifiedTransactions.class, VersionConflicts.class);
+            OtherDatabases.class, OtherConnections.class, VerifiedTransactions.class, VersionConflicts.class,
+            CallbackOfTry.class);
 
     private ApplicationCallbacks() {
     }
 
     /** Whether it belongs to the application and overrides a method. */
     static boolean overrides(TransactionSynchronization callback, String name, Class<?>... parameters) {
-        if (callback instanceof CallbackOfTry deferred) {
-            return !deferred.isCheck() && overrides(deferred.callback(), name, parameters);
-        }
         Class<?> type = callback.getClass();
         if (OWN.contains(type.getNestHost()) || DATA_ACCESS.stream().anyMatch(type.getName()::startsWith)) {
             return false;

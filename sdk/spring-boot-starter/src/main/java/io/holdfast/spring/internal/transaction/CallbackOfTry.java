@@ -1,69 +1,79 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.propagation.OutsideScope;
 import io.holdfast.client.internal.propagation.Scope;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
- * A callback that a Try has registered in the transaction of its caller. After the commit, it is no part of a body that may still be running.
- *
- * @param isCheck whether it is one of the starter, which has run up to the commit when the Try ended
+ * Runs a callback that a Try has registered in the transaction of its caller. After the commit, it is no part of a body that may still be
+ * running. For the thread of the caller.
  */
-record CallbackOfTry(TransactionSynchronization callback, boolean isCheck) implements TransactionSynchronization {
+final class CallbackOfTry {
+    private @Nullable Object bodyScope;
+    private boolean hasLeftBody;
 
-    @Override
-    public int getOrder() {
-        return callback.getOrder();
+    private CallbackOfTry() {
     }
 
-    @Override
-    public void suspend() {
-        unlessCheck(callback::suspend);
+    /** It stays registered itself, because Spring deduplicates callbacks and applications look theirs up. Spring's sorting is stable. */
+    static List<TransactionSynchronization> ofApplication(TransactionSynchronization callback) {
+        CallbackOfTry scope = new CallbackOfTry();
+        return List.of(new Neighbour(callback.getOrder(), scope::leaveBody), callback,
+                new Neighbour(callback.getOrder(), scope::returnToBody));
     }
 
-    @Override
-    public void resume() {
-        unlessCheck(callback::resume);
+    /** A check of the starter has run up to the commit when the Try ended. */
+    static List<TransactionSynchronization> ofCheck(TransactionSynchronization check) {
+        return List.of(new Remainder(check));
     }
 
-    @Override
-    public void flush() {
-        unlessCheck(callback::flush);
+    /** If {@code afterCommit} throws, the thread returns with {@code afterCompletion}. */
+    private void leaveBody() {
+        if (!hasLeftBody) {
+            hasLeftBody = true;
+            bodyScope = CurrentScope.replace(OutsideScope.INSTANCE);
+        }
     }
 
-    @Override
-    public void beforeCompletion() {
-        unlessCheck(callback::beforeCompletion);
+    private void returnToBody() {
+        hasLeftBody = false;
+        CurrentScope.set(bodyScope);
     }
 
-    @Override
-    public void savepoint(Object savepoint) {
-        unlessCheck(() -> callback.savepoint(savepoint));
-    }
+    private record Neighbour(int order, Runnable step) implements TransactionSynchronization {
+        @Override
+        public int getOrder() {
+            return order;
+        }
 
-    @Override
-    public void savepointRollback(Object savepoint) {
-        unlessCheck(() -> callback.savepointRollback(savepoint));
-    }
-
-    @Override
-    public void beforeCommit(boolean isReadOnly) {
-        unlessCheck(() -> callback.beforeCommit(isReadOnly));
-    }
-
-    @Override
-    public void afterCommit() {
-        Scope.runIn(OutsideScope.INSTANCE, callback::afterCommit);
-    }
-
-    @Override
-    public void afterCompletion(int status) {
-        Scope.runIn(OutsideScope.INSTANCE, () -> callback.afterCompletion(status));
-    }
-
-    private void unlessCheck(Runnable step) {
-        if (!isCheck) {
+        @Override
+        public void afterCommit() {
             step.run();
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            step.run();
+        }
+    }
+
+    private record Remainder(TransactionSynchronization check) implements TransactionSynchronization {
+        @Override
+        public int getOrder() {
+            return check.getOrder();
+        }
+
+        @Override
+        public void afterCommit() {
+            Scope.runIn(OutsideScope.INSTANCE, check::afterCommit);
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            Scope.runIn(OutsideScope.INSTANCE, () -> check.afterCompletion(status));
         }
     }
 }

@@ -275,16 +275,22 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         } finally {
             TransactionSynchronizationManager.getSynchronizations().stream()
                     .filter(callback -> !ofCaller.contains(callback))
-                    .map(callback -> isCheck(callback) || !isDeciding && ApplicationCallbacks.followsCommit(callback)
-                            ? new CallbackOfTry(callback, isCheck(callback))
-                            : callback)
-                    .forEach(all::add);
+                    .map(this::forCaller).forEach(all::addAll);
             activate(all);
             if (all.stream().skip(ofCaller.size()).anyMatch(ApplicationCallbacks::followsCommit)) {
                 MyBatisBatches.register();
                 TransactionSynchronizationManager.registerSynchronization(new CommitOfListeners());
             }
         }
+    }
+
+    private List<TransactionSynchronization> forCaller(TransactionSynchronization ofTry) {
+        if (isCheck(ofTry)) {
+            return CallbackOfTry.ofCheck(ofTry);
+        }
+        return !isDeciding && ApplicationCallbacks.followsCommit(ofTry)
+                ? CallbackOfTry.ofApplication(ofTry)
+                : List.of(ofTry);
     }
 
     /** Verifies that the Try survives the rest of the transaction. */
