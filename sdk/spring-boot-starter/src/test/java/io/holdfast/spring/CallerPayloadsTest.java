@@ -2,26 +2,53 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.api.Branch;
 import io.holdfast.api.Cancel;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Try;
+import io.holdfast.client.Holdfast;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A transactional caller shares its objects with a local Try, but not with its Confirm. */
+/** A caller shares its objects with a local Try, but not with its Confirm. */
 class CallerPayloadsTest {
 
     public static class Line {
         public int pieces;
+        public @Nullable Date due;
+        transient int discount;
+        private transient int cachedTotal;
+        private transient int fee;
+
+        int total() {
+            cachedTotal = cachedTotal == 0 ? 100 * pieces : cachedTotal;
+            return cachedTotal;
+        }
+
+        public int getFee() {
+            return fee;
+        }
+
+        public void setFee(int cents) {
+            fee = cents;
+        }
     }
 
     public record Voucher(String code, int cents) {
@@ -150,5 +177,44 @@ class CallerPayloadsTest {
                         cart.vouchers().set(0, new Voucher("spring", 50));
                     })).hasStackTraceContaining("Cart.vouchers was modified");
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aValueThatConfirmWouldLackIsRefused(boolean isTransactional) {
+        Banks.with(Shop.class, Picker.class).withPropertyValues("holdfast.branches.picking.fence=local")
+                .run(context -> {
+                    Shop shop = context.getBean(Shop.class);
+                    Map<String, Consumer<Line>> changes = Map.of("Line.pieces", line -> line.pieces++, "Line.fee",
+                            line -> line.setFee(3),
+                            "Line.discount", line -> line.discount = 3, "no refusal",
+                            line -> assertThat(line.total()).isEqualTo(200));
+
+                    changes.forEach((expected, change) -> {
+                        TransactionalCallerTest.Code body = () -> {
+                            Line line = new Line();
+                            line.pieces = 2;
+                            context.getBean(Picking.class).reserve(new Cart(List.of(line)));
+                            change.accept(line);
+                        };
+                        Throwable refusal = catchThrowable(
+                                isTransactional ? () -> shop.order(body) : () -> shop.global(body));
+                        assertThat(Objects.toString(refusal, "no refusal")).contains(expected);
+                    });
+                });
+    }
+
+    @Test
+    void aPlanRefusesWhatItsCopyWouldLack() {
+        Banks.with(Picker.class).withPropertyValues("holdfast.branches.picking.fence=local").run(context -> {
+            Line line = new Line();
+            ThrowingCallable plan = () -> context.getBean(Holdfast.class).tcc()
+                    .and(context.getBean(Picking.class)::reserve, new Cart(List.of(line))).run().get();
+
+            line.due = java.sql.Date.valueOf("2026-01-02");
+            assertThatThrownBy(plan).hasMessageContaining("Line.due");
+            line.discount = 3;
+            assertThatThrownBy(plan).hasMessageContaining("Line.discount");
+        });
     }
 }

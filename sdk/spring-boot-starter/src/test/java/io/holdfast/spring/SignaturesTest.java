@@ -116,8 +116,8 @@ class SignaturesTest {
     }
 
     @Test
-    void laterChangesByTheCallerReachNeitherConfirmNorCancel() {
-        Banks.with(Bank.class).run(context -> {
+    void withoutP14LaterChangesByTheCallerReachNeitherConfirmNorCancel() {
+        Banks.with(Bank.class).withPropertyValues("holdfast.checks=P14").run(context -> {
             Holdfast holdfast = context.getBean(Holdfast.class);
             Money money = context.getBean(Money.class);
             Price price = Price.of(5);

@@ -23,6 +23,10 @@ public interface Surroundings {
         return work.call();
     }
 
+    /** Called for the input of a branch call, which has survived serialization. */
+    default void verifyPayload(@Nullable Object input) {
+    }
+
     /** The read-write database transaction of this thread; null if there is none whose commit can be observed. */
     default @Nullable LocalTransaction localTransaction() {
         return null;

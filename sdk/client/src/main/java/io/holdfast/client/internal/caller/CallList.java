@@ -71,7 +71,8 @@ public abstract class CallList<P> implements Calls<P> {
             throw new IllegalStateException("this builder has already run, so the call would never be made."
                     + " Create a new builder");
         }
-        Capture.Call call = Capture.of(reference, contract -> Selection.current(client, contract));
+        Capture.Call call = Capture.of(reference, contract -> Selection.current(client, contract),
+                client.surroundings());
         check(call);
         client.requireRestorableState(call.contract());
         if (newStage || stages.isEmpty()) {

@@ -2,6 +2,7 @@ package io.holdfast.client.internal.caller;
 
 import io.holdfast.client.internal.Contract;
 import io.holdfast.client.internal.Proxies;
+import io.holdfast.client.internal.Surroundings;
 import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.payload.Payloads;
 import io.holdfast.client.internal.payload.Samples;
@@ -40,6 +41,7 @@ public final class Capture {
 
     private final boolean returnsSample;
     private @Nullable Call call;
+    private @Nullable Object original;
     private int calls;
     private boolean isResultVisible;
     private boolean lacksSample;
@@ -49,7 +51,7 @@ public final class Capture {
     }
 
     /** @throws IllegalArgumentException if {@code reference} does not call exactly one branch */
-    public static Call of(Runnable reference, Function<Contract, Selection> selection) {
+    public static Call of(Runnable reference, Function<Contract, Selection> selection, Surroundings surroundings) {
         Capture capture = run(reference, false);
         Call call = capture.call;
         if (call == null) {
@@ -64,6 +66,7 @@ public final class Capture {
                             + " stock::reserve, or make the calls in the body of run. In Kotlin, a Try whose result"
                             + " validates its values also needs a body");
         }
+        surroundings.verifyPayload(capture.original);
         return new Call(call.contract(), call.method(), call.payload(), selection.apply(call.contract()));
     }
 
@@ -141,6 +144,7 @@ public final class Capture {
         if (capture == null) {
             return false;
         }
+        capture.original = input;
         capture.call = new Call(contract, method, Arguments.snapshot(method, input), Selection.NONE);
         capture.calls++;
         capture.isResultVisible = method.getReturnType() != void.class && isCalledByLambda();

@@ -7,15 +7,12 @@ import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
-import io.holdfast.client.internal.Contract;
 import io.holdfast.client.internal.Watchers;
 import io.holdfast.client.internal.caller.LocalTransaction.Ending;
 import io.holdfast.client.internal.link.NoAnswerException;
 import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.client.internal.message.CommitCheck;
-import io.holdfast.client.internal.participant.Offer;
-import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.trace.TraceScope;
 import io.holdfast.client.internal.trace.Tracing;
 import io.holdfast.fence.internal.CallerConnection;
@@ -136,22 +133,6 @@ public final class CommitDecision implements LocalTransaction.Member {
                 // The code that was rolled back may have submitted this task.
                 reaction.run();
             }
-        }
-    }
-
-    /** For any thread. */
-    void beforeCall(Contract contract, @Nullable Object input) {
-        Offer participant = isCurrent() ? client.offer(contract) : null;
-        if (participant != null && input != null) {
-            participant.beforeCopy(Arguments.ofInput(contract.forward(), input));
-        }
-    }
-
-    /** For any thread. */
-    void afterCall(Contract contract, @Nullable Object result) {
-        Offer participant = isCurrent() ? client.offer(contract) : null;
-        if (participant != null && result != null) {
-            participant.beforeReturn(result);
         }
     }
 

@@ -25,6 +25,8 @@ import io.holdfast.client.internal.link.RefusedException;
 import io.holdfast.client.internal.link.Registration;
 import io.holdfast.client.internal.link.TransactionStatus;
 import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.participant.Offer;
+import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.propagation.BranchTenant;
 import io.holdfast.client.internal.propagation.CallPath;
 import io.holdfast.client.internal.propagation.JoinHeader;
@@ -293,11 +295,12 @@ public final class OpenTransaction {
         client.surroundings().beforeWaiting();
         String address = client.address(contract);
         client.introspection().recordCall(contract, callingBranch);
-        CommitDecision decision = deciding;
-        if (decision != null) {
-            decision.beforeCall(contract, input);
+        Offer local = client.offer(contract);
+        if (local != null && input != null) {
+            local.beforeCopy(Arguments.ofInput(contract.forward(), input));
         }
         byte[] payload = contract.input(input).json();
+        client.surroundings().verifyPayload(input);
         checks.passed(input);
         int number;
         synchronized (numbers) {
@@ -539,11 +542,12 @@ public final class OpenTransaction {
         } else if (kept != null) {
             tryResults.put(planned.branch().branchId(), kept);
         }
-        CommitDecision decision = deciding;
-        if (decision != null) {
-            decision.afterCall(planned.contract(), held.value());
+        Offer local = client.offer(planned.contract());
+        Object result = held.value();
+        if (local != null && result != null) {
+            local.beforeReturn(result);
         }
-        return held.value();
+        return result;
     }
 
     /** Another process may decide, and only the coordinator can tell it which Trys have succeeded. */

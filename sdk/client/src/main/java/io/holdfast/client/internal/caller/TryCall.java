@@ -171,13 +171,14 @@ public final class TryCall {
                 : "the Try of branch " + request.branchId() + " already ran, but its return value was lost", null);
     }
 
-    /** The Try of a transactional caller replaces the call of a bean, and may store its arguments in the caller's entities. */
+    /** A local Try replaces the call of a bean, and may store its arguments in the caller's entities. */
     private @Nullable List<?> sharedArguments(Offer offer) {
         Method method = planned.contract().forward();
         Object input = planned.input();
-        return input != null && caller.isDecidedByCommit() && method.equals(offer.contract().forward())
-                ? Arguments.ofInput(method, input)
-                : null;
+        return input != null && (caller.isDecidedByCommit() || offer.keepsArguments())
+                && method.equals(offer.contract().forward())
+                        ? Arguments.ofInput(method, input)
+                        : null;
     }
 
     private Held elsewhere(BranchRequest request) {

@@ -17,6 +17,7 @@ import io.holdfast.client.internal.link.ConfirmBatches;
 import io.holdfast.client.internal.link.Deliveries;
 import io.holdfast.client.internal.link.Link;
 import io.holdfast.client.internal.link.Participant;
+import io.holdfast.client.internal.payload.ArgumentChanges;
 import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.client.internal.propagation.Scope;
@@ -133,6 +134,11 @@ public final class Offer implements Participant {
 
     Object target() {
         return advice.target(participant);
+    }
+
+    /** Whether a Try on this thread would be refused if it modified its arguments. */
+    public boolean keepsArguments() {
+        return advice.argumentChanges(contract.forward()) == ArgumentChanges.REFUSED;
     }
 
     /** See {@link ParticipantAdvice#beforeCopy}. */

@@ -51,7 +51,7 @@ public interface ParticipantAdvice {
         return List.of();
     }
 
-    /** Called before a transactional caller in this process serializes the arguments of a Try. */
+    /** Called before a caller in this process serializes the arguments of a Try. */
     default void beforeCopy(List<?> arguments) {
     }
 

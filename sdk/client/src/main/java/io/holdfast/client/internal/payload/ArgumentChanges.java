@@ -34,7 +34,7 @@ public enum ArgumentChanges {
                 throw new IllegalStateException("[holdfast P14] " + method.getName() + " modified "
                         + method.getParameters()[i].getName() + change.path() + ". Payloads are copied, so"
                         + " Confirm, Cancel, Compensate and a remote caller would not see the change. Set the value in"
-                        + " the caller, return it from the Try, or modify a copy. Declare a field that is only a cache transient");
+                        + " the caller, return it from the Try, or modify a copy. Declare a field that is only a cache transient, without a setter");
             }
         }
         return result;

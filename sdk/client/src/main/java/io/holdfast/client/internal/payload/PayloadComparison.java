@@ -132,14 +132,8 @@ public final class PayloadComparison {
         return new PayloadComparison(Tolerance.values()).compare(original, copy);
     }
 
-    /** Whether a deserialized copy has the same value in a field that is otherwise not compared. */
-    public static boolean survives(Field field, Object owner) {
-        try {
-            Object copy = Payloads.read(Payloads.write(owner), Payloads.type(owner.getClass()));
-            return copy != null && isExact(read(field, owner), read(field, copy));
-        } catch (IllegalAccessException | RuntimeException unreadable) {
-            return false;
-        }
+    static boolean isOfApplication(Class<?> type) {
+        return !type.isArray() && !isPlatformClass(type) && !LIBRARY.matcher(type.getName()).matches();
     }
 
     /** The fields that hold the content of a class, in the order of their declaration, with inherited ones last. */
@@ -390,7 +384,7 @@ public final class PayloadComparison {
                 : compareCollections(elementsOf(array), elementsOf(copy));
     }
 
-    private static List<?> elementsOf(Object array) {
+    static List<?> elementsOf(Object array) {
         return IntStream.range(0, Array.getLength(array)).mapToObj(index -> Array.get(array, index)).toList();
     }
 
@@ -448,7 +442,7 @@ public final class PayloadComparison {
     }
 
     /** A delegate or transient field may compute its value on demand, so only the getter tells it. */
-    private static @Nullable Object read(Field field, Object owner) throws IllegalAccessException {
+    static @Nullable Object read(Field field, Object owner) throws IllegalAccessException {
         if (!field.getName().endsWith(DELEGATE) && (!isTransient(field) || getterOf(field, owner.getClass()) == null)) {
             field.trySetAccessible();
             return field.get(owner);

@@ -7,6 +7,7 @@ import io.holdfast.api.Branch;
 import io.holdfast.api.Cancel;
 import io.holdfast.api.Confirm;
 import io.holdfast.api.Try;
+import io.holdfast.client.internal.Surroundings;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,18 +43,20 @@ class CaptureTest {
     void aLambdaThatUsesAResultIsRefused() {
         assertThatThrownBy(() -> Capture.of(
                 () -> Optional.ofNullable(fees.quote("tea")).ifPresent(fee -> fees.quote(fee.payer())),
-                contract -> Selection.NONE)).hasMessageContaining("uses the result");
+                contract -> Selection.NONE, Surroundings.NONE)).hasMessageContaining("uses the result");
     }
 
     @Test
     void aLambdaThatKeepsAResultIsRefused() {
         List<Fee> kept = new ArrayList<>();
-        assertThatThrownBy(() -> Capture.of(() -> kept.add(fees.quote("tea")), contract -> Selection.NONE))
+        assertThatThrownBy(
+                () -> Capture.of(() -> kept.add(fees.quote("tea")), contract -> Selection.NONE, Surroundings.NONE))
                 .hasMessageContaining("uses the result");
     }
 
     @Test
     void aLambdaThatIgnoresItIsAccepted() {
-        assertThat(Capture.of(() -> fees.quote("tea"), contract -> Selection.NONE).input()).isEqualTo("tea");
+        assertThat(Capture.of(() -> fees.quote("tea"), contract -> Selection.NONE, Surroundings.NONE).input())
+                .isEqualTo("tea");
     }
 }

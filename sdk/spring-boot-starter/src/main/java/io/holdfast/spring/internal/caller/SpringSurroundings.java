@@ -7,10 +7,12 @@ import io.holdfast.client.internal.caller.LocalTransaction;
 import io.holdfast.client.internal.message.CommitCheck;
 import io.holdfast.client.internal.participant.ListenerPhase;
 import io.holdfast.client.internal.participant.ListenerWork;
+import io.holdfast.client.internal.payload.HiddenValues;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.fence.Fence;
 import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.spring.internal.analysis.LaterWrites;
+import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
@@ -58,6 +60,7 @@ public final class SpringSurroundings extends TenantSurroundings {
     private final LaterWrites callers;
     private final SingletonSupplier<ParticipantFences> fences;
     private final boolean checksWrites;
+    private final boolean checksHiddenValues;
     private final Supplier<List<DataSource>> databases;
 
     public SpringSurroundings(ObjectProvider<TenantSource> tenants, ConfigurableListableBeanFactory beans) {
@@ -66,6 +69,14 @@ public final class SpringSurroundings extends TenantSurroundings {
         this.callers = new LaterWrites(beans);
         this.fences = SingletonSupplier.of(() -> beans.getBean(ParticipantFences.class));
         this.checksWrites = CheckSwitches.isOn(beans, BodyWrites.CODE);
+        this.checksHiddenValues = GeneratedIdCheck.checksHiddenValues(beans);
+    }
+
+    @Override
+    public void verifyPayload(@Nullable Object input) {
+        if (checksHiddenValues) {
+            HiddenValues.requireNone(input);
+        }
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.BeanFactory;
 
 /** Check P14 at run time: a Try or action generates the id of an entity in its payload. Phase 2 would get it without that id. */
 public final class GeneratedIdCheck {
@@ -68,6 +69,11 @@ public final class GeneratedIdCheck {
                 && Stream.of(operation.getGenericParameterTypes()).anyMatch(PayloadStructure::containsCollection)
                         ? ArgumentChanges.ONLY_ORDER
                         : ArgumentChanges.ALLOWED;
+    }
+
+    /** Existing programs pass a JavaBean only if they have disabled D01. */
+    public static boolean checksHiddenValues(BeanFactory beans) {
+        return CheckSwitches.isOn(beans, CODE) && CheckSwitches.isOn(beans, "D01");
     }
 
     private static boolean takesBean(Method operation) {

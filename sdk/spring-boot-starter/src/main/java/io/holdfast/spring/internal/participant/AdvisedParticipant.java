@@ -1,11 +1,12 @@
 package io.holdfast.spring.internal.participant;
 
+import io.holdfast.api.Confirm;
 import io.holdfast.client.internal.participant.ParticipantAdvice;
 import io.holdfast.client.internal.payload.ArgumentChanges;
 import io.holdfast.client.internal.payload.Arguments;
+import io.holdfast.client.internal.payload.HiddenValues;
+import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.internal.analysis.AdviceChain;
-import io.holdfast.spring.internal.analysis.ReachableCode;
-import io.holdfast.spring.internal.analysis.UsedFields;
 import io.holdfast.spring.internal.check.BatchedConfirmCheck;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.check.SelfCallCheck;
@@ -19,6 +20,8 @@ import io.holdfast.spring.internal.settings.FenceStyle;
 import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.settings.WrongSetupException;
+import io.holdfast.spring.internal.transaction.DatabaseTransaction;
+import io.holdfast.spring.internal.transaction.LocalTry;
 import io.holdfast.spring.internal.transaction.MyBatisBatches;
 import io.holdfast.spring.internal.transaction.SharedTransaction;
 import io.holdfast.spring.internal.transaction.UnfinishedTransactions;
@@ -30,19 +33,18 @@ import io.holdfast.spring.internal.workflow.WorkflowThreadLocals;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
 import org.springframework.util.ReflectionUtils;
-import org.springframework.util.function.SingletonSupplier;
 
 /** Invokes the operations of a participant bean through its Spring advice. Thread-safe. */
 final class AdvisedParticipant implements ParticipantAdvice {
@@ -57,7 +59,9 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final List<OperationWatch<?>> watches;
     private final List<Method> withEntityPayload;
     private final Map<Method, ArgumentChanges> argumentChanges;
-    private final CallerPayloads payloads;
+    private final boolean checksPayloads;
+    private final boolean checksHiddenValues;
+    private final boolean hasConfirm;
     private volatile @Nullable Instance instance;
     private volatile @Nullable Method batched;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -74,12 +78,10 @@ final class AdvisedParticipant implements ParticipantAdvice {
         this.bean = bean;
         this.proxy = proxy;
 
-        Supplier<List<UsedFields>> usedFields = SingletonSupplier.of(() -> {
-            ReachableCode code = new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean));
-            return definition.operations().stream().map(operation -> UsedFields.of(code, operation))
-                    .toList();
-        });
-        payloads = new CallerPayloads(definition, usedFields);
+        checksPayloads = CheckSwitches.isOn(definition.beans(), GeneratedIdCheck.CODE);
+        checksHiddenValues = GeneratedIdCheck.checksHiddenValues(definition.beans());
+        hasConfirm = definition.operations().stream()
+                .anyMatch(operation -> operation.isAnnotationPresent(Confirm.class));
         watches = watchesOf(definition);
         withEntityPayload = definition.operations().stream()
                 .filter(operation -> GeneratedIdCheck.appliesTo(definition, operation)).toList();
@@ -168,6 +170,10 @@ final class AdvisedParticipant implements ParticipantAdvice {
         if (withEntityPayload.contains(method)) {
             gate = GeneratedIdCheck.within(gate, Arguments.asInput(arguments));
         }
+        if (checksHiddenValues && argumentChanges.containsValue(ArgumentChanges.REFUSED)
+                && !ParticipantDefinition.isPhaseTwo(method) && definition.style() != FenceStyle.STEPS) {
+            gate = withoutHiddenValues(gate, arguments);
+        }
         gate = decidingReads.within(gate);
         AdvisedOperation operation = Objects.requireNonNull(current.operations().get(method));
         if (!current.exposesProxy()) {
@@ -199,7 +205,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
 
     @Override
     public ArgumentChanges argumentChanges(Method operation) {
-        return payloads.replacesBeanCall()
+        return checksPayloads && Library.JDBC.isPresent() && LocalTry.isRunning()
                 ? ArgumentChanges.REFUSED
                 : argumentChanges.getOrDefault(operation, ArgumentChanges.ALLOWED);
     }
@@ -232,14 +238,33 @@ final class AdvisedParticipant implements ParticipantAdvice {
 
     @Override
     public void beforeCopy(List<?> arguments) {
-        // A queued insert has not assigned its key yet.
-        MyBatisBatches.runQueued();
-        payloads.watch(arguments);
+        if (CurrentScope.isDecidedHere()) {
+            // A queued insert has not assigned its key yet.
+            MyBatisBatches.runQueued();
+        }
+        watch(arguments);
     }
 
     @Override
     public void beforeReturn(Object result) {
-        payloads.watch(List.of(result));
+        watch(List.of(result));
+    }
+
+    /** A caller without a database transaction may change the collections of a single record, as existing programs do. */
+    private void watch(List<?> values) {
+        if (checksPayloads && hasConfirm && (argumentChanges.containsValue(ArgumentChanges.REFUSED)
+                || Library.JDBC.isPresent() && DatabaseTransaction.current() != null)) {
+            CallerPayloads.watch(definition.branch(), values);
+        }
+    }
+
+    /** Within the fence, so that a Try or action that has left such a value for phase 2 is rolled back. */
+    private static Gate withoutHiddenValues(Gate fence, @Nullable Object[] arguments) {
+        return remainder -> fence.pass(() -> {
+            Object result = remainder.call();
+            HiddenValues.requireNone(Arrays.asList(arguments, result));
+            return result;
+        });
     }
 
     @Override

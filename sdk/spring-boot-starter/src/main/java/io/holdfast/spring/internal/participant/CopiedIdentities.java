@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.participant;
 import io.holdfast.client.internal.caller.Fingerprint;
 import io.holdfast.client.internal.caller.Refusals;
 import io.holdfast.client.internal.payload.PayloadComparison;
+import io.holdfast.client.internal.payload.PayloadParts;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import java.math.BigDecimal;
@@ -52,7 +53,7 @@ final class CopiedIdentities {
         }
 
         if (visited.add(part)) {
-            CallerPayloads.contentOf(part).forEach(element -> visit(element, true));
+            PayloadParts.contentOf(part).forEach(element -> visit(element, true));
             if (isOfApplication) {
                 Fingerprint.fields(part, PayloadComparison.fields(type)::contains)
                         .forEach(value -> visit(value, false));
