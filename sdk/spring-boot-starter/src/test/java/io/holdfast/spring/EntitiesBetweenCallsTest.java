@@ -780,4 +780,19 @@ class EntitiesBetweenCallsTest extends JpaApplication {
             sql.update("update Wallet set cents = (select count(*) from Coupon)");
         });
     }
+
+    @Test
+    void aListenerCompletesTheEntitiesOfTheLastCallBeforeTheirFlush() {
+        check("Done", 0, calls -> calls.service.write(() -> {
+            Card card = new Card();
+            card.id = 2;
+            calls.wallet().cards.add(card);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean isReadOnly) {
+                    assertThat(sql.queryForList("select id from Card", Long.class)).containsExactly(1L);
+                }
+            });
+        }));
+    }
 }

@@ -8,12 +8,13 @@ import java.util.Set;
 
 /**
  * The flush that stands for the commit of a method that an operation calls. It is omitted while it would also insert an entity that the
- * operation is still building. Belongs to one transaction.
+ * operation is still building, and postponed while a listener may complete one. Belongs to one transaction.
  */
 public final class CallFlush {
     private final Map<Object, PendingWrite> omitted = new IdentityHashMap<>(1);
     private UncascadedEntities unfinished = UncascadedEntities.NONE;
     private Map<Object, PendingWrite> beforeCall = Map.of();
+    private boolean isPostponed;
 
     /** @param ofOperation those that exist when the call begins */
     public void beforeCall(UncascadedEntities ofOperation) {
@@ -21,9 +22,14 @@ public final class CallFlush {
         beforeCall = unfinished.exist() ? PendingWrite.ofThread() : Map.of();
     }
 
-    /** @param maxEntities a larger session is skipped */
-    public void afterCall(int maxEntities) {
-        if (!unfinished.remain()) {
+    /**
+    * @param maxEntities a larger session is skipped
+    * @param hasListeners whether code of the application runs before the commit
+    */
+    public void afterCall(int maxEntities, boolean hasListeners) {
+        boolean isPossible = !unfinished.remain();
+        isPostponed = isPossible && hasListeners;
+        if (isPossible && !hasListeners) {
             OpenSessions.flush(maxEntities);
             omitted.clear();
             return;
@@ -36,7 +42,8 @@ public final class CallFlush {
     }
 
     /** @throws IllegalStateException if this statement, which bypasses Hibernate, would miss the writes of a call */
-    public void requireVisibleTo(String sql) {
+    public void beforeStatement(String sql) {
+        flushPostponed();
         if (omitted.isEmpty()) {
             return;
         }
@@ -50,5 +57,20 @@ public final class CallFlush {
                                 + " Save that entity before the call, or call flush()"));
             }
         });
+    }
+
+    /** The operation has returned, and its listeners follow. */
+    public void leaveToCommit() {
+        isPostponed = false;
+        omitted.clear();
+    }
+
+    /** The next call or statement must see the rows. */
+    public void flushPostponed() {
+        if (isPostponed && !OpenSessions.isInEntityCallback()) {
+            isPostponed = false;
+            omitted.clear();
+            OpenSessions.flush(Integer.MAX_VALUE);
+        }
     }
 }

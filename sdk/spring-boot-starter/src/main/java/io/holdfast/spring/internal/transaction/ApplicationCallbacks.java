@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.transaction;
 import io.holdfast.spring.internal.jdbc.UncommittedTables;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.DirectFieldAccessor;
@@ -45,14 +46,30 @@ final class ApplicationCallbacks {
                         || overrides(callback, "beforeCompletion"));
     }
 
+    /** Whether one can still change entities before the flush of the commit. */
+    static boolean hasAnyBeforeFlush() {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.getSynchronizations().stream()
+                        .anyMatch(callback -> listenerOf(callback)
+                                .map(listener -> listener.getTransactionPhase() == TransactionPhase.BEFORE_COMMIT)
+                                .orElseGet(() -> overrides(callback, "beforeCommit", boolean.class)
+                                        || overrides(callback, "beforeCompletion")));
+    }
+
+    private static Optional<TransactionalApplicationListener<?>> listenerOf(TransactionSynchronization callback) {
+        return isListener(callback) && new DirectFieldAccessor(callback)
+                .getPropertyValue("listener") instanceof TransactionalApplicationListener<?> listener
+                        ? Optional.of(listener)
+                        : Optional.empty();
+    }
+
     /** Describes one that runs when the transaction of this thread has ended; null if there is none. */
     static @Nullable String firstAfterCommit() {
         for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
             Class<?> type = callback.getClass();
-            if (isListener(callback)) {
-                if (new DirectFieldAccessor(callback)
-                        .getPropertyValue("listener") instanceof TransactionalApplicationListener<?> listener
-                        && listener.getTransactionPhase() != TransactionPhase.BEFORE_COMMIT) {
+            TransactionalApplicationListener<?> listener = listenerOf(callback).orElse(null);
+            if (listener != null) {
+                if (listener.getTransactionPhase() != TransactionPhase.BEFORE_COMMIT) {
                     return "the " + listener.getTransactionPhase() + " listener " + listener.getListenerId();
                 }
             } else if (followsCommit(callback)) {

@@ -142,6 +142,7 @@ public final class EntitiesBetweenCalls {
     }
 
     void before(TransactionalCall kind) {
+        flush.flushPostponed();
         UncascadedEntities unfinished = kind.writes() && kind != TransactionalCall.MODIFYING_QUERY
                 ? UncascadedEntities.ofThread(maxFlushedBy(kind))
                 : UncascadedEntities.NONE;
@@ -163,7 +164,7 @@ public final class EntitiesBetweenCalls {
             OpenSessions.ofThread().forEach(readOnly::requireUnchanged);
         }
         if (kind.writes()) {
-            flush.afterCall(maxFlushedBy(kind));
+            flush.afterCall(maxFlushedBy(kind), ApplicationCallbacks.hasAnyBeforeFlush());
         }
     }
 
@@ -188,7 +189,7 @@ public final class EntitiesBetweenCalls {
 
     /** For a statement of another library. */
     void beforeBypassing(String sql) {
-        flush.requireVisibleTo(sql);
+        flush.beforeStatement(sql);
         if (hasAny() && SqlText.mayChangeData(sql)) {
             overwritten.beforeWrite(sql);
         }
@@ -230,6 +231,7 @@ public final class EntitiesBetweenCalls {
 
     /** The listeners of the calls follow. */
     void afterLastCall() {
+        flush.leaveToCommit();
         call++;
     }
 
