@@ -138,6 +138,8 @@ class CallerPayloadsTest {
                     shop.order(() -> assertThat(picking.reserve(new Cart(List.of(line)))).isEmpty());
                     assertThatThrownBy(() -> shop.order(() -> picking.reserve(new Cart(List.of(line, line)))))
                             .hasStackTraceContaining("a Line occurs twice");
+                    assertThatThrownBy(() -> shop.order(() -> picking.reserve(new Cart(Set.of(line)))))
+                            .hasMessageContaining("cart.lines is a Set");
                     Set<Line> sorted = new TreeSet<>(Comparator.comparingInt((Line one) -> one.pieces));
                     sorted.add(line);
                     assertThatThrownBy(() -> shop.order(() -> picking.reserve(new Cart(sorted))))

@@ -61,6 +61,7 @@ public final class PayloadComparison {
     static final Difference NULL_OPTIONAL = new Difference("", "is null, but would arrive as an Optional");
     private static final Difference NULL_COLLECTION = new Difference("", "is empty, but would arrive as null");
     private static final Difference EMPTY_COLLECTION = new Difference("", "is null, but would arrive empty");
+    private static final Difference SET_AS_LIST = new Difference("", "is a Set, but would arrive as a List");
     private static final Difference UNSORTED = new Difference("",
             "has a comparator or priority order, but its deserialized copy would not");
     private static final Difference CASE_SENSITIVE = new Difference("",
@@ -104,6 +105,8 @@ public final class PayloadComparison {
         EMPTY_FOR_NULL,
         NULL_FOR_EMPTY,
         ORDER_OF_ELEMENTS,
+        /** A set that is declared as a {@code Collection} arrives as a list. */
+        LIST_FOR_SET,
         /** A field is null on one side only, and its getter returns an empty collection there. */
         HIDDEN_BY_GETTER
     }
@@ -114,17 +117,23 @@ public final class PayloadComparison {
 
     /** As {@link #between}, but an empty collection differs from null. */
     public static boolean isExact(@Nullable Object original, @Nullable Object copy) {
-        return new PayloadComparison().compare(original, copy) == null;
+        return new PayloadComparison(Tolerance.LIST_FOR_SET).compare(original, copy) == null;
     }
 
     /** Returns null if the copy has the same content. An empty collection counts as null. */
     static @Nullable Difference between(@Nullable Object original, @Nullable Object copy) {
+        return new PayloadComparison(Tolerance.EMPTY_FOR_NULL, Tolerance.NULL_FOR_EMPTY, Tolerance.LIST_FOR_SET)
+                .compare(original, copy);
+    }
+
+    /** As {@link #between}, but a set must remain one. */
+    static @Nullable Difference keepingSets(@Nullable Object original, @Nullable Object copy) {
         return new PayloadComparison(Tolerance.EMPTY_FOR_NULL, Tolerance.NULL_FOR_EMPTY).compare(original, copy);
     }
 
     /** As {@link #between}, but an empty collection must not become null, which often stands for no restriction, nor the reverse. */
     static @Nullable Difference lostIn(@Nullable Object original, @Nullable Object copy) {
-        return new PayloadComparison(Tolerance.HIDDEN_BY_GETTER).compare(original, copy);
+        return new PayloadComparison(Tolerance.HIDDEN_BY_GETTER, Tolerance.LIST_FOR_SET).compare(original, copy);
     }
 
     /** As {@link #between}, but a collection or array may have been sorted. */
@@ -320,6 +329,9 @@ public final class PayloadComparison {
     private @Nullable Difference compareCollections(Collection<?> items, Collection<?> copy) {
         if (items.size() != copy.size()) {
             return CHANGED;
+        }
+        if (items instanceof Set && !(copy instanceof Set) && !tolerated.contains(Tolerance.LIST_FOR_SET)) {
+            return SET_AS_LIST;
         }
         if (items instanceof Set<?> keys && losesCaseInsensitivity(keys, copy)) {
             return CASE_SENSITIVE;

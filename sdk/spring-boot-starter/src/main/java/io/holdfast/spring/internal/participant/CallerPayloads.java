@@ -9,6 +9,7 @@ import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.lang.reflect.Field;
+import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -90,7 +91,11 @@ final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member 
 
     @Override
     public synchronized void verify() {
-        checks.values().forEach(byObject -> byObject.values().forEach(Runnable::run));
+        try {
+            checks.values().forEach(byObject -> byObject.values().forEach(Runnable::run));
+        } catch (ConcurrentModificationException ofView) {
+            throw tooLate("the list behind a subList was modified");
+        }
     }
 
     @Override
