@@ -14,7 +14,8 @@ public final class SqlText {
     private static final String START = "(?is)(?:\\s++|\\(|(?:--|#)[^\\n]*+(?:\\n|\\z)|/\\*(?!M?!).*?\\*/|/\\*M?!\\d*+"
             + "|set\\s++statement\\b.*?\\bfor\\b)*+";
     private static final Pattern QUERY = Pattern
-            .compile(START + "(?:(?:select|values|show|explain|describe|desc|checksum|table|with)\\b|\\z)");
+            .compile(START
+                    + "(?:(?:select|values|show|explain|describe|desc|checksum|table|with|do\\s++(?:get|release)_lock)\\b|\\z)");
     /** A query that can contain another statement. */
     private static final Pattern ENCLOSING = Pattern.compile(START + "(?:with\\b|explain\\b.*\\banaly[sz]e\\b)");
     private static final Pattern ENCLOSED_WRITE = Pattern.compile(
