@@ -36,17 +36,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.data.annotation.CreatedBy;
 import org.springframework.data.domain.AuditorAware;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.RequestScope;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
 /** The coordinator calls a Confirm without the thread-locals of the caller. */
@@ -486,5 +490,64 @@ class CallerThreadLocalsTest {
         LocaleContextHolder.setTimeZone(TimeZone.getTimeZone("GMT+09:17"));
         Banks.with(Shop.class, ByTimeZone.class)
                 .run(context -> assertThatThrownBy(() -> order(context)).hasMessageContaining("LocaleContextHolder"));
+    }
+
+    @Test
+    void aValueThatIsSetAfterTheTryCounts() {
+        Banks.with(Shop.class, Reading.class).run(context -> {
+            assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                context.getBean(Banks.Money.class).hold(30);
+                SITE.set("eu");
+            })).hasMessageContaining("CallerThreadLocalsTest.SITE");
+            assertThat(Banks.account(context)).isEqualTo(Banks.UNTOUCHED);
+        });
+    }
+
+    @Scope(scopeName = "request", proxyMode = ScopedProxyMode.TARGET_CLASS)
+    static class Customer {
+        public int discount() {
+            return 1;
+        }
+    }
+
+    static class ByScopedBean extends Banks.Bank {
+        private final Customer customer;
+
+        ByScopedBean(DataSource db, Customer customer) {
+            super(db);
+            this.customer = customer;
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(amount - customer.discount());
+        }
+    }
+
+    @Test
+    void aRequestScopedBeanCounts() {
+        RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest()));
+        Banks.with(Shop.class, Customer.class, ByScopedBean.class)
+                .withInitializer(context -> context.getBeanFactory().registerScope("request", new RequestScope()))
+                .run(context -> assertThatThrownBy(() -> order(context)).hasMessageContaining("the scoped bean"));
+    }
+
+    static class ByLogContext extends Banks.Bank {
+        ByLogContext(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(MDC.get("user") == null ? amount : 0);
+        }
+    }
+
+    @Test
+    void theGidInTheLogContextDoesNotCount() {
+        Banks.with(Shop.class, ByLogContext.class).run(context -> {
+            order(context);
+            assertThat(Banks.account(context)).isEqualTo(Banks.PAID);
+        });
     }
 }

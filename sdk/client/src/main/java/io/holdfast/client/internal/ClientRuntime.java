@@ -270,8 +270,13 @@ public final class ClientRuntime extends Client {
     public void requireRestorableState(Contract contract) {
         if (offer(contract) != null) {
             callerStates.forEach(state -> state.requireRestorable(contract.name(), tenants));
-            statesOfCalls.forEach(state -> state.requireRestorable(contract.name(), tenants));
+            requireRestorableThreadLocals(contract);
         }
+    }
+
+    /** The part of {@link #requireRestorableState} that also applies after the call. */
+    public void requireRestorableThreadLocals(Contract contract) {
+        statesOfCalls.forEach(state -> state.requireRestorable(contract.name(), tenants));
     }
 
     /** The participant of this process; null if another service does the branch. */

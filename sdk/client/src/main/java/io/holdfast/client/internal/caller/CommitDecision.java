@@ -7,6 +7,7 @@ import io.holdfast.api.NoTransactionException;
 import io.holdfast.api.UnknownOutcomeException;
 import io.holdfast.client.Outcome;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.Contract;
 import io.holdfast.client.internal.Watchers;
 import io.holdfast.client.internal.caller.LocalTransaction.Ending;
 import io.holdfast.client.internal.link.NoAnswerException;
@@ -20,7 +21,9 @@ import io.holdfast.fence.internal.DecisionMarker;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +50,7 @@ public final class CommitDecision implements LocalTransaction.Member {
     private final String gid;
     private final Thread caller = Thread.currentThread();
 
+    private final Set<Contract> localBranches = new HashSet<>();
     private @Nullable Begun begun;
     private boolean isEnded;
     private int checkpoints;
@@ -134,6 +138,10 @@ public final class CommitDecision implements LocalTransaction.Member {
                 reaction.run();
             }
         }
+    }
+
+    void afterLocalTry(Contract branch) {
+        localBranches.add(branch);
     }
 
     /** The commit fails with this exception. */
@@ -245,6 +253,7 @@ public final class CommitDecision implements LocalTransaction.Member {
             throw veto;
         }
 
+        localBranches.forEach(client::requireRestorableThreadLocals);
         SQLException failure = null;
         try {
             if (marked != null && marked.marker().complete()) {

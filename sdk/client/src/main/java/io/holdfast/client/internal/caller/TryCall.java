@@ -159,6 +159,12 @@ public final class TryCall {
                             e instanceof UndeclaredThrowableException && e.getCause() != null ? e.getCause() : e),
                     e);
         }
+        // The Try itself may have set one.
+        client.requireRestorableThreadLocals(planned.contract());
+        CommitDecision decision = caller.deciding();
+        if (decision != null) {
+            decision.afterLocalTry(planned.contract());
+        }
         boolean returnsHold = planned.contract().returnsHold();
         if (passage.result() == FenceResult.RAN) {
             return returnsHold ? new Held(passage.value(), planned.contract().result(passage.value())) : Held.NOTHING;

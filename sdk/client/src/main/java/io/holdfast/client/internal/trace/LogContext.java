@@ -2,6 +2,7 @@ package io.holdfast.client.internal.trace;
 
 import io.holdfast.client.internal.link.TraceContext;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
@@ -14,6 +15,8 @@ public final class LogContext {
     private static final String GID = "gid";
     private static final String TRACE_ID = "traceId";
     private static final String X_TRACE_ID = "X-Trace-ID";
+    /** Those that every operation gets. */
+    public static final Set<String> KEYS = Set.of(GID, TRACE_ID, X_TRACE_ID);
 
     private final @Nullable String previousGid = MDC.get(GID);
     private final boolean ownsTraceId;

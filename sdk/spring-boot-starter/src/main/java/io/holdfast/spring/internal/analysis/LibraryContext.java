@@ -1,7 +1,9 @@
 package io.holdfast.spring.internal.analysis;
 
+import io.holdfast.client.internal.trace.LogContext;
 import io.holdfast.spring.internal.analysis.ClassCode.Member;
 import java.lang.reflect.Method;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
@@ -24,6 +26,10 @@ public enum LibraryContext {
     private static final Pattern LOCALIZES = Pattern
             .compile("org\\.springframework\\..*(MessageSourceAccessor|ConversionService|DateTimeContextHolder)");
 
+    /** Spring injects them into singletons. */
+    private static final Pattern REQUEST_PROXY = Pattern.compile(
+            "jakarta\\.servlet\\.(http\\.Http)?(Servlet(Request|Response)|Session)|org\\.springframework\\.web\\..*WebRequest");
+
     private final String holder;
     private final String readers;
     private final String writers;
@@ -41,7 +47,8 @@ public enum LibraryContext {
     }
 
     boolean isReadBy(Member call) {
-        return call.owner().equals(holder) && call.name().matches(readers);
+        return call.owner().equals(holder) && call.name().matches(readers)
+                || this == REQUEST && REQUEST_PROXY.matcher(call.owner()).matches();
     }
 
     /** Also by code that may only pass the context on, or use a default of its own. */
@@ -66,6 +73,10 @@ public enum LibraryContext {
             value = ReflectionUtils.invokeMethod(getter, value);
             type = getter.getReturnType();
         }
-        return value;
+        return value instanceof Map<?, ?> entries && this != RPC
+                ? entries.entrySet().stream()
+                        .filter(entry -> !LogContext.KEYS.contains(String.valueOf(entry.getKey())))
+                        .map(Map.Entry::getValue).toList()
+                : value;
     }
 }

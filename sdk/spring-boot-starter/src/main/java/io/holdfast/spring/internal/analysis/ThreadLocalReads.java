@@ -145,6 +145,19 @@ public final class ThreadLocalReads {
                 .toList();
     }
 
+    public List<ScopedBean> scopedBeans() {
+        return ScopedBean.in(beans).filter(bean -> bodies.stream().anyMatch(bean::isUsedBy)).toList();
+    }
+
+    /** As {@link #possible}, for {@link #scopedBeans}. */
+    public List<ScopedBean> possibleScopedBeans() {
+        return ScopedBean.in(beans)
+                .filter(bean -> Stream
+                        .concat(bodies.stream(), reflected.stream().flatMap(region -> region.bodies().stream()))
+                        .anyMatch(bean::isUsedBy))
+                .toList();
+    }
+
     public List<UsedField> all() {
         return variables.stream().distinct().filter(used -> used.field().trySetAccessible()
                 && !isAssigned(used.field())).toList();

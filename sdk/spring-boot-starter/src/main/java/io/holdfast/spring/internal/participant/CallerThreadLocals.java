@@ -63,6 +63,9 @@ final class CallerThreadLocals {
                                     + variable.field().getName(),
                             () -> describe(variable),
                             !reads.all().contains(variable) || reads.isOnlyLogged(variable.field())));
+                    reads.possibleScopedBeans()
+                            .forEach(scoped -> verify(definition, operation, "the scoped bean " + scoped.name(),
+                                    () -> describe(scoped.context()), !reads.scopedBeans().contains(scoped)));
                     reads.possibleOfLibraries().forEach(context -> verify(definition, operation, context.holderName(),
                             () -> describe(context.value()), !reads.ofLibraries().contains(context)));
                 }
@@ -75,7 +78,9 @@ final class CallerThreadLocals {
     private static void verify(ParticipantDefinition definition, Method operation, String name, Supplier<String> reader,
             boolean isUncertain) {
         ClientBean.resolve(definition.beans().getBeanProvider(Holdfast.class)).verifyForCalls(new CallerState(
-                operation.getName() + ", which reads " + name + ",", reader,
+                operation.getName() + (isUncertain ? ", whose code, auditors or hooks may read " : ", which reads ")
+                        + name + ",",
+                reader,
                 branch -> branch.equals(definition.branch())
                         && (!isUncertain || Library.JDBC.isPresent() && DatabaseTransaction.current() != null)));
     }
