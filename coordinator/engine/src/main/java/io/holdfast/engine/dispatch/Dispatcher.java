@@ -262,7 +262,7 @@ public final class Dispatcher {
     private void withdraw(Task task) {
         stopWaiting(task);
         task.phase = Task.Phase.WITHDRAWN;
-        if (task.attempts == 0 && !busy.contains(task.lane)) {
+        if ((task.attempts == 0 || task.lane instanceof Lane.OfDatabase) && !busy.contains(task.lane)) {
             wakeLane(task.lane);
         }
         task.endpoint.released();
@@ -509,6 +509,15 @@ public final class Dispatcher {
                                 && (other.phase == Task.Phase.QUEUED || other.phase == Task.Phase.BEHIND));
     }
 
+    /** Also after a failure: existing code may read what the Confirm of an earlier call has written. */
+    private boolean followsPendingConfirm(Task task) {
+        return task.operation == Operation.CONFIRM && task.lane instanceof Lane.OfDatabase
+                && byGid.getOrDefault(task.gid(), List.of()).stream()
+                        .anyMatch(other -> other.branchIndex < task.branchIndex
+                                && other.operation == Operation.CONFIRM && other.phase != Task.Phase.ANSWERED
+                                && other.lane.equals(task.lane));
+    }
+
     private void wakeLane(Lane lane) {
         List<Task> next = behind.remove(lane);
         if (next != null) {
@@ -517,7 +526,7 @@ public final class Dispatcher {
     }
 
     private boolean start(Task task) {
-        if (followsQueuedCancel(task) || !busy.add(task.lane)) {
+        if (followsQueuedCancel(task) || followsPendingConfirm(task) || !busy.add(task.lane)) {
             task.phase = Task.Phase.BEHIND;
             behind.computeIfAbsent(task.lane, lane -> new ArrayList<>(1)).add(task);
             return false;
