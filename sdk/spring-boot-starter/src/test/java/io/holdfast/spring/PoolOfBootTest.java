@@ -290,4 +290,16 @@ class PoolOfBootTest {
             assertThat(Banks.account(pool)).isEqualTo(Banks.PAID);
         });
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"row_count()", "found_rows()"})
+    void aTryDoesNotReadTheCountOfItsFence(String function) {
+        run(context -> {
+            inTry = () -> jdbc(context).queryForList("select " + function);
+
+            assertThatThrownBy(
+                    () -> context.getBean(Shop.class).order(() -> context.getBean(Banks.Money.class).hold(30)))
+                    .hasMessageContaining("Read it directly after");
+        });
+    }
 }

@@ -229,6 +229,10 @@ class StoredRoutinesIT {
                             jdbc.queryForList("select row_count()");
                         })).hasMessageContaining("directly after its statement");
                         assertThatThrownBy(() -> shop.order(() -> {
+                            context.getBean(Banks.Money.class).hold(1);
+                            jdbc.queryForList("show warnings");
+                        })).hasMessageContaining("directly after its statement");
+                        assertThatThrownBy(() -> shop.order(() -> {
                             jdbc.execute("set @clerk = 'a'");
                             context.getBean(Banks.Money.class).hold(1);
                         })).hasMessageContaining("a value of @clerk");

@@ -68,7 +68,12 @@ public final class SentRequests {
     /** The coordinator only knows that a Try was not recorded, although it may have succeeded in a request that has failed later. */
     public String explain(String reason) {
         if (reason.startsWith("request ") && reason.contains("has no answer")) {
-            return reason + ". A request also counts as unanswered if the caller rolls back to a savepoint before it";
+            return reason
+                    + ". A request also counts as unanswered if the caller rolls back a database transaction or savepoint around it";
+        }
+        if (reason.contains(".lost has not succeeded")) {
+            return "a joined service got no response to a request, or has rolled back the database transaction around it ("
+                    + reason + ")";
         }
         return unsuccessful().stream().filter(path -> reason.startsWith("the Try of branch " + path + ".")).findFirst()
                 .map(path -> "request " + path + " to another service has failed or got no response after starting a"

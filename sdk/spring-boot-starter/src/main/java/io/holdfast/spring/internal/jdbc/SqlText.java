@@ -54,7 +54,9 @@ public final class SqlText {
     private static final Pattern READS_PREVIOUS = Pattern
             .compile("(?i)\\b(?:found_rows|row_count)\\s*+\\(|@@(?:session\\.)?(?:warning|error)_count");
 
-    private static final Pattern ROW_COUNT = Pattern.compile("(?i)^[^;]*\\brow_count\\s*+\\(");
+    private static final Pattern DIAGNOSTICS = Pattern
+            .compile("(?i)^[^;]*(?:\\brow_count\\s*+\\(|@@(?:session\\.)?(?:warning|error)_count)"
+                    + "|^\\s*+(?:show\\b[^;]*\\b(?:warnings|errors)|get\\s++(?:current\\s++)?diagnostics)\\b");
     private static final Pattern FOUND_ROWS = Pattern.compile("(?i)\\bfound_rows\\s*+\\(");
 
     private SqlText() {
@@ -68,9 +70,9 @@ public final class SqlText {
         return EVALUATES.matcher(sql).lookingAt() && !READS_PREVIOUS.matcher(sql).find();
     }
 
-    /** Whether it reads the update count of the previous statement. */
-    public static boolean readsRowCount(String sql) {
-        return ROW_COUNT.matcher(sql).find();
+    /** Whether it reads the update count or the warnings of the previous statement. */
+    public static boolean readsDiagnostics(String sql) {
+        return DIAGNOSTICS.matcher(sql).find();
     }
 
     /** Whether it reads the number of rows of the previous query. */

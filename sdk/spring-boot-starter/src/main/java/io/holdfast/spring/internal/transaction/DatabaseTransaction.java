@@ -72,9 +72,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
     private final OrmState orm = new OrmState();
     private volatile boolean hasReturnedToSavepoint;
     private boolean hasLateStatement;
-    /** Whether the last query on the connection may be one with which a fence has checked it. */
-    private boolean followsOwnQuery;
-    private boolean followsMarker;
+    private final PreviousStatement previous = new PreviousStatement();
     /** Gives Hibernate its own connection back. */
     private Runnable restoreSession = () -> {
     };
@@ -210,17 +208,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         } catch (SQLException e) {
             throw new UncategorizedSQLException("Cannot determine whether the statement commits", sql, e);
         }
-        if (followsOwnQuery && SqlText.readsFoundRows(sql)) {
-            throw new IllegalStateException(
-                    "FOUND_ROWS() follows the start of a global transaction or a local branch, which run queries on the same"
-                            + " connection. Read it directly after its query");
-        }
-        followsOwnQuery &= !SqlText.mayReturnRows(sql) || SqlText.mayChangeData(sql);
-        if (followsMarker && SqlText.readsRowCount(sql)) {
-            throw new IllegalStateException(
-                    "ROW_COUNT() follows a branch call or request, for which Holdfast writes on the same connection. Read it directly after its statement");
-        }
-        followsMarker = false;
+        previous.check(sql);
     }
 
     /** As {@link #beforeStatement(DataSource, String)}, for Hibernate. */
@@ -291,8 +279,8 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
         try {
             return writes == null ? branch.call() : writes.excluding(branch);
         } finally {
-            followsOwnQuery = true;
-            followsMarker = true;
+            previous.afterOwnQuery();
+            previous.afterOwnWrite();
             if (suspended != null) {
                 suspended.resume();
             }
@@ -354,7 +342,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
     private void connected() {
         while (!awaitingConnection.isEmpty()) {
             awaitingConnection.remove(0).run();
-            followsOwnQuery = true;
+            previous.afterOwnQuery();
         }
     }
 
@@ -414,7 +402,7 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
 
     @Override
     public void wroteMarker() {
-        followsMarker = true;
+        previous.afterOwnWrite();
     }
 
     @Override

@@ -54,6 +54,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     private final boolean isDeciding = CurrentScope.isDecidedHere();
 
+    private final PreviousStatement previous = new PreviousStatement();
     private final CallerCommit commit;
     private @Nullable EarlySnapshot snapshot;
     private @Nullable Throwable failure;
@@ -153,6 +154,12 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
 
     @Override
     public void beforeStatement(String sql) {
+        if (sql.contains(fenceTable)) {
+            previous.afterOwnQuery();
+            previous.afterOwnWrite();
+        } else if (!sql.contains("information_schema.")) {
+            previous.check(sql);
+        }
         if (!WritingFunctions.mayBeCalledBy(sql)
                 || Library.HIBERNATE.isPresent() && (CallerEntities.isComparing() || RacingEntities.isComparing()
                         || UnflushedChanges.isFlushingForOthers())) {
@@ -204,6 +211,8 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
     @Override
     public TransactionStatus getTransaction(@Nullable TransactionDefinition definition) {
         statements = 0;
+        previous.afterOwnQuery();
+        previous.afterOwnWrite();
         if (Library.HIBERNATE.isPresent()) {
             readOnly = ReadOnlyEntities.ofThread();
             CallerEntities.beginTry(caller, usedFields, snapshot != null);
