@@ -10,6 +10,7 @@ import io.holdfast.api.Confirm;
 import io.holdfast.api.Try;
 import io.holdfast.client.Holdfast;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
+import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -161,6 +162,7 @@ class CallerPayloadsTest {
                 .run(context -> {
                     Line line = new Line();
                     line.pieces = 1;
+                    line.due = Timestamp.valueOf("2026-01-02 03:04:05");
 
                     context.getBean(Shop.class)
                             .order(() -> assertThat(context.getBean(Picking.class).reserve(new Cart(List.of(line))))
@@ -169,7 +171,7 @@ class CallerPayloadsTest {
     }
 
     @Test
-    void anElementIsNotReplacedWithAnEqualOne() {
+    void anElementIsNeitherRemovedNorReplacedWithAnEqualOne() {
         Banks.with(Shop.class, Picker.class).withPropertyValues("holdfast.branches.picking.fence=local")
                 .run(context -> {
                     Cart cart = new Cart(List.of(), new ArrayList<>(List.of(new Voucher("spring", 5))));
@@ -177,6 +179,10 @@ class CallerPayloadsTest {
                     assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
                         context.getBean(Picking.class).reserve(cart);
                         cart.vouchers().set(0, new Voucher("spring", 50));
+                    })).hasStackTraceContaining("Cart.vouchers was modified");
+                    assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
+                        context.getBean(Picking.class).reserve(cart);
+                        cart.vouchers().remove(0);
                     })).hasStackTraceContaining("Cart.vouchers was modified");
                 });
     }

@@ -36,20 +36,20 @@ public enum ArgumentChanges {
                         + " Confirm, Cancel, Compensate and a remote caller would not see the change. Set the value in"
                         + " the caller, return it from the Try, or modify a copy. Declare a field that is only a cache transient, without a setter");
             }
-            requireSameSets(method.getParameters()[i].getName(), arguments[i], originals[i]);
+            requireSameTypes(method.getParameters()[i].getName(), arguments[i], originals[i]);
         }
         if (this == REFUSED && result != null && method.getReturnType() != void.class) {
-            requireSameSets("result", result, Payloads.snapshot(result, method.getGenericReturnType()).value());
+            requireSameTypes("result", result, Payloads.snapshot(result, method.getGenericReturnType()).value());
         }
         return result;
     }
 
-    /** A local Try gets the caller's set, and would calculate differently than its Confirm. */
-    private void requireSameSets(String name, @Nullable Object value, @Nullable Object copy) {
-        PayloadComparison.Difference change = this == REFUSED ? PayloadComparison.keepingSets(value, copy) : null;
+    /** A local Try gets the caller's object, and would calculate differently than its Confirm. */
+    private void requireSameTypes(String name, @Nullable Object value, @Nullable Object copy) {
+        PayloadComparison.Difference change = this == REFUSED ? PayloadComparison.keepingTypes(value, copy) : null;
         if (change != null) {
             throw new IllegalArgumentException("[holdfast P14] " + name + change.path() + " " + change.problem()
-                    + ". Declare it as a Set, or pass a List");
+                    + ". Declare its exact type");
         }
     }
 

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
+import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +70,9 @@ public final class Arguments {
     private static Payloads.Snapshot snapshotOfPart(@Nullable Object argument, Parameter parameter) {
         if (argument == null && parameter.getType().getName().startsWith(Optional.class.getName())) {
             throw new IllegalArgumentException("the argument " + PayloadComparison.NULL_OPTIONAL.problem());
+        }
+        if (argument instanceof Timestamp time && parameter.getType() == Date.class) {
+            return new Payloads.Snapshot(Payloads.write(ExactTimestamps.textOf(time)), time.clone());
         }
         return Payloads.snapshot(argument, parameter.getParameterizedType());
     }

@@ -2,7 +2,10 @@ package io.holdfast.client.internal.payload;
 
 import java.sql.Timestamp;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.Date;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -23,6 +26,9 @@ final class ExactTimestamps {
 
     private static final int NANOS_PER_MILLI = 1_000_000;
     private static final Pattern BELOW_MILLIS = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:]{8}\\.\\d{4,9}Z");
+
+    private static final DateTimeFormatter IN_MICROS = new DateTimeFormatterBuilder().appendInstant(6)
+            .toFormatter(Locale.ROOT);
 
     private ExactTimestamps() {
     }
@@ -47,14 +53,24 @@ final class ExactTimestamps {
         return date instanceof Timestamp exact ? exact.getNanos() % NANOS_PER_MILLI : 0;
     }
 
+    /** The reader recognizes a {@code Timestamp} by its number of digits. */
+    static String textOf(Date timestamp) {
+        return nanosBelowMillis(timestamp) == 0
+                ? IN_MICROS.format(timestamp.toInstant())
+                : timestamp.toInstant().toString();
+    }
+
     private static final class Writer extends JavaUtilDateSerializer {
 
         @Override
         public void serialize(Date value, JsonGenerator out, SerializationContext context) {
-            if (nanosBelowMillis(value) == 0) {
+            Object owner = out.currentValue();
+            boolean isInBean = owner != null && !(owner instanceof Record)
+                    && PayloadComparison.isOfApplication(owner.getClass());
+            if (nanosBelowMillis(value) == 0 && !isInBean) {
                 super.serialize(value, out, context);
             } else {
-                out.writeString(value.toInstant().toString());
+                out.writeString(textOf(value));
             }
         }
     }

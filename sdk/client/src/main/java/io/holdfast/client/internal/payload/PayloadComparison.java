@@ -105,8 +105,8 @@ public final class PayloadComparison {
         EMPTY_FOR_NULL,
         NULL_FOR_EMPTY,
         ORDER_OF_ELEMENTS,
-        /** A set that is declared as a {@code Collection} arrives as a list. */
-        LIST_FOR_SET,
+        /** A set in a {@code Collection} arrives as a list, and a {@code Date} can lose its subclass. */
+        DECLARED_TYPE,
         /** A field is null on one side only, and its getter returns an empty collection there. */
         HIDDEN_BY_GETTER
     }
@@ -117,23 +117,23 @@ public final class PayloadComparison {
 
     /** As {@link #between}, but an empty collection differs from null. */
     public static boolean isExact(@Nullable Object original, @Nullable Object copy) {
-        return new PayloadComparison(Tolerance.LIST_FOR_SET).compare(original, copy) == null;
+        return new PayloadComparison(Tolerance.DECLARED_TYPE).compare(original, copy) == null;
     }
 
     /** Returns null if the copy has the same content. An empty collection counts as null. */
     static @Nullable Difference between(@Nullable Object original, @Nullable Object copy) {
-        return new PayloadComparison(Tolerance.EMPTY_FOR_NULL, Tolerance.NULL_FOR_EMPTY, Tolerance.LIST_FOR_SET)
+        return new PayloadComparison(Tolerance.EMPTY_FOR_NULL, Tolerance.NULL_FOR_EMPTY, Tolerance.DECLARED_TYPE)
                 .compare(original, copy);
     }
 
-    /** As {@link #between}, but a set must remain one. */
-    static @Nullable Difference keepingSets(@Nullable Object original, @Nullable Object copy) {
+    /** As {@link #between}, but sets and dates must keep their kind. */
+    static @Nullable Difference keepingTypes(@Nullable Object original, @Nullable Object copy) {
         return new PayloadComparison(Tolerance.EMPTY_FOR_NULL, Tolerance.NULL_FOR_EMPTY).compare(original, copy);
     }
 
     /** As {@link #between}, but an empty collection must not become null, which often stands for no restriction, nor the reverse. */
     static @Nullable Difference lostIn(@Nullable Object original, @Nullable Object copy) {
-        return new PayloadComparison(Tolerance.HIDDEN_BY_GETTER, Tolerance.LIST_FOR_SET).compare(original, copy);
+        return new PayloadComparison(Tolerance.HIDDEN_BY_GETTER, Tolerance.DECLARED_TYPE).compare(original, copy);
     }
 
     /** As {@link #between}, but a collection or array may have been sorted. */
@@ -201,7 +201,8 @@ public final class PayloadComparison {
                 && millis(day) != millis(java.sql.Date.valueOf(day.toLocalDate()))) {
             return new Difference("", "is a java.sql.Date, but would arrive as a java.util.Date with a time of day");
         }
-        if (left instanceof Date date && right instanceof Date other) {
+        if (left instanceof Date date && right instanceof Date other
+                && (tolerated.contains(Tolerance.DECLARED_TYPE) || left.getClass() == right.getClass())) {
             return millis(date) == millis(other)
                     && ExactTimestamps.nanosBelowMillis(date) == ExactTimestamps.nanosBelowMillis(other)
                             ? null
@@ -330,7 +331,7 @@ public final class PayloadComparison {
         if (items.size() != copy.size()) {
             return CHANGED;
         }
-        if (items instanceof Set && !(copy instanceof Set) && !tolerated.contains(Tolerance.LIST_FOR_SET)) {
+        if (items instanceof Set && !(copy instanceof Set) && !tolerated.contains(Tolerance.DECLARED_TYPE)) {
             return SET_AS_LIST;
         }
         if (items instanceof Set<?> keys && losesCaseInsensitivity(keys, copy)) {

@@ -24,7 +24,8 @@ public final class PayloadParts {
     /** The value and each object within it. */
     static Set<Object> of(@Nullable Object value) {
         Set<Object> parts = Collections.newSetFromMap(new IdentityHashMap<>());
-        List<@Nullable Object> reached = new ArrayList<>(Collections.singletonList(value));
+        List<@Nullable Object> reached = new ArrayList<>();
+        reached.add(value);
         for (int next = 0; next < reached.size(); next++) {
             Object part = reached.get(next);
             if (part != null && parts.add(part)) {

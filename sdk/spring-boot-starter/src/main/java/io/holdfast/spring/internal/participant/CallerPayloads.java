@@ -69,8 +69,7 @@ final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member 
         Map<Field, @Nullable Object> values = PayloadParts.fieldsOf(part);
         checks.put(part, () -> {
             List<?> now = PayloadParts.contentOf(part);
-            // A cart is usually emptied once its items are reserved.
-            if (!now.isEmpty() && !PayloadComparison.isExact(content, now)) {
+            if (!PayloadComparison.isExact(content, now)) {
                 throw tooLate(name + " was modified");
             }
             PayloadParts.fieldsOf(part).forEach((field, value) -> {
@@ -86,7 +85,7 @@ final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member 
     private static IllegalStateException tooLate(String change) {
         return new IllegalStateException("[holdfast " + GeneratedIdCheck.CODE + "] " + change
                 + " after the Try of a local branch, whose Confirm may read it from a copy."
-                + " Complete the object and insert its row before the call, or pass only the values that the branch needs");
+                + " Complete the object and insert its row before the call, or pass a copy of the values that the branch needs");
     }
 
     @Override
