@@ -476,7 +476,7 @@ public final class OpenTransaction {
         return entered(() -> {
             if (isExpired()) {
                 throw new CancelledException(gid, "this request cannot join transaction " + gid + ": it was sent"
-                        + " after the transaction ended, or from a thread that does not carry the transaction."
+                        + " after the body ended, as by a commit callback, or from a thread that does not carry the transaction."
                         + " Use an executor bean, TransactionContext.propagating or, in Kotlin,"
                         + " TransactionElement, and wait for the task",
                         null);

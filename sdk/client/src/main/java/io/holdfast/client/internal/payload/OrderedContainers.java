@@ -26,7 +26,9 @@ final class OrderedContainers extends SimpleValueInstantiators {
     }
 
     static JacksonModule module() {
+        // Jackson would sort a Map with enum keys.
         return new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class)
+                .addAbstractTypeMapping(Map.class, LinkedHashMap.class)
                 .setValueInstantiators(new OrderedContainers());
     }
 

@@ -105,7 +105,7 @@ public final class PayloadComparison {
         EMPTY_FOR_NULL,
         NULL_FOR_EMPTY,
         ORDER_OF_ELEMENTS,
-        /** A set in a {@code Collection} arrives as a list, and a {@code Date} can lose its subclass. */
+        /** A set in a {@code Collection} arrives as a list, a {@code Date} can lose its subclass, and a set or map its order. */
         DECLARED_TYPE,
         /** A field is null on one side only, and its getter returns an empty collection there. */
         HIDDEN_BY_GETTER
@@ -126,7 +126,7 @@ public final class PayloadComparison {
                 .compare(original, copy);
     }
 
-    /** As {@link #between}, but sets and dates must keep their kind. */
+    /** As {@link #between}, but sets, maps and dates must keep their kind and order. */
     static @Nullable Difference keepingTypes(@Nullable Object original, @Nullable Object copy) {
         return new PayloadComparison(Tolerance.EMPTY_FOR_NULL, Tolerance.NULL_FOR_EMPTY).compare(original, copy);
     }
@@ -305,8 +305,8 @@ public final class PayloadComparison {
                 || map.getClass().getName().endsWith("MapWithDefaultImpl")) {
             return new Difference("", "has defaults, which would be lost");
         }
-        if (map instanceof SortedMap) {
-            // The copy has no comparator.
+        if (map instanceof SortedMap || !tolerated.contains(Tolerance.DECLARED_TYPE)) {
+            // The copy may have another order.
             return compareCollections(new ArrayList<>(map.keySet()), new ArrayList<>(copy.keySet()));
         }
         return map.size() == copy.size() ? null : CHANGED;
@@ -337,7 +337,8 @@ public final class PayloadComparison {
         if (items instanceof Set<?> keys && losesCaseInsensitivity(keys, copy)) {
             return CASE_SENSITIVE;
         }
-        if (copy instanceof Set<?> set && !(items instanceof SortedSet)) {
+        if (copy instanceof Set<?> set && !(items instanceof SortedSet)
+                && tolerated.contains(Tolerance.DECLARED_TYPE)) {
             return compareUnordered(items, set);
         }
         Difference found = compareInOrder(items, copy);

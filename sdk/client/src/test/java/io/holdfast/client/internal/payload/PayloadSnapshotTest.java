@@ -17,6 +17,7 @@ import io.holdfast.client.internal.caller.StandIn;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.sql.Timestamp;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -450,5 +451,17 @@ class PayloadSnapshotTest {
         order.discount = 30;
         assertRefused(order, Discounted.class, "Discounted.discount");
         assertRefused(new java.sql.Date(1234), java.util.Date.class, "time of day");
+    }
+
+    record Shifts(Map<DayOfWeek, Integer> hours) {}
+
+    @Test
+    void aMapWithEnumKeysKeepsItsOrder() {
+        Map<DayOfWeek, Integer> hours = new LinkedHashMap<>();
+        hours.put(DayOfWeek.FRIDAY, 4);
+        hours.put(DayOfWeek.MONDAY, 8);
+
+        assertThat(Payloads.snapshot(new Shifts(hours), Shifts.class).value()).asString()
+                .contains("{FRIDAY=4, MONDAY=8}");
     }
 }
