@@ -1,5 +1,7 @@
 package io.holdfast.spring.internal.transaction;
 
+import io.holdfast.client.internal.participant.BranchScope;
+import io.holdfast.client.internal.propagation.Scope;
 import io.holdfast.fence.PreparingDataSource;
 import io.holdfast.fence.Transactions;
 import io.holdfast.fence.internal.WatchedConnection;
@@ -224,7 +226,11 @@ public final class SpringTransactions implements Transactions {
         DefaultTransactionDefinition definition = new DefaultTransactionDefinition(
                 TransactionDefinition.PROPAGATION_REQUIRES_NEW);
         int limit = declared.getTimeout() < 0 ? Integer.MAX_VALUE : declared.getTimeout();
-        definition.setTimeout((int) Math.max(1, Math.min(limit, timeout.plusMillis(999).toSeconds())));
+        // Phase 2 has to succeed. The coordinator stops waiting, and its retry finds the call completed.
+        boolean mayOutlastCall = declared.getTimeout() > 0 && Scope.current() instanceof BranchScope branch
+                && !branch.isForward();
+        definition.setTimeout(
+                mayOutlastCall ? limit : (int) Math.max(1, Math.min(limit, timeout.plusMillis(999).toSeconds())));
         return definition;
     }
 
