@@ -14,6 +14,7 @@ import io.holdfast.spring.internal.jpa.EntitiesInBody;
 import io.holdfast.spring.internal.jpa.EntitiesWithoutTransaction;
 import io.holdfast.spring.internal.jpa.EntityLoads;
 import io.holdfast.spring.internal.jpa.EntityWrites;
+import io.holdfast.spring.internal.jpa.FlushedEntities;
 import io.holdfast.spring.internal.jpa.HiddenEntities;
 import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.RereadEntities;
@@ -67,6 +68,7 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
         if (factory.getNativeEntityManagerFactory() instanceof SessionFactoryImplementor sessions) {
             EventListenerRegistry events = sessions.getServiceRegistry().requireService(EventListenerRegistry.class);
             StoredCopies.watch(events);
+            FlushedEntities.watch(events);
             // Listeners are prepended, so the more specific checks report a conflict first.
             RacingEntities.watch(events, isOn.test(ReleasedLockCheck.CODE));
             HiddenEntities.watch(events);

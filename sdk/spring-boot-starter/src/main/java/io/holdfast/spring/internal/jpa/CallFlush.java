@@ -14,10 +14,12 @@ public final class CallFlush {
     private final Map<Object, PendingWrite> omitted = new IdentityHashMap<>(1);
     private UncascadedEntities unfinished = UncascadedEntities.NONE;
     private Map<Object, PendingWrite> beforeCall = Map.of();
+    private FlushedEntities ofLastCall = FlushedEntities.NONE;
     private boolean isPostponed;
 
     /** @param ofOperation those that exist when the call begins */
     public void beforeCall(UncascadedEntities ofOperation) {
+        ofLastCall = FlushedEntities.NONE;
         unfinished = ofOperation;
         beforeCall = unfinished.exist() ? PendingWrite.ofThread() : Map.of();
     }
@@ -30,8 +32,7 @@ public final class CallFlush {
         boolean isPossible = !unfinished.remain();
         isPostponed = isPossible && hasListeners;
         if (isPossible && !hasListeners) {
-            OpenSessions.flush(maxEntities);
-            omitted.clear();
+            run(maxEntities);
             return;
         }
         PendingWrite.ofThread().forEach((entity, write) -> {
@@ -61,6 +62,7 @@ public final class CallFlush {
 
     /** The operation has returned, and its listeners follow. */
     public void leaveToCommit() {
+        ofLastCall.beforeCommit();
         isPostponed = false;
         omitted.clear();
     }
@@ -69,8 +71,13 @@ public final class CallFlush {
     public void flushPostponed() {
         if (isPostponed && !OpenSessions.isInEntityCallback()) {
             isPostponed = false;
-            omitted.clear();
-            OpenSessions.flush(Integer.MAX_VALUE);
+            run(Integer.MAX_VALUE);
         }
+    }
+
+    /** @param maxEntities a larger session is skipped */
+    public void run(int maxEntities) {
+        omitted.clear();
+        ofLastCall = FlushedEntities.afterFlushOf(OpenSessions.flush(maxEntities));
     }
 }

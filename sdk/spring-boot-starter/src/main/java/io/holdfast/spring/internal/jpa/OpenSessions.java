@@ -5,6 +5,7 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.PersistenceException;
 import java.sql.Connection;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -108,9 +109,9 @@ public final class OpenSessions {
         return ofThread().stream().anyMatch(session -> session.getPersistenceContextInternal().isFlushing());
     }
 
-    /** Skips a session that has more entities, or cannot be flushed now. */
-    public static void flush(int maxEntities) {
-        flush(ofThread(), maxEntities);
+    /** Skips a session that has more entities, or cannot be flushed now. Returns the others. */
+    public static List<SharedSessionContractImplementor> flush(int maxEntities) {
+        return flush(ofThread(), maxEntities);
     }
 
     /** Flushes the sessions that a commit would flush. */
@@ -119,18 +120,22 @@ public final class OpenSessions {
                 Integer.MAX_VALUE);
     }
 
-    private static void flush(List<SharedSessionContractImplementor> sessions, int maxEntities) {
+    private static List<SharedSessionContractImplementor> flush(List<SharedSessionContractImplementor> sessions,
+            int maxEntities) {
+        List<SharedSessionContractImplementor> flushed = new ArrayList<>(1);
         for (SharedSessionContractImplementor session : sessions) {
             int entities = session.getPersistenceContextInternal().getNumberOfManagedEntities();
             if (entities > 0 && entities <= maxEntities && session.isTransactionInProgress()
                     && !TransactionSynchronizationManager.isCurrentTransactionReadOnly() && !isInEntityCallback()) {
                 try {
                     ((Session) session).flush();
+                    flushed.add(session);
                 } catch (RuntimeException e) {
                     throw DataAccessUtils.translateIfNecessary(e, new HibernateJpaDialect());
                 }
             }
         }
+        return flushed;
     }
 
     static boolean isInEntityCallback() {

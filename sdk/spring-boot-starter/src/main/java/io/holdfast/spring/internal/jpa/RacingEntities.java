@@ -1,12 +1,17 @@
 package io.holdfast.spring.internal.jpa;
 
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.spring.internal.jdbc.SqlText;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.OptimisticLockException;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
@@ -20,6 +25,7 @@ import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.MergeContext;
 import org.hibernate.event.spi.MergeEvent;
 import org.hibernate.event.spi.MergeEventListener;
+import org.hibernate.persister.entity.EntityPersister;
 
 /**
  * Protects the writes of branches from a session that could not be reloaded after them, for example because their Confirms are still running,
@@ -30,6 +36,8 @@ public final class RacingEntities {
 
     private static final Map<SharedSessionContractImplementor, Guard> GUARDS = new ConcurrentHashMap<>();
 
+    /** By session, the words of the update queries of its operation. */
+    private static final WeakIdentityMap<Set<String>> OWN_UPDATES = new WeakIdentityMap<>();
     private static final ThreadLocal<Boolean> IS_COMPARING = ThreadLocal.withInitial(() -> false);
     /** Each update costs a query, which would make a bulk operation exceed its timeout. */
     private static final int MAX_ENTITIES_OF_OPERATION = 500;
@@ -171,7 +179,36 @@ public final class RacingEntities {
         if (entity.getClass().isAnnotationPresent(DynamicUpdate.class)) {
             overwritten.and(EntityState.changedHere(entity, entry, session));
         }
-        return overwritten.isEmpty();
+        EntityPersister persister = entry.getPersister();
+        Set<String> ownUpdates = Objects.requireNonNullElse(OWN_UPDATES.get(session), Set.of());
+        // The operation has repeated its update query on the entity. A retry would find the same difference.
+        List<Integer> lost = overwritten.stream().filter(i -> !(ReachableTypes.isNamed(persister, i, ownUpdates)
+                && EntityState.hasSameAttribute(entity, copy, persister, i, session))).boxed().toList();
+        return lost.isEmpty() || differWithEachLoad(lost, entry, copy, session);
+    }
+
+    /** As JSON does that lacks a field with a generated default. */
+    private static boolean differWithEachLoad(List<Integer> attributes, EntityEntry entry, Object copy,
+            SharedSessionContractImplementor session) {
+        if (ClientRuntime.operation() == null || GUARDS.containsKey(session)) {
+            return false;
+        }
+        try (StoredCopies copies = StoredCopies.withoutCallbacks(session)) {
+            Object other = copies.latestOf(entry);
+            return other != null && attributes.stream()
+                    .noneMatch(i -> EntityState.hasSameAttribute(copy, other, entry.getPersister(), i, session));
+        }
+    }
+
+    /** For a statement of an operation that has its own transaction. */
+    public static void beforeStatementOfOperation(String sql) {
+        if (SqlText.mayChangeExistingRows(sql) && !OpenSessions.isFlushing()) {
+            for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
+                Set<String> words = Objects.requireNonNullElseGet(OWN_UPDATES.get(session), HashSet::new);
+                words.addAll(SqlText.words(sql));
+                OWN_UPDATES.put(session, words);
+            }
+        }
     }
 
     /** Whether the statements of this thread are those of a guard, and not of the application. */

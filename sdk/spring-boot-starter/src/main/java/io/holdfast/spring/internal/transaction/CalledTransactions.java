@@ -4,6 +4,7 @@ import io.holdfast.fence.Transactions.Body;
 import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.CallerEntities;
+import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.UnflushedChanges;
 import io.holdfast.spring.internal.settings.Library;
 import java.lang.reflect.Method;
@@ -153,6 +154,9 @@ public final class CalledTransactions implements AutoCloseable {
     }
 
     private void follow(String sql) {
+        if (entities != null && entities.hasAny() && !LocalTry.isJoining()) {
+            RacingEntities.beforeStatementOfOperation(sql);
+        }
         observers.forEach(observer -> observer.beforeStatement(sql));
         if (entities != null && !isOneCall && entities.hasAny()
                 && (SqlText.locks(sql) || !isInCall && SqlText.mayChangeExistingRows(sql))) {

@@ -209,7 +209,7 @@ public final class EntitiesBetweenCalls {
 
     /** A template has begun or ended. It counts as a writing call, whose commit would have flushed. */
     void betweenTemplates() {
-        OpenSessions.flush(MAX_FLUSHED_BY_SAVE);
+        flush.run(MAX_FLUSHED_BY_SAVE);
         outdate();
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.fence.Transactions;
 import io.holdfast.fence.internal.GuardedConnection;
 import io.holdfast.spring.internal.check.LogFlushCheck;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
+import io.holdfast.spring.internal.jpa.FlushedEntities;
 import io.holdfast.spring.internal.settings.CheckSwitches;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
@@ -123,6 +124,9 @@ public final class VerifiedTransactions implements Transactions {
             public void beforeCommit(boolean isReadOnly) {
                 if (Library.JPA.isPresent() && !LocalTry.isJoining()) {
                     flushEntities();
+                    if (Library.HIBERNATE.isPresent()) {
+                        FlushedEntities.afterLastFlush();
+                    }
                 }
                 AtomicReference<@Nullable Exception> lateFailure = LATE_FAILURE.get();
                 if (lateFailure != null && TransactionSynchronizationManager.getSynchronizations().stream()

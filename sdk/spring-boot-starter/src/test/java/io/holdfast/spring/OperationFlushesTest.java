@@ -1,0 +1,108 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.api.Operation;
+import io.holdfast.spring.EntitiesBetweenCallsTest.Advice;
+import io.holdfast.spring.EntitiesBetweenCallsTest.Service;
+import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.Convert;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.Id;
+import jakarta.persistence.PostUpdate;
+import jakarta.persistence.PreUpdate;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** The flushes and safeguards of a fence do not change what an operation stores. */
+class OperationFlushesTest extends JpaApplication {
+    static class Remark {
+        String text = "";
+    }
+
+    public static class Remarks implements AttributeConverter<Remark, String> {
+        @Override
+        public String convertToDatabaseColumn(Remark remark) {
+            return remark.text;
+        }
+
+        @Override
+        public Remark convertToEntityAttribute(String text) {
+            Remark remark = new Remark();
+            remark.text = text.equals("missing") ? UUID.randomUUID().toString() : text;
+            return remark;
+        }
+    }
+
+    @Entity(name = "Bonus")
+    static class Bonus {
+        @Id
+        public long id = 1;
+        public int points;
+        public int sold;
+        public String secret = "";
+        @Convert(converter = Remarks.class)
+        public Remark remark = new Remark();
+
+        @PreUpdate
+        void encrypt() {
+            points += 10;
+            secret = "encrypted";
+        }
+
+        @PostUpdate
+        void decrypt() {
+            secret = "plain";
+        }
+    }
+
+    private final JdbcTemplate sql = new JdbcTemplate(pool);
+
+    private void run(String remark, BiConsumer<Service, EntityManager> operation) {
+        application(Bonus.class).withUserConfiguration(Advice.class).withBean(Service.class).run(context -> {
+            sql.update("insert into Bonus (id, points, sold, secret, remark) values (1, 0, 0, '', ?)", remark);
+            code = () -> operation.accept(context.getBean(Service.class), entities(context));
+            assertThat(deliver(context, Operation.ACTION)).asString().contains("Done");
+        });
+    }
+
+    private String stored(String columns) {
+        return new JdbcTemplate(pool.getDataSource()).queryForMap("select " + columns + " from Bonus").values()
+                .toString();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stored", "missing"})
+    void callbacksRunOnce(String remark) {
+        run(remark, (service, entities) -> service.write(() -> entities.find(Bonus.class, 1L).sold++));
+
+        assertThat(stored("sold, points, secret")).isEqualTo("[1, 10, encrypted]");
+    }
+
+    @Test
+    void aChangeInPlaceAfterAFlushIsSaved() {
+        run("stored", (service, entities) -> {
+            Bonus bonus = entities.find(Bonus.class, 1L);
+            service.write(() -> bonus.sold++);
+            bonus.remark.text = "changed";
+        });
+
+        assertThat(stored("sold, remark")).isEqualTo("[1, changed]");
+    }
+
+    @Test
+    void anUpdateQueryCanBeRepeatedOnTheEntity() {
+        run("stored", (service, entities) -> service.write(() -> {
+            Bonus bonus = entities.find(Bonus.class, 1L);
+            sql.update("update Bonus set sold = 5");
+            bonus.sold = 5;
+        }));
+
+        assertThat(stored("sold")).isEqualTo("[5]");
+    }
+}
