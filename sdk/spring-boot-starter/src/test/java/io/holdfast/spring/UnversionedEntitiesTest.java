@@ -85,7 +85,7 @@ class UnversionedEntitiesTest extends JpaApplication {
         public Map<String, Integer> shares = new HashMap<>(Map.of("shop", 1, "carrier", 1));
         @ElementCollection
         public List<String> history = new ArrayList<>(List.of("new"));
-        public LocalDate soldOn;
+        public LocalDate exchangedOn;
         public LocalDate modifiedOn;
         public Integer rating;
 
@@ -531,7 +531,7 @@ class UnversionedEntitiesTest extends JpaApplication {
                 returned.set(entities(context).find(Crate.class, 1L));
                 context.getBean(Banks.Money.class).hold(0);
             });
-            other().update("update Crate set soldOn = current_date");
+            other().update("update Crate set exchangedOn = current_date");
 
             assertThatThrownBy(
                     () -> transaction(context).executeWithoutResult(status -> entities(context).merge(returned.get())))

@@ -171,7 +171,7 @@ public final class EntityState {
         EntityPersister persister = entry.getPersister();
         Object[] stored = StoredCopies.rowOf(copy, persister);
         return IntStream.range(0, stored.length)
-                .filter(i -> !Timestamps.isTouched(entry.getLoadedState()[i], stored[i])
+                .filter(i -> !Timestamps.isModificationTime(persister, i, entry.getLoadedState()[i], stored[i])
                         && persister.getPropertyInsertability()[i]
                         && !(persister.isVersioned() && i == versionIndex(persister)))
                 .anyMatch(i -> isStale(entry, i, stored, session) && wouldOverwrite(entry, i, stored));

@@ -84,14 +84,19 @@ final class StoredValues {
         }
         if (written.getClass() == stored.getClass()
                 && written.getClass().isAnnotationPresent(Embeddable.class)) {
-            List<@Nullable Object> parts = Fingerprint.fields(written);
-            List<@Nullable Object> others = Fingerprint.fields(stored);
-            return !parts.isEmpty() && parts.size() == others.size() && IntStream.range(0, parts.size())
-                    .allMatch(i -> Objects.deepEquals(parts.get(i), others.get(i))
-                            || isNormalized(parts.get(i), others.get(i)));
+            return areNormalized(Fingerprint.fields(written), Fingerprint.fields(stored));
+        }
+        if (written instanceof List<?> elements && stored instanceof List<?> others) {
+            return areNormalized(elements, others);
         }
         return written instanceof Temporal exact && stored instanceof Temporal rounded
                 && exact.isSupported(ChronoUnit.SECONDS) && exact.until(rounded, ChronoUnit.SECONDS) == 0;
+    }
+
+    private static boolean areNormalized(List<?> written, List<?> stored) {
+        return !written.isEmpty() && written.size() == stored.size() && IntStream.range(0, written.size())
+                .allMatch(i -> Objects.deepEquals(written.get(i), stored.get(i))
+                        || isNormalized(written.get(i), stored.get(i)));
     }
 
     static boolean isPadded(@Nullable Object written, @Nullable Object stored) {

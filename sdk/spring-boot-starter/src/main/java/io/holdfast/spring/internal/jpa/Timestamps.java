@@ -10,6 +10,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAccessor;
 import java.util.Date;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.persister.entity.EntityPersister;
@@ -19,9 +20,11 @@ import org.springframework.util.ReflectionUtils;
 /** Tells the time of a modification, which any writer or the database may set, from a business date. */
 final class Timestamps {
 
-    private static final Pattern MODIFICATION = Pattern
-            .compile(
-                    "(?:^|_|last)upd|Upd|(?i:modif(?!ier)|^modifier|changed|lastchange|(?<!cr)edited|touch|timestamp|generated)|^m[tT]ime");
+    /** The whole name counts: {@code priceChangedAt} and {@code paymentTimestamp} are business dates. */
+    private static final Pattern MODIFICATION = Pattern.compile("(?i)mtime|(?:gmt|date|db|row)?_?(?:last)?_?"
+            + "(?:upd|updated?|modified|modify|modification|changed|touched)_?(?:at|on|date|time|datetime|ts|timestamp)?");
+    private static final Set<String> ANNOTATIONS = Set.of("UpdateTimestamp", "CurrentTimestamp", "LastModifiedDate",
+            "Generated");
     private static final Duration RECENT = Duration.ofMinutes(10);
 
     private Timestamps() {
@@ -33,13 +36,13 @@ final class Timestamps {
         return isTouched(before, stored) && marksModification(persister, attribute);
     }
 
-    /** Whether an attribute appears to record when or by whom its row was changed. */
+    /** Whether an attribute appears to record when its row was changed. */
     private static boolean marksModification(EntityPersister persister, int attribute) {
         String name = persister.getPropertyNames()[attribute];
         Field field = ReflectionUtils.findField(persister.getMappedClass(), name);
-        return MODIFICATION.matcher(name).find() || field != null
+        return MODIFICATION.matcher(name).matches() || field != null
                 && Stream.of(field.getAnnotations())
-                        .anyMatch(mark -> MODIFICATION.matcher(mark.annotationType().getSimpleName()).find());
+                        .anyMatch(mark -> ANNOTATIONS.contains(mark.annotationType().getSimpleName()));
     }
 
     /** Whether a value has moved from the past to about now. */

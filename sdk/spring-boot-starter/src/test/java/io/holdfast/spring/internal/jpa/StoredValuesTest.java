@@ -2,13 +2,17 @@ package io.holdfast.spring.internal.jpa;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.math.BigDecimal;
 import java.sql.Timestamp;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StoredValuesTest {
     @Test
     void aColumnCanReorderKeysAndRound() {
         assertThat(StoredValues.isNormalized("{\"b\":1,\"a\":2.5}", "{\"a\": 2.5, \"b\": 1}")).isTrue();
+        assertThat(StoredValues.isNormalized(List.of(new BigDecimal("1.555")), List.of(new BigDecimal("1.56"))))
+                .isTrue();
         assertThat(StoredValues.isNormalized(1.004, 1.0)).isTrue();
     }
 
