@@ -71,6 +71,9 @@ final class JoinedRequest extends HttpServletRequestWrapper {
             around.get().beforeHandler(this);
             handlers.beforeHandler(handler, incoming);
         }
+        if (name.endsWith(".DispatcherServlet.CONTEXT")) {
+            JoinedCallables.register(this);
+        }
         super.setAttribute(name, value);
     }
 
