@@ -62,11 +62,14 @@ final class StoredValues {
         }
         if (written instanceof String text && stored instanceof String other) {
             // A JSON column can reorder the keys of an object.
-            return other.contains("\": ") && (other.startsWith("{") || other.startsWith("[{")) && !text.contains("\": ")
+            return other.contains("\": ") && (other.startsWith("{") || other.startsWith("[{"))
                     && isSameJson(text, other);
         }
         if (written instanceof BigDecimal exact && stored instanceof BigDecimal rounded) {
             return exact.setScale(rounded.scale(), RoundingMode.HALF_UP).equals(rounded);
+        }
+        if (written instanceof Float && stored instanceof Float) {
+            return isRounded(Double.valueOf(written.toString()), Double.valueOf(stored.toString()));
         }
         if (written instanceof Double exact && stored instanceof Double rounded && Double.isFinite(exact)
                 && Double.isFinite(rounded)) {

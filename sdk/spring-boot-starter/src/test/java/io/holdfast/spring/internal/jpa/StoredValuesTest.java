@@ -13,6 +13,8 @@ class StoredValuesTest {
         assertThat(StoredValues.isNormalized("{\"b\":1,\"a\":2.5}", "{\"a\": 2.5, \"b\": 1}")).isTrue();
         assertThat(StoredValues.isNormalized(List.of(new BigDecimal("1.555")), List.of(new BigDecimal("1.56"))))
                 .isTrue();
+        assertThat(StoredValues.isNormalized("{\"bb\": 1, \"a\": 2}", "{\"a\": 2, \"bb\": 1}")).isTrue();
+        assertThat(StoredValues.isNormalized(1.256f, 1.26f)).isTrue();
         assertThat(StoredValues.isNormalized(1.004, 1.0)).isTrue();
     }
 
