@@ -105,4 +105,20 @@ class OperationFlushesTest extends JpaApplication {
 
         assertThat(stored("sold")).isEqualTo("[5]");
     }
+
+    @Test
+    void theRetryOfAnOperationThatClaimsItsRowSucceeds() {
+        application(Bonus.class).withUserConfiguration(Advice.class).withBean(Service.class).run(context -> {
+            transaction(context).executeWithoutResult(status -> entities(context).persist(new Bonus()));
+            code = () -> context.getBean(Service.class).write(() -> {
+                Bonus bonus = entities(context).find(Bonus.class, 1L);
+                sql.update("update Bonus set sold = -1 where sold = 0");
+                bonus.sold = 5;
+            });
+
+            assertThat(deliver(context, Operation.ACTION)).asString().contains("differs from its row");
+            assertThat(deliver(context, Operation.ACTION)).asString().contains("Done");
+            assertThat(stored("sold")).isEqualTo("[5]");
+        });
+    }
 }

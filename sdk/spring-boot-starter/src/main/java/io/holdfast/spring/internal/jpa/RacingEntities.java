@@ -122,7 +122,7 @@ public final class RacingEntities {
     /** The operations of one request run in parallel, although their code may always have run in sequence. */
     private static boolean isUnprotectedInOperation(EntityEntry entry, SharedSessionContractImplementor session) {
         return ClientRuntime.operation() != null && !entry.getPersister().isVersioned()
-                && entry.getLockMode().lessThan(LockMode.UPGRADE_NOWAIT)
+                && entry.getLockMode().lessThan(LockMode.UPGRADE_NOWAIT) && !ContendedRows.isLocked(entry, session)
                 && session.getPersistenceContextInternal().getNumberOfManagedEntities() <= MAX_ENTITIES_OF_OPERATION;
     }
 
@@ -165,6 +165,7 @@ public final class RacingEntities {
                     && (StaleLists.wouldOverwrite(entity, entry, entry.getPersister().getValues(copy), session)
                             || EntityState.updatesRow(entity, entry, session)
                                     && !mayUpdate(entity, entry, copy, session))) {
+                ContendedRows.afterConflict(session);
                 throw conflict(entry);
             }
         } finally {
@@ -181,7 +182,7 @@ public final class RacingEntities {
         }
         EntityPersister persister = entry.getPersister();
         Set<String> ownUpdates = Objects.requireNonNullElse(OWN_UPDATES.get(session), Set.of());
-        // The operation has repeated its update query on the entity. A retry would find the same difference.
+        // The operation has repeated its update query on the entity. A Try would get no retry.
         List<Integer> lost = overwritten.stream().filter(i -> !(ReachableTypes.isNamed(persister, i, ownUpdates)
                 && EntityState.hasSameAttribute(entity, copy, persister, i, session))).boxed().toList();
         return lost.isEmpty() || differWithEachLoad(lost, entry, copy, session);
@@ -229,7 +230,7 @@ public final class RacingEntities {
 
     static OptimisticLockException conflict(EntityEntry entry) {
         return new OptimisticLockException(entry.getEntityName() + " " + entry.getId()
-                + " differs from its row, because another statement has changed it or its own write was rolled back, and saving it"
+                + " differs from its row, because another statement, a trigger or a conversion has changed it or its own write was rolled back, and saving it"
                 + " could erase the write of a branch. Load it again, with a lock if there are concurrent writers, and repeat the change");
     }
 }

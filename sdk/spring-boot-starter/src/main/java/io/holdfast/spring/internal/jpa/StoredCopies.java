@@ -125,12 +125,16 @@ public final class StoredCopies implements AutoCloseable {
 
     /** As {@link #of}, with a lock. Unlike a plain query, it sees what has committed since the snapshot of an InnoDB transaction. */
     public @Nullable Object latestOf(EntityEntry entry) {
-        Class<?> type = entry.getPersister().getMappedClass();
-        // A join for an eager association would lock that row too.
-        return noted(copies.find(type, entry.getId(),
+        return locked(entry.getPersister().getMappedClass(), entry.getId(),
                 entry.getLockMode() == LockMode.PESSIMISTIC_READ
                         ? LockModeType.PESSIMISTIC_READ
-                        : LockModeType.PESSIMISTIC_WRITE,
+                        : LockModeType.PESSIMISTIC_WRITE);
+    }
+
+    @Nullable
+    Object locked(Class<?> type, Object id, LockModeType lock) {
+        // A join for an eager association would lock that row too.
+        return noted(copies.find(type, id, lock,
                 Map.of(SpecHints.HINT_SPEC_FETCH_GRAPH, ((EntityManager) copies).createEntityGraph(type))));
     }
 

@@ -4,6 +4,7 @@ import io.holdfast.fence.Transactions.Body;
 import io.holdfast.spring.internal.jdbc.CallObserver;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.CallerEntities;
+import io.holdfast.spring.internal.jpa.ContendedRows;
 import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.UnflushedChanges;
 import io.holdfast.spring.internal.settings.Library;
@@ -62,6 +63,9 @@ public final class CalledTransactions implements AutoCloseable {
      * @param isOneCall whether the operation is {@code @Transactional} itself
      */
     static CalledTransactions open(List<CallObserver> observers, boolean isOneCall) {
+        if (Library.HIBERNATE.isPresent()) {
+            ContendedRows.lock();
+        }
         CalledTransactions calls = new CalledTransactions(observers, isOneCall);
         CURRENT.set(calls);
         return calls;
