@@ -94,6 +94,8 @@ class StoredRoutinesIT {
                     "create function dispatch(h text) returns int language plpgsql as $$declare n int; begin execute format('select %I()', h) into n; return n; end$$",
                     "create function evaluate(q text) returns int language plpgsql as $$declare n int; begin execute q into n; return n; end$$",
                     "create table scans as select lo_from_bytea(0, 'old') as content",
+                    "create function via_view() returns int language sql as $$select * from nested$$",
+                    "create function rescan() returns int language sql stable as $$select lowrite(lo_open(content, 131072), 'new') from scans$$",
                     "create schema other",
                     "create function peek() returns int language sql as $$select id from orders -- callers insert into orders\n$$")
                     .forEach(new JdbcTemplate(database)::execute);
@@ -111,6 +113,7 @@ class StoredRoutinesIT {
                                 "call viewing()", "call clearing()", "call lookup(bump())",
                                 "call lookup(0); call clearing()", "select dispatch('bump')",
                                 "select evaluate('select bump()')", "select escaped()", "select quoted()",
+                                "select via_view()", "select rescan()", "SELECT LO_UNLINK(content) FROM scans",
                                 "select rebuilt()", "select bump /* again */ ()",
                                 "select \"Post-Entry\"()")) {
                             assertThatThrownBy(() -> shop.global(() -> jdbc.execute(write)), write)

@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,10 +35,9 @@ final class ReadingRoutines {
         }
     }
 
-    /** @param reachesWrite whether code with these words can write through a view */
-    Set<String> names(Set<String> writing, Predicate<Set<String>> reachesWrite) {
-        Set<String> direct = words.keySet().stream().filter(name -> doubtful.contains(name) || writing.contains(name)
-                || reachesWrite.test(words.getOrDefault(name, Set.of()))).collect(Collectors.toSet());
+    Set<String> names(Set<String> writing) {
+        Set<String> direct = words.keySet().stream().filter(name -> doubtful.contains(name) || writing.contains(name))
+                .collect(Collectors.toSet());
         Set<String> reading = new HashSet<>(words.keySet());
         reading.removeAll(WritingFunctions.withCallers(direct, words));
         return reading;

@@ -23,7 +23,7 @@ public final class SqlText {
     private static final Pattern SELECT = Pattern.compile(START + "select\\b");
     private static final Pattern INTO_TABLE = Pattern.compile("(?i)\\binto\\b(?!\\s*+@)");
     private static final Pattern WRITES_LARGE_OBJECT = Pattern
-            .compile("\\blo_(?:from_bytea|create?|import|put|unlink|truncate(?:64)?)\\s*+\\(");
+            .compile("(?i)\\blo(?:write|_(?:from_bytea|create?|import|put|unlink|truncate(?:64)?))\"?\\s*+\\(");
     private static final Pattern SETTINGS = Pattern.compile(START + "(?:set|use|reset)\\b[^;]*+;?\\s*+");
     private static final Pattern LOCKS = Pattern.compile("(?i)\\b(?:for\\s++(?:no\\s++key\\s++)?(?:update|share)\\b"
             + "|lock\\s++in\\s++share\\s++mode|pg_(?:try_)?advisory_|get_lock\\b)");
@@ -86,7 +86,7 @@ public final class SqlText {
 
     private static boolean isQuery(String statement) {
         if (!QUERY.matcher(statement).lookingAt()
-                || statement.contains("lo_") && WRITES_LARGE_OBJECT.matcher(statement).find()) {
+                || writesLargeObject(statement)) {
             return false;
         }
         boolean isEnclosing = ENCLOSING.matcher(statement).lookingAt();
@@ -95,6 +95,10 @@ public final class SqlText {
                         ? ENCLOSED_WRITE.matcher(code).results().anyMatch(word -> word.group(1) != null)
                                 || INTO_TABLE.matcher(code).find()
                         : SELECT.matcher(code).lookingAt() && INTO_TABLE.matcher(code).find());
+    }
+
+    static boolean writesLargeObject(String sql) {
+        return WRITES_LARGE_OBJECT.matcher(sql).find();
     }
 
     /** A driver may accept several in one text. */

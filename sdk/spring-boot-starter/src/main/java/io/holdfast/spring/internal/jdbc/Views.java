@@ -5,9 +5,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -46,18 +48,22 @@ record Views(Map<String, String> definitions) {
 
     /** Whether a statement with these {@link SqlText#words words} reaches such a definition, also through other views. */
     boolean reach(Set<String> words, Predicate<String> isWanted) {
+        return reachedBy(words).stream().anyMatch(isWanted);
+    }
+
+    /** The definitions that it reaches. */
+    List<String> reachedBy(Set<String> words) {
+        List<String> reached = new ArrayList<>();
         Set<String> visited = new HashSet<>();
         Deque<String> names = new ArrayDeque<>(words);
         while (!names.isEmpty()) {
             String name = names.remove();
             String definition = definitions.get(name);
             if (definition != null && visited.add(name)) {
-                if (isWanted.test(definition)) {
-                    return true;
-                }
+                reached.add(definition);
                 names.addAll(SqlText.words(definition));
             }
         }
-        return false;
+        return reached;
     }
 }

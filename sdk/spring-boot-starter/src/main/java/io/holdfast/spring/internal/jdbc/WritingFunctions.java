@@ -35,7 +35,7 @@ public final class WritingFunctions {
     /** The keyword of a write, unless it is a quoted or qualified name, or a function. */
     private static final Pattern WRITE = Pattern
             .compile("(?i)(?<![.`\"@$])\\b(?:(?:insert|replace|merge|truncate|delete)\\b(?!\\s*+\\(|\\s++rows\\b)"
-                    + "|update\\b[^;]*?\\bset\\b|(?:create|drop|alter)\\s++(?:(?:unlogged|materialized)\\s++)?(?:table|view|sequence|schema)\\b|refresh\\s++materialized\\b|setval\\s*+\\(|lo_(?:from_bytea|create?|import|put|unlink)\\s*+\\()");
+                    + "|update\\b[^;]*?\\bset\\b|(?:create|drop|alter)\\s++(?:(?:unlogged|materialized)\\s++)?(?:table|view|sequence|schema)\\b|refresh\\s++materialized\\b|setval\\s*+\\()");
     private static final Pattern READS_TABLE = Pattern.compile("(?is)\\bselect\\b.*\\bfrom\\b");
     /** The lock of a query reaches neither a subquery nor a view that is materialized first. */
     private static final Pattern UNLOCKED_IN_VIEW = Pattern
@@ -186,6 +186,7 @@ public final class WritingFunctions {
 
     private static Names read(String catalog, Connection connection, long nowNanos) {
         Map<String, Set<String>> calls = new HashMap<>();
+        Map<String, Set<String>> words = new HashMap<>();
         Set<String> writing = new HashSet<>();
         Set<String> querying = new HashSet<>();
         ReadingRoutines reading = new ReadingRoutines();
@@ -197,13 +198,15 @@ public final class WritingFunctions {
                 String code = codeOf(text, catalog.equals(MARIADB));
                 boolean isDynamic = catalog.equals(POSTGRESQL) && DYNAMIC.matcher(code).find();
                 calls.computeIfAbsent(name, overloaded -> new HashSet<>()).addAll(callsIn(isDynamic ? text : code));
+                words.computeIfAbsent(name, overloaded -> new HashSet<>())
+                        .addAll(SqlText.words(isDynamic ? text : code));
                 reading.add(name, code, routines.getBoolean(4));
                 if (Stream.of(code.split(";"))
                         .anyMatch(one -> READS_TABLE.matcher(one).find() && !SqlText.locks(one))) {
                     querying.add(name);
                 }
-                // PostgreSQL itself refuses the writes of a function that is not volatile.
-                if (routines.getBoolean(3)
+                // PostgreSQL itself refuses the other writes of a function that is not volatile.
+                if (SqlText.writesLargeObject(isDynamic ? text : code) || routines.getBoolean(3)
                         && (WRITE.matcher(code).find() || isDynamic
                                 && (DYNAMIC_WRITE.matcher(text).find() || COMPUTED_CODE.matcher(text).find()))) {
                     writing.add(name);
@@ -216,12 +219,12 @@ public final class WritingFunctions {
             LOG.debug("Stored functions cannot be checked, because the catalog is not readable through this connection",
                     e);
         }
+        for (Map.Entry<String, Set<String>> routine : calls.entrySet()) {
+            views.reachedBy(words.getOrDefault(routine.getKey(), Set.of()))
+                    .forEach(view -> routine.getValue().addAll(callsIn(view)));
+        }
         Set<String> writers = withCallers(writing, calls);
-        Views known = views;
-        return new Names(writers, withCallers(querying, calls),
-                reading.names(writers,
-                        words -> known.reach(words, view -> !Collections.disjoint(writers, callsIn(view)))),
-                calls.keySet(), views,
+        return new Names(writers, withCallers(querying, calls), reading.names(writers), calls.keySet(), views,
                 catalog.equals(MARIADB), nowNanos);
     }
 
