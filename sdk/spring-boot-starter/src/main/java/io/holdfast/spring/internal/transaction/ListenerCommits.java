@@ -4,6 +4,7 @@ import io.holdfast.client.internal.message.Commits;
 import io.holdfast.fence.internal.AbortedTransactions;
 import io.holdfast.fence.internal.MessageMarkers;
 import io.holdfast.fence.internal.PendingWork;
+import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.settings.Library;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -149,9 +150,10 @@ final class ListenerCommits {
     /** Whether the running annotated listener has writes or locks that a commit would end. */
     static boolean hasPendingWorkOn(DataSource database) {
         ListenerCommits scope = INNERMOST.get();
-        return scope != null && scope.transaction == null && statementsOn(database) != null
+        ListenerStatements statements = statementsOn(database);
+        return scope != null && scope.transaction == null && statements != null
                 && TransactionSynchronizationManager.getResource(database) instanceof ConnectionHolder holder
-                && isPending(holder.getConnection());
+                && isPending(database, holder.getConnection(), statements);
     }
 
     /** Whether a transaction has ended, and has been neither suspended nor followed by another. */
@@ -168,9 +170,11 @@ final class ListenerCommits {
         return end.discardsListenerWrites() && (statements == null || statements.mayHaveWritten());
     }
 
-    private static boolean isPending(Connection connection) {
+    private static boolean isPending(DataSource database, Connection connection, ListenerStatements statements) {
         try {
-            return PendingWork.isPossibleOn(connection);
+            // Hibernate bypasses the observed connection.
+            return PendingWork.isPossibleOn(connection)
+                    && !(BoundConnections.isHeldByJdbcManager(database) && statements.hasOnlyRead());
         } catch (SQLException reportedByCommit) {
             return true;
         }

@@ -78,6 +78,12 @@ final class ListenerStatements {
         return true;
     }
 
+    /** Whether a commit would only end the snapshot of plain queries. */
+    boolean hasOnlyRead() throws SQLException {
+        return hasPlainQuery && !running.hasLocked && !mayHaveWritten() && !queriesMayHaveLocked()
+                && connection.getTransactionIsolation() != Connection.TRANSACTION_SERIALIZABLE;
+    }
+
     /** Other than the markers of messages. */
     boolean mayHaveWritten() throws SQLException {
         return hasWritten || WritingFunctions.isAnyRoutine(calledSinceCommit, connection);
