@@ -7,9 +7,12 @@ import io.holdfast.spring.MessagesTest.Mail;
 import io.holdfast.spring.MessagesTest.Post;
 import io.holdfast.spring.UnversionedEntitiesTest.Crate;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
 import org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration;
@@ -85,5 +88,28 @@ class SagasBesideListenerWorkIT extends JpaApplication {
                         assertThat(post.sent.poll(30, TimeUnit.SECONDS)).isEqualTo("shipped");
                     });
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void withoutAutoCommitAJoinedMethodKeepsItsWriteAndItsSagaOnlyIfItSucceeds(boolean succeeds) {
+        pool.setAutoCommit(false);
+        application(Crate.class).withConfiguration(TRANSACTIONS).withBean(Listeners.class).run(context -> {
+            JdbcTemplate sql = new JdbcTemplate(pool);
+            sql.execute("create table shipment (id int)");
+            Holdfast holdfast = context.getBean(Holdfast.class);
+            transaction(context).executeWithoutResult(status -> context.publishEvent(new Ordered(
+                    () -> transaction(context).executeWithoutResult(joined -> {
+                        sql.update("insert into shipment values (1)");
+                        holdfast.saga().then(holdfast.branch(Mail.class)::send, "booked").start();
+                        if (!succeeds) {
+                            joined.setRollbackOnly();
+                        }
+                    }))));
+
+            assertThat(sql.queryForList("select id from shipment")).hasSize(succeeds ? 1 : 0);
+            Set<String> expected = succeeds ? Set.of("booked", "shipped") : Set.of("shipped");
+            Eventually.holds("the actions " + expected, () -> Set.copyOf(post.sent).equals(expected));
+        });
     }
 }

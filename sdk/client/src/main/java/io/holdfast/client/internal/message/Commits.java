@@ -12,6 +12,11 @@ public interface Commits {
                 + " send(connection)");
     };
 
+    /** As {@link #send}, for a Saga that starts with a commit. */
+    default String startSaga(Sender sender) {
+        return send(sender);
+    }
+
     /** Where in a transaction a message is sent. */
     enum Phase {
         /** The commit has not started. The framework calls {@link Part#submit} before it. */

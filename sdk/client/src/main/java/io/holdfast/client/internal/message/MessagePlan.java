@@ -86,7 +86,7 @@ final class MessagePlan extends CallList<Message> implements Message {
         gid = saga.gid;
         deadline = limit;
         LocalTransaction local = gid == null ? null : client.surroundings().localTransaction();
-        return commits.framework().send((transaction, phase) -> local == null
+        return commits.framework().startSaga((transaction, phase) -> local == null
                 ? write(transaction, phase, true)
                 : write(transaction, phase, false).submittedLastIn(local));
     }

@@ -4,8 +4,10 @@ import io.holdfast.client.internal.participant.ListenerWork;
 import io.holdfast.spring.internal.jdbc.BoundConnections;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.settings.Library;
+import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -26,17 +28,29 @@ public final class ListenerSagas {
                         : ListenerWork.NONE;
     }
 
-    /** In a transactional method, which has either begun a transaction or joined the ended one. Only a JDBC manager keeps that open. */
+    /** In a transactional method, which has either begun a transaction or joined the ended one. A JDBC manager keeps that open, and so does a pool without auto-commit. */
     public static ListenerWork inMethod(@Nullable DataSource markers) {
         boolean hasJoined = ListenerCommits.isInEndedTransaction();
         if (!TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-                && (!hasJoined || markers != null && BoundConnections.isHeldByJdbcManager(markers))) {
+                && (!hasJoined || markers != null && isKeptOpen(markers))) {
             return ListenerWork.UNCOMMITTED;
         }
         if (hasJoined) {
             LostListenerWork.refuse();
         }
         return ListenerWork.COMMITTED;
+    }
+
+    private static boolean isKeptOpen(DataSource database) {
+        try {
+            return BoundConnections.isHeldByJdbcManager(database)
+                    || BoundConnections.isHeldByManager(database)
+                            && TransactionSynchronizationManager
+                                    .getResource(database) instanceof ConnectionHolder holder
+                            && !holder.getConnection().getAutoCommit();
+        } catch (SQLException reportedByCommit) {
+            return true;
+        }
     }
 
     /** Below a listener of an operation. Without a transaction of its own, the rules of that operation apply. */

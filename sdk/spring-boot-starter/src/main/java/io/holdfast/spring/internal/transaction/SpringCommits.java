@@ -50,6 +50,19 @@ public final class SpringCommits implements Commits {
 
     @Override
     public String send(Sender sender) {
+        return send(sender, Content.MESSAGE);
+    }
+
+    @Override
+    public String startSaga(Sender sender) {
+        return send(sender, Content.SAGA);
+    }
+
+    private enum Content {
+        MESSAGE, SAGA
+    }
+
+    private String send(Sender sender, Content content) {
         TransactionProgress progress = TransactionProgress.ofCurrentThread();
         if (!TransactionSynchronizationManager.isActualTransactionActive() && RunningListeners.isAfterOutcome()) {
             return sendAlone(sender);
@@ -77,7 +90,7 @@ public final class SpringCommits implements Commits {
         ofListener.ifPresent(statements -> statements.sending(true));
         try {
             return progress == TransactionProgress.COMPLETED
-                    ? afterCompletion(sender, connection)
+                    ? afterCompletion(sender, content, connection)
                     : beforeCompletion(sender, connection, progress);
         } catch (SQLException e) {
             IllegalStateException failure = notTaken(e);
@@ -220,7 +233,7 @@ public final class SpringCommits implements Commits {
      * together with the earlier statements of the callback. If the callback has
      * joined that transaction or begun a new one, the marker shares the fate of what it writes, when the innermost scope ends.
      */
-    private String afterCompletion(Sender sender, Connection connection) throws SQLException {
+    private String afterCompletion(Sender sender, Content content, Connection connection) throws SQLException {
         ListenerCommits.requireNoFailedWork(database, connection);
         if (!connection.getAutoCommit()) {
             AbortedTransactions.refuseMessage(connection);
@@ -228,7 +241,8 @@ public final class SpringCommits implements Commits {
         boolean hasJpaEnded = Library.JPA.isPresent() && BoundConnections.isHeldByManager(database) && !jdbc.isActive()
                 && (EntityTransactions.hasEnded(database)
                         || Library.HIBERNATE.isPresent() && CallAfterCommit.isRunning());
-        if (hasJpaEnded && TransactionProgress.isInScopeOfCallback()) {
+        boolean hasJoinedEnded = hasJpaEnded && TransactionProgress.isInScopeOfCallback();
+        if (hasJoinedEnded && (content == Content.MESSAGE || connection.getAutoCommit())) {
             throw new IllegalStateException("this method has joined a JPA transaction that has already ended, so the"
                     + " message would be delivered and its entities never saved. Use @Transactional(propagation ="
                     + " REQUIRES_NEW) on the method that the listener calls");
@@ -247,7 +261,7 @@ public final class SpringCommits implements Commits {
             return withLateCommit(sender, connection);
         }
         ListenerCommits.Work work = ListenerCommits.on(database, connection);
-        if (!PendingWork.isPossibleOn(connection)) {
+        if (!hasJoinedEnded && !PendingWork.isPossibleOn(connection)) {
             return commitAtOnce(sender, connection);
         }
         if (work == null) {
