@@ -67,6 +67,9 @@ class OperationFlushesTest extends JpaApplication {
         application(Bonus.class).withUserConfiguration(Advice.class).withBean(Service.class).run(context -> {
             sql.update("insert into Bonus (id, points, sold, secret, remark) values (1, 0, 0, '', ?)", remark);
             code = () -> operation.accept(context.getBean(Service.class), entities(context));
+            if (remark.equals("missing")) {
+                assertThat(deliver(context, Operation.ACTION)).asString().contains("differs from its row");
+            }
             assertThat(deliver(context, Operation.ACTION)).asString().contains("Done");
         });
     }
@@ -119,6 +122,21 @@ class OperationFlushesTest extends JpaApplication {
             assertThat(deliver(context, Operation.ACTION)).asString().contains("differs from its row");
             assertThat(deliver(context, Operation.ACTION)).asString().contains("Done");
             assertThat(stored("sold")).isEqualTo("[5]");
+        });
+    }
+
+    @Test
+    void aColumnInTheConditionOfAnUpdateQueryIsStillGuarded() {
+        application(Bonus.class).withUserConfiguration(Advice.class).withBean(Service.class).run(context -> {
+            transaction(context).executeWithoutResult(status -> entities(context).persist(new Bonus()));
+            code = () -> context.getBean(Service.class).write(() -> {
+                Bonus bonus = entities(context).find(Bonus.class, 1L);
+                new JdbcTemplate(pool.getDataSource()).update("update Bonus set sold = sold + 1");
+                sql.update("update Bonus set points = 0 where sold < 0");
+                bonus.sold++;
+            });
+
+            assertThat(deliver(context, Operation.ACTION)).asString().contains("differs from its row");
         });
     }
 }

@@ -27,12 +27,15 @@ public final class ContendedRows {
     private static final Map<BranchCall, Set<EntityKey>> BY_CALL = new LinkedHashMap<>();
     private static final WeakIdentityMap<Set<EntityKey>> LOCKED_BY_SESSION = new WeakIdentityMap<>();
 
+    /** Spares an application without conflicts the monitor. */
+    private static volatile boolean hasAny;
+
     private ContendedRows() {
     }
 
     /** Called when the transaction of an operation has begun. */
     public static void lock() {
-        List<EntityKey> rows = retriedCall().map(ContendedRows::of).orElse(List.of());
+        List<EntityKey> rows = !hasAny ? List.of() : retriedCall().map(ContendedRows::of).orElse(List.of());
         if (rows.isEmpty()) {
             return;
         }
@@ -76,7 +79,10 @@ public final class ContendedRows {
     }
 
     private static synchronized void add(BranchCall call, EntityKey row) {
+        hasAny = true;
         Set<EntityKey> rows = BY_CALL.computeIfAbsent(call, first -> new LinkedHashSet<>());
+        // An equal key may belong to the factory of a context that has been restarted.
+        rows.remove(row);
         if (rows.size() < MAX_ROWS) {
             rows.add(row);
         }

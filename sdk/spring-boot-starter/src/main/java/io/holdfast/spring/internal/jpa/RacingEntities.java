@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.jpa;
 
+import io.holdfast.api.Operation;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import jakarta.persistence.EntityManager;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
@@ -36,8 +38,9 @@ public final class RacingEntities {
 
     private static final Map<SharedSessionContractImplementor, Guard> GUARDS = new ConcurrentHashMap<>();
 
-    /** By session, the words of the update queries of its operation. */
+    /** By session, the words of the update queries of its operation, without their conditions. */
     private static final WeakIdentityMap<Set<String>> OWN_UPDATES = new WeakIdentityMap<>();
+    private static final Pattern CONDITION = Pattern.compile("(?i)\\bwhere\\b");
     private static final ThreadLocal<Boolean> IS_COMPARING = ThreadLocal.withInitial(() -> false);
     /** Each update costs a query, which would make a bulk operation exceed its timeout. */
     private static final int MAX_ENTITIES_OF_OPERATION = 500;
@@ -188,10 +191,10 @@ public final class RacingEntities {
         return lost.isEmpty() || differWithEachLoad(lost, entry, copy, session);
     }
 
-    /** As JSON does that lacks a field with a generated default. */
+    /** As JSON does that lacks a field with a generated default. Other operations than a Try are retried with a lock instead. */
     private static boolean differWithEachLoad(List<Integer> attributes, EntityEntry entry, Object copy,
             SharedSessionContractImplementor session) {
-        if (ClientRuntime.operation() == null || GUARDS.containsKey(session)) {
+        if (ClientRuntime.operation() != Operation.TRY || GUARDS.containsKey(session)) {
             return false;
         }
         try (StoredCopies copies = StoredCopies.withoutCallbacks(session)) {
@@ -206,7 +209,7 @@ public final class RacingEntities {
         if (SqlText.mayChangeExistingRows(sql) && !OpenSessions.isFlushing()) {
             for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
                 Set<String> words = Objects.requireNonNullElseGet(OWN_UPDATES.get(session), HashSet::new);
-                words.addAll(SqlText.words(sql));
+                words.addAll(SqlText.words(CONDITION.split(sql, 2)[0]));
                 OWN_UPDATES.put(session, words);
             }
         }
