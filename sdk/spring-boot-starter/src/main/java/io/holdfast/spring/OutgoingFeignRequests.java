@@ -4,6 +4,7 @@ import feign.Capability;
 import feign.Client;
 import feign.Request;
 import feign.Response;
+import io.holdfast.client.internal.propagation.Destination;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import io.holdfast.spring.internal.web.WatchedStream;
 import java.io.IOException;
@@ -42,7 +43,8 @@ public final class OutgoingFeignRequests implements Capability {
     private static Response send(Client client, Request request, Request.Options options, OutgoingRequest outgoing)
             throws IOException {
         Map<String, Collection<String>> headers = withoutContext(request);
-        outgoing.tracedHeaders(name -> headers.keySet().stream().anyMatch(name::equalsIgnoreCase))
+        outgoing.tracedHeaders(Destination.of(request.url()),
+                name -> headers.keySet().stream().anyMatch(name::equalsIgnoreCase))
                 .forEach((name, value) -> headers.put(name, List.of(value)));
         try {
             Response response = client.execute(with(headers, request), options);
@@ -61,6 +63,7 @@ public final class OutgoingFeignRequests implements Capability {
     private static Map<String, Collection<String>> withoutContext(Request request) {
         Map<String, Collection<String>> headers = new LinkedHashMap<>(request.headers());
         headers.keySet().removeIf(OutgoingRequest.headerName()::equalsIgnoreCase);
+        headers.keySet().removeIf(Destination.HEADER::equalsIgnoreCase);
         return headers;
     }
 

@@ -18,6 +18,7 @@ import io.holdfast.client.TransactionContext;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.Surroundings;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.Destination;
 import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.util.ArrayList;
@@ -523,5 +524,28 @@ class JoiningTest {
             }
             request.answered(200);
         }), coordinator);
+    }
+
+    private void receiveTwice(Holdfast holdfast, String sentTo, String receivedAt) {
+        OutgoingRequest request = outgoing();
+        for (int i = 0; i < 2; i++) {
+            IncomingRequest received = IncomingRequest.of((ClientRuntime) holdfast, request.header());
+            received.arrivedAt(Destination.of(receivedAt),
+                    request.headers(Destination.of(sentTo)).get(Destination.HEADER));
+            received.handle(() -> stock.reserve("tea"));
+            received.end();
+        }
+        request.answered(200);
+    }
+
+    @Test
+    void equalRequestsOfAForwardingServiceAreNoRetry(Holdfast holdfast, TestCoordinator coordinator) {
+        assertCancelled(holdfast.tcc().run(() -> receiveTwice(holdfast, "http://cart/checkout", "/seat")), coordinator);
+    }
+
+    @Test
+    void aRequestCanBeReplayedAtItsDestination(Holdfast holdfast) {
+        assertThat(holdfast.tcc().run(() -> receiveTwice(holdfast, "http://seats:8080/seat?row=1", "/seat")))
+                .isInstanceOf(Outcome.Confirmed.class);
     }
 }

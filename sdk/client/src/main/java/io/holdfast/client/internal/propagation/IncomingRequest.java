@@ -60,6 +60,17 @@ public final class IncomingRequest {
         return scope;
     }
 
+    /**
+     * Unless the sender has addressed the request to this endpoint, a second one with its context may be another purchase.
+     *
+     * @param addressed the value of {@link Destination#HEADER}; null if the request has none
+     */
+    public void arrivedAt(Destination endpoint, @Nullable String addressed) {
+        if (!endpoint.digest().equals(addressed)) {
+            reservations.forbidReplay();
+        }
+    }
+
     /** The caller expects an effect, so a change that nothing saves cancels the transaction even without a reservation. */
     public void markAsCommand() {
         isCommand = true;
@@ -211,7 +222,7 @@ public final class IncomingRequest {
             boolean isRepeated = e instanceof RefusedException refused && refused.code() == ErrorCode.BRANCH_CONFLICT;
             transaction.cancel(new CancelledException(transaction.gid(), isRepeated
                     ? "request " + reservations.path().text() + " repeats an earlier request, and both made"
-                            + " reservations. If both are intended, send each with TransactionContext.send"
+                            + " reservations. If both are intended, their sender needs the starter or TransactionContext.send"
                     : "a Try succeeded but could not be recorded: " + e.getMessage(), e));
         }
     }

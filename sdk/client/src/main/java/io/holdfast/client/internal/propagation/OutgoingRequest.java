@@ -87,17 +87,23 @@ public final class OutgoingRequest {
         return headers;
     }
 
+    /** As {@link #headers()}, for a request that may be replayed after it has succeeded. */
+    public Map<String, String> headers(Destination destination) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(Destination.HEADER, destination.digest());
+        return all;
+    }
+
     /**
-     * As {@link #headers}, with the transaction's {@code X-Trace-ID} unless the request has its own.
+     * As {@link #headers(Destination)}, with the transaction's {@code X-Trace-ID} unless the request has its own.
      *
      * @param isSet whether the request has a header
      */
-    public Map<String, String> tracedHeaders(Predicate<String> isSet) {
-        if (transaction.xTraceId().isEmpty() || isSet.test(X_TRACE_ID)) {
-            return headers;
+    public Map<String, String> tracedHeaders(Destination destination, Predicate<String> isSet) {
+        Map<String, String> all = headers(destination);
+        if (!transaction.xTraceId().isEmpty() && !isSet.test(X_TRACE_ID)) {
+            all.put(X_TRACE_ID, transaction.xTraceId());
         }
-        Map<String, String> all = new HashMap<>(headers);
-        all.put(X_TRACE_ID, transaction.xTraceId());
         return all;
     }
 

@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,8 @@ public final class Reservations {
     private final Set<String> contracts = new TreeSet<>();
     /** A streamed response may record several times. */
     private int batches;
+    /** Makes the markers differ from those of any other request; empty if a replay is allowed. */
+    private volatile String nonce = "";
 
     /** @param target what the request asks for, for example its method and URI */
     Reservations(CallPath path, String target) {
@@ -42,6 +45,10 @@ public final class Reservations {
         contracts.add(planned.contract().name());
         fingerprints.add(hash(planned.contract().name(),
                 Base64.getEncoder().encodeToString(planned.branch().payload())));
+    }
+
+    void forbidReplay() {
+        nonce = UUID.randomUUID().toString();
     }
 
     synchronized boolean hasPending() {
@@ -64,7 +71,7 @@ public final class Reservations {
         String reserved = hash(request, String.join(",", fingerprints.stream().sorted().toList()));
         List<NewBranch> markers = new ArrayList<>();
         // The same header again is a replay, which the fences skip, provided that it reserves the same.
-        markers.add(marker(path.text() + ".request-" + request.substring(0, 8), reserved));
+        markers.add(marker(path.text() + ".request-" + request.substring(0, 8), reserved + nonce));
         // A redirect or a forwarded header gives another request the same branch ids, so the fence would skip its Trys.
         contracts.forEach(name -> markers
                 .add(marker(path.text() + ".target-" + hash(name, "").substring(0, 8), hash(target, ""))));
@@ -83,7 +90,7 @@ public final class Reservations {
 
     /** For a request whose own requests have reserved. Another one with the same header gives those the same branch ids. */
     Registration ofNestedRequests(Duration limit) {
-        return new Registration(List.of(marker(path.text() + ".target", hash(target, ""))), false, List.of(), limit);
+        return new Registration(List.of(marker(path.text() + ".target", hash(target, nonce))), false, List.of(), limit);
     }
 
     private static NewBranch marker(String id, String content) {

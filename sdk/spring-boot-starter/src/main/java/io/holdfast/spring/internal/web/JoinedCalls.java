@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.internal.ClientRuntime;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.Destination;
 import io.holdfast.client.internal.propagation.IncomingRequest;
 import java.util.function.Supplier;
 
@@ -38,6 +39,8 @@ public final class JoinedCalls implements ServerInterceptor {
             Status status = e instanceof UnavailableException ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT;
             return refuse(call, status, e);
         }
+        incoming.arrivedAt(Destination.of(call.getMethodDescriptor().getFullMethodName()),
+                headers.get(OutgoingCalls.DESTINATION));
         try {
             incoming.handle(() -> handlers.verify(call.getMethodDescriptor()));
         } catch (IllegalStateException refusal) {

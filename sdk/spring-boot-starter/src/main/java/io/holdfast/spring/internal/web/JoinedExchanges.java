@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.web;
 
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.Destination;
 import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
@@ -58,6 +59,8 @@ public final class JoinedExchanges implements WebFilter {
 
     private static Mono<Void> join(IncomingRequest incoming, ServerWebExchange exchange, WebFilterChain chain) {
         ServerHttpResponse response = exchange.getResponse();
+        incoming.arrivedAt(Destination.of(exchange.getRequest().getPath().value()),
+                exchange.getRequest().getHeaders().getFirst(Destination.HEADER));
         exchange.getAttributes().put(ATTRIBUTE, incoming);
         response.beforeCommit(() -> blocking(isSuccess(response) ? incoming::respond : incoming::fail));
         return Mono.defer(() -> chain.filter(exchange))

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.web;
 
 import io.holdfast.api.UnavailableException;
 import io.holdfast.client.internal.ClientRuntime;
+import io.holdfast.client.internal.propagation.Destination;
 import io.holdfast.client.internal.propagation.IncomingRequest;
 import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
@@ -64,6 +65,7 @@ public final class JoinedRequests implements Filter {
             ((HttpServletResponse) response).sendError(HttpServletResponse.SC_SERVICE_UNAVAILABLE, e.getMessage());
             return;
         }
+        incoming.arrivedAt(Destination.of(http.getRequestURI()), http.getHeader(Destination.HEADER));
         if (COMMANDS.contains(http.getMethod())) {
             incoming.markAsCommand();
         }

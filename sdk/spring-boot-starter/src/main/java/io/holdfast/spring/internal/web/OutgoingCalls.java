@@ -9,6 +9,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.holdfast.client.internal.propagation.Destination;
 import io.holdfast.client.internal.propagation.JoinHeader;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.util.Set;
@@ -19,6 +20,8 @@ public final class OutgoingCalls implements ClientInterceptor {
     public static final Metadata.Key<String> HEADER = Metadata.Key.of(OutgoingRequest.headerName(),
             Metadata.ASCII_STRING_MARSHALLER);
     static final Metadata.Key<String> SIGNATURE = Metadata.Key.of(JoinHeader.SIGNATURE_NAME,
+            Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> DESTINATION = Metadata.Key.of(Destination.HEADER,
             Metadata.ASCII_STRING_MARSHALLER);
     /** With these a client also says that it has heard nothing, or not all. */
     private static final Set<Status.Code> NO_ANSWERS = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED,
@@ -31,7 +34,7 @@ public final class OutgoingCalls implements ClientInterceptor {
         return outgoing == null ? withoutContext(call) : new SimpleForwardingClientCall<>(call) {
             @Override
             public void start(Listener<A> listener, Metadata headers) {
-                outgoing.headers().forEach((name, value) -> {
+                outgoing.headers(Destination.of(method.getFullMethodName())).forEach((name, value) -> {
                     Metadata.Key<String> key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
                     headers.discardAll(key);
                     headers.put(key, value);

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.web;
 
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.propagation.Destination;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -88,7 +89,8 @@ public final class OutgoingExchanges implements ExchangeFilterFunction {
         }
         AtomicBoolean isAnswered = new AtomicBoolean();
         return next.exchange(ClientRequest.from(request)
-                .headers(headers -> headers.setAll(outgoing.tracedHeaders(name -> headers.getFirst(name) != null)))
+                .headers(headers -> headers.setAll(outgoing.tracedHeaders(Destination.of(request.url().toASCIIString()),
+                        name -> headers.getFirst(name) != null)))
                 .build())
                 .doOnNext(response -> {
                     isAnswered.set(true);

@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.web;
 
+import io.holdfast.client.internal.propagation.Destination;
 import io.holdfast.client.internal.propagation.OutgoingRequest;
 import java.io.IOException;
 import java.util.List;
@@ -33,7 +34,8 @@ public final class OutgoingRequests implements ClientHttpRequestInterceptor {
             }
             return execution.execute(request, body);
         }
-        request.getHeaders().setAll(outgoing.tracedHeaders(name -> request.getHeaders().getFirst(name) != null));
+        request.getHeaders().setAll(outgoing.tracedHeaders(Destination.of(request.getURI().toASCIIString()),
+                name -> request.getHeaders().getFirst(name) != null));
         try {
             ClientHttpResponse response = execution.execute(request, body);
             outgoing.answered(response.getStatusCode().value());
