@@ -12,6 +12,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.CollectionEntry;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
@@ -60,6 +61,9 @@ final class StaleLists {
             IntPredicate isOfInterest, BiConsumer<String, BooleanSupplier> stale) {
         Type[] types = entry.getPersister().getPropertyTypes();
         for (int i = 0; i < types.length; i++) {
+            if (entry.getLoadedState()[i] instanceof PersistentCollection<?> loaded && awaitsInsert(loaded, session)) {
+                continue;
+            }
             if (types[i] instanceof CollectionType type && stored[i] instanceof Map<?, ?> now
                     && entry.getLoadedState()[i] instanceof PersistentCollection<?> loaded && loaded.wasInitialized()
                     && isOfInterest.test(i)) {
@@ -88,6 +92,12 @@ final class StaleLists {
                 }
             }
         }
+    }
+
+    /** An entity with an identity column is inserted before its collections. */
+    private static boolean awaitsInsert(PersistentCollection<?> collection, SharedSessionContractImplementor session) {
+        CollectionEntry entry = session.getPersistenceContextInternal().getCollectionEntry(collection);
+        return entry != null && entry.getLoadedPersister() == null;
     }
 
     private static CollectionPersister persisterOf(CollectionType type, SharedSessionContractImplementor session) {

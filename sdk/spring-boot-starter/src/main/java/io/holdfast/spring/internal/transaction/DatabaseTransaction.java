@@ -15,6 +15,7 @@ import io.holdfast.spring.internal.jdbc.CheckingTransaction;
 import io.holdfast.spring.internal.jdbc.CommittingProcedures;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.DetachedEntities;
+import io.holdfast.spring.internal.jpa.FlushedEntities;
 import io.holdfast.spring.internal.jpa.SessionConnections;
 import io.holdfast.spring.internal.jpa.UnflushedChanges;
 import io.holdfast.spring.internal.listener.PendingConfirms;
@@ -455,10 +456,15 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
             members.forEach(Member::prepare);
         }
         phase = Phase.COMMITTING;
+        // A later listener could still change entities.
+        boolean skipsFlush = deciding != null && !members.isEmpty()
+                && manager instanceof ConfigurableTransactionManager known
+                && TransactionGuard.isLastBeforeCommit(known);
+        if (!skipsFlush && !members.isEmpty() && Library.HIBERNATE.isPresent()) {
+            FlushedEntities.afterLastFlush();
+        }
         if (deciding != null) {
-            // Another listener could still change entities.
-            observeSession(!members.isEmpty() && manager instanceof ConfigurableTransactionManager known
-                    && TransactionGuard.isOnlyListenerOf(known));
+            observeSession(skipsFlush);
         }
     }
 

@@ -195,6 +195,14 @@ public final class TransactionGuard implements BeanPostProcessor {
         return manager.getTransactionExecutionListeners().stream().allMatch(Listener.class::isInstance);
     }
 
+    static boolean isLastBeforeCommit(ConfigurableTransactionManager manager) {
+        return manager.getTransactionExecutionListeners().stream()
+                .dropWhile(listener -> !(listener instanceof Listener))
+                .allMatch(listener -> listener instanceof Listener
+                        || ClassUtils.getMethod(listener.getClass(), "beforeCommit", TransactionExecution.class)
+                                .getDeclaringClass() == TransactionExecutionListener.class);
+    }
+
     private static String nameOf(TransactionExecution transaction) {
         return transaction.getTransactionName().isEmpty()
                 ? "a programmatic transaction"

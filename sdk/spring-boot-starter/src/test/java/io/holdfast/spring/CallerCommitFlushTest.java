@@ -1,0 +1,75 @@
+package io.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.holdfast.spring.EntitiesBetweenCallsTest.Advice;
+import io.holdfast.spring.OperationFlushesTest.Bonus;
+import io.holdfast.spring.TransactionalCallerTest.Shop;
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Entity;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
+import jakarta.persistence.Id;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+
+/** The commit of a transactional caller stores the same entities as that of plain Spring. */
+class CallerCommitFlushTest extends JpaApplication {
+    @Entity(name = "Hamper")
+    static class Hamper {
+        @Id
+        @GeneratedValue(strategy = GenerationType.IDENTITY)
+        public long id;
+        @ElementCollection
+        public List<String> items = new ArrayList<>(List.of("tea"));
+    }
+
+    private final JdbcTemplate sql = new JdbcTemplate(pool);
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anExecutionListenerDoesNotRepeatEntityCallbacks(boolean runsBeforeCommit) {
+        applicationOn(Banks.database(), Bonus.class).withUserConfiguration(Advice.class).withBean(Shop.class)
+                .withBean(Banks.Bank.class).run(context -> {
+                    sql.update("insert into Bonus (id, points, sold, secret, remark) values (1, 0, 0, '', '')");
+                    context.getBean(JpaTransactionManager.class)
+                            .addListener(runsBeforeCommit ? new TransactionExecutionListener() {
+                                @Override
+                                public void beforeCommit(TransactionExecution transaction) {
+                                    // It could change an entity.
+                                }
+                            } : new TransactionExecutionListener() {
+                            });
+
+                    context.getBean(Shop.class).order(() -> {
+                        context.getBean(Banks.Money.class).hold(1);
+                        entities(context).find(Bonus.class, 1L).sold++;
+                    });
+
+                    assertThat(sql.queryForObject("select points from Bonus", Integer.class)).isEqualTo(10);
+                });
+    }
+
+    @Test
+    void theCollectionOfANewEntityCanChangeAfterALocalTry() {
+        applicationOn(Banks.database(), Hamper.class).withUserConfiguration(Advice.class).withBean(Shop.class)
+                .withBean(Banks.Bank.class).run(context -> {
+                    context.getBean(Shop.class).order(() -> {
+                        Hamper hamper = new Hamper();
+                        entities(context).persist(hamper);
+                        context.getBean(Banks.Money.class).hold(1);
+                        hamper.items.add("jam");
+                    });
+
+                    assertThat(sql.queryForList("select items from Hamper_items", String.class))
+                            .containsExactlyInAnyOrder("tea", "jam");
+                });
+    }
+}
