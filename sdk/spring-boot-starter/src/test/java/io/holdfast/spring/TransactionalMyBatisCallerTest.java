@@ -282,6 +282,36 @@ class TransactionalMyBatisCallerTest {
                 });
     }
 
+    @Test
+    void anOutdatedResultIsReadAgainUnlessItWasModified() {
+        DataSource database = Banks.database();
+        JdbcTemplate sql = new JdbcTemplate(database);
+        sql.execute("create table orders as select 1 as id");
+        SqlSessionFactory sessions = sessionsOn(database);
+        Orders orders = new SqlSessionTemplate(sessions).getMapper(Orders.class);
+        Banks.on(database, Shop.class, Banks.Bank.class).withBean(SqlSessionFactory.class, () -> sessions)
+                .withConfiguration(AutoConfigurations.of(RoutingAutoConfiguration.class)).run(context -> {
+                    Shop shop = context.getBean(Shop.class);
+                    Banks.Money money = context.getBean(Banks.Money.class);
+                    shop.order(() -> {
+                        Order first = orders.only();
+                        money.hold(1);
+                        assertThat(orders.only()).isSameAs(first);
+
+                        sql.update("update orders set id = 2");
+                        money.hold(1);
+                        assertThat(orders.only().id).isEqualTo(2);
+
+                        orders.only().id = 7;
+                        money.hold(1);
+                        assertThatThrownBy(() -> shop.nested(() -> {
+                            throw new ArithmeticException();
+                        })).isInstanceOf(ArithmeticException.class);
+                        assertThat(orders.only().id).isEqualTo(7);
+                    });
+                });
+    }
+
     private static SqlSessionFactory sessionsOn(DataSource database) {
         Configuration configuration = new Configuration(
                 new Environment("test", new SpringManagedTransactionFactory(), database));

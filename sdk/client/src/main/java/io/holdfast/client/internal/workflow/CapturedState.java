@@ -78,6 +78,13 @@ public final class CapturedState {
         return value == participant || isBean(value.getClass());
     }
 
+    /** Whether everything was recorded, and still has its content, whoever shares it. */
+    public boolean isUnchanged() {
+        return contents.values().stream()
+                .allMatch(objects -> objects.size() < MAX_OBJECTS && objects.entrySet().stream()
+                        .allMatch(object -> isSameContent(object.getValue(), ObjectContent.of(object.getKey()))));
+    }
+
     /** An object of this run that has changed since; null if there is none. */
     public @Nullable Object changed() {
         return firstOfThisRun((object, before) -> !isSameContent(before, ObjectContent.of(object)));

@@ -149,7 +149,7 @@ public final class SpringSurroundings extends TenantSurroundings {
 
     private static void clearMapperCaches() {
         if (Library.MYBATIS_SPRING.isPresent() && !TransactionSynchronizationManager.isActualTransactionActive()) {
-            MyBatisCaches.clearSessions();
+            MyBatisCaches.outdateSessions();
         }
     }
 

@@ -23,9 +23,10 @@ import org.apache.ibatis.session.ResultHandler;
 import org.apache.ibatis.session.RowBounds;
 import org.apache.ibatis.session.SqlSession;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Follows one MyBatis session. It tells the database transaction about queued and lost statements, clears the cache after a rollback to a
+ * Follows one MyBatis session. It tells the database transaction about queued and lost statements, outdates the cache after a rollback to a
  * savepoint, and keeps the results of Holdfast's flushes for the application's next one.
  */
 @Intercepts({@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}),
@@ -68,13 +69,16 @@ public final class BatchesOfCaller implements Interceptor {
         if (target instanceof StatementHandler) {
             STATEMENTS.set(STATEMENTS.get() + 1);
         }
+        if (target instanceof Executor && TransactionSynchronizationManager.isSynchronizationActive()) {
+            SessionCache.install(target);
+        }
         return target instanceof Executor ? Plugin.wrap(target, new BatchesOfCaller()) : target;
     }
 
     private @Nullable Object proceed(Invocation invocation) throws InvocationTargetException, IllegalAccessException {
         if (savepointRollbacks != OrmState.rollbacksOfThread()) {
             savepointRollbacks = OrmState.rollbacksOfThread();
-            ((Executor) invocation.getTarget()).clearLocalCache();
+            SessionCache.outdate(((Executor) invocation.getTarget())::clearLocalCache);
         }
         String method = invocation.getMethod().getName();
         mayBeDiscarded = !retained.isEmpty() && (mayBeDiscarded || !isUpdating && STATEMENTS.get() != statementsSeen);

@@ -273,7 +273,7 @@ final class JoiningTransactions implements PlatformTransactionManager, CallObser
         ((SimpleTransactionStatus) status).setCompleted();
         if (outdatesMappers) {
             // A mapper would answer a repeated query from its cache, even one that writes, or whose rows a template has changed.
-            MyBatisCaches.clearSessions();
+            MyBatisCaches.outdateSessions();
         }
         if (Library.HIBERNATE.isPresent()) {
             CallerEntities.endTry();

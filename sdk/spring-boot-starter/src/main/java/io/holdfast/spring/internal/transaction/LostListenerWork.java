@@ -43,7 +43,7 @@ public final class LostListenerWork {
         MyBatisBatches.register();
         MyBatisBatches.runQueued();
         if (Library.MYBATIS_SPRING.isPresent()) {
-            MyBatisCaches.clearSessions();
+            MyBatisCaches.outdateSessions();
         }
     }
 }

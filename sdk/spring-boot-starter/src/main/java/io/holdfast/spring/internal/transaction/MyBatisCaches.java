@@ -44,7 +44,11 @@ public final class MyBatisCaches implements TransactionSynchronization {
     }
 
     /** A scope without a transaction, such as {@code NOT_SUPPORTED} or {@code afterCommit}, keeps one session, whose cache would hide what branches write. */
-    public static void clearSessions() {
+    public static void outdateSessions() {
+        SessionCache.outdate(MyBatisCaches::clearSessions);
+    }
+
+    static void clearSessions() {
         for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
             if (resource instanceof SqlSessionHolder holder) {
                 holder.getSqlSession().clearCache();
@@ -80,7 +84,7 @@ public final class MyBatisCaches implements TransactionSynchronization {
     @Override
     public void savepointRollback(Object savepoint) {
         if (Library.MYBATIS_SPRING.isPresent()) {
-            clearSessions();
+            outdateSessions();
         }
     }
 

@@ -1,0 +1,120 @@
+package io.holdfast.spring.internal.transaction;
+
+import io.holdfast.client.internal.caller.Fingerprint;
+import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.client.internal.workflow.CapturedState;
+import java.lang.reflect.Field;
+import java.lang.reflect.Proxy;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.ibatis.cache.impl.PerpetualCache;
+import org.apache.ibatis.executor.BaseExecutor;
+import org.apache.ibatis.executor.CachingExecutor;
+import org.apache.ibatis.plugin.Plugin;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * The cache of one MyBatis session, whose results Holdfast can outdate without discarding unsaved changes. An application may modify a result and
+ * rely on a repeated query to return it, so only a result that is known to be unmodified is read again. For one thread.
+ */
+final class SessionCache extends PerpetualCache {
+    private static final ThreadLocal<Boolean> IS_OUTDATING = ThreadLocal.withInitial(() -> false);
+    private static final Field TARGET = field(Plugin.class, "target");
+    private static final Field DELEGATE = field(CachingExecutor.class, "delegate");
+    private static final Field RESULTS = field(BaseExecutor.class, "localCache");
+    private static final Field OUTPUTS = field(BaseExecutor.class, "localOutputParameterCache");
+
+    /** @param asRead null for simple values */
+    private record Result(List<Object> rows, @Nullable CapturedState asRead) {}
+
+    private final Map<Object, Result> current = new HashMap<>();
+    private final Map<Object, Result> outdated = new HashMap<>();
+    private final Map<Object, List<Object>> rereading = new HashMap<>();
+
+    private SessionCache() {
+        super("LocalCache");
+    }
+
+    private static Field field(Class<?> owner, String name) {
+        Field field = Objects.requireNonNull(ReflectionUtils.findField(owner, name));
+        ReflectionUtils.makeAccessible(field);
+        return field;
+    }
+
+    /** For a new executor. One that an unknown plugin hides keeps its cache, which {@link #outdate} then clears. */
+    static void install(@Nullable Object executor) {
+        if (executor instanceof BaseExecutor) {
+            ReflectionUtils.setField(RESULTS, executor, new SessionCache());
+            ReflectionUtils.setField(OUTPUTS, executor, new SessionCache());
+        } else if (executor instanceof CachingExecutor) {
+            install(ReflectionUtils.getField(DELEGATE, executor));
+        } else if (executor instanceof Proxy && Proxy.getInvocationHandler(executor) instanceof Plugin plugin) {
+            install(ReflectionUtils.getField(TARGET, plugin));
+        }
+    }
+
+    /** @param clearing clears the caches whose rows may have changed */
+    static void outdate(Runnable clearing) {
+        IS_OUTDATING.set(true);
+        try {
+            clearing.run();
+        } finally {
+            IS_OUTDATING.remove();
+        }
+    }
+
+    @Override
+    public void clear() {
+        if (IS_OUTDATING.get()) {
+            outdated.putAll(current);
+        } else {
+            super.clear();
+            outdated.clear();
+        }
+        current.clear();
+        rereading.clear();
+    }
+
+    @Override
+    public @Nullable Object getObject(Object key) {
+        Result result = outdated.remove(key);
+        if (result != null && (result.asRead() == null || result.asRead().isUnchanged())) {
+            removeObject(key);
+            rereading.put(key, result.rows());
+        }
+        return super.getObject(key);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // MyBatis collects results in a list of objects
+    public void putObject(Object key, @Nullable Object value) {
+        super.putObject(key, value);
+        if (!(value instanceof List)) {
+            return;
+        }
+        List<Object> rows = (List<Object>) value;
+        List<Object> earlier = rereading.remove(key);
+        if (earlier != null && Fingerprint.hasSameFields(earlier, rows)) {
+            // The application may still modify one reference and save the other.
+            Collections.copy(rows, earlier);
+        }
+        if (isOutdatingLikely()) {
+            current.put(key, new Result(rows, new CapturedState(rows, null, this)));
+        } else if (rows.size() <= 1
+                && rows.stream().allMatch(row -> row == null || BeanUtils.isSimpleValueType(row.getClass()))) {
+            current.put(key, new Result(rows, null));
+        }
+    }
+
+    /** Ordinary database transactions do not pay for a record of their results. */
+    private static boolean isOutdatingLikely() {
+        return CurrentScope.get() != null || !TransactionSynchronizationManager.isActualTransactionActive()
+                || ListenerCommits.isInEndedTransaction();
+    }
+}
