@@ -71,6 +71,7 @@ abstract class JpaApplication {
     final Map<String, Object> hibernate = new HashMap<>(
             Map.of("hibernate.hbm2ddl.auto", "create", "jakarta.persistence.validation.mode", "none"));
     final Post post = new Post();
+    boolean checksWrites;
     volatile Runnable code = () -> {
     };
 
@@ -92,7 +93,7 @@ abstract class JpaApplication {
         jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
         jpa.setManagedTypes(PersistenceManagedTypes.of(Stream.of(types).map(Class::getName).toArray(String[]::new)));
         jpa.setJpaPropertyMap(hibernate);
-        new StatementsOfHibernate(false).postProcessBeforeInitialization(jpa, "entities");
+        new StatementsOfHibernate(checksWrites).postProcessBeforeInitialization(jpa, "entities");
         jpa.afterPropertiesSet();
         new EntityChecks(check -> true).postProcessAfterInitialization(jpa, "entities");
         EntityManagerFactory entities = Objects.requireNonNull(jpa.getObject());

@@ -51,7 +51,12 @@ public final class CallerConnection {
 
     /** A connection for statements of Holdfast. While the caller holds one, it bypasses an exhausted pool if it can. */
     public static Connection another(DataSource source) throws SQLException {
-        HikariAccess pool = isHeld() ? poolOf(source) : null;
+        return isHeld() ? withoutWaiting(source) : source.getConnection();
+    }
+
+    /** Bypasses an exhausted pool if it can. */
+    public static Connection withoutWaiting(DataSource source) throws SQLException {
+        HikariAccess pool = poolOf(source);
         return pool == null ? source.getConnection() : pool.connectNow();
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.instrumentation;
 
 import io.holdfast.client.internal.propagation.ExpectedTenant;
+import io.holdfast.fence.internal.CallerConnection;
 import io.holdfast.fence.internal.workflow.RecordedSteps;
 import io.holdfast.spring.internal.jdbc.BetweenSteps;
 import io.holdfast.spring.internal.jdbc.BodyWrites;
@@ -11,9 +12,11 @@ import io.holdfast.spring.internal.jpa.FilteredFetches;
 import io.holdfast.spring.internal.jpa.OpenSessions;
 import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.RereadEntities;
+import io.holdfast.spring.internal.jpa.UnboundSessions;
 import io.holdfast.spring.internal.transaction.CalledTransactions;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.hibernate.cfg.AvailableSettings;
@@ -21,8 +24,10 @@ import org.hibernate.resource.jdbc.spi.StatementInspector;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
 /** Checks the statements of Hibernate, whose native queries can write without a transaction, as {@code update ... returning} does. */
@@ -41,10 +46,11 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
             Map<String, Object> properties = factory.getJpaPropertyMap();
             StatementInspector own = inspector(properties.get(AvailableSettings.STATEMENT_INSPECTOR),
                     factory.getBeanClassLoader());
+            UnboundSessions unbound = UnboundSessions.of(factory);
             properties.put(AvailableSettings.STATEMENT_INSPECTOR, (StatementInspector) sql -> {
                 if (checksWrites && !DatabaseTransaction.decidesWritesTo(factory.getDataSource())) {
                     checkWrite(sql);
-                    checkFunctions(sql, factory);
+                    checkFunctions(sql, factory, unbound);
                 }
                 DatabaseTransaction.beforeEntityStatement(factory.getDataSource(), sql);
                 ExpectedTenant.verify();
@@ -71,20 +77,27 @@ public final class StatementsOfHibernate implements BeanPostProcessor {
     }
 
     /** A session may hold a connection, and must not wait for a second one. */
-    private static void checkFunctions(String sql, AbstractEntityManagerFactoryBean factory) {
+    private static void checkFunctions(String sql, AbstractEntityManagerFactoryBean factory, UnboundSessions unbound) {
         if (!BodyWrites.mayCallFunction(sql)) {
             return;
         }
-        Connection ofSession = OpenSessions.connection(factory.getNativeEntityManagerFactory());
+        Connection bound = OpenSessions.connection(factory.getNativeEntityManagerFactory());
+        Connection ofSession = bound == null ? unbound.connection() : bound;
         DataSource database = factory.getDataSource();
         if (ofSession != null) {
             checkRoutines(sql, ofSession);
-        } else if (database != null) {
+        } else if (database != null && TransactionSynchronizationManager.hasResource(database)) {
             Connection connection = DataSourceUtils.getConnection(database);
             try {
                 checkRoutines(sql, connection);
             } finally {
                 DataSourceUtils.releaseConnection(connection, database);
+            }
+        } else if (database != null) {
+            try (Connection connection = CallerConnection.withoutWaiting(database)) {
+                checkRoutines(sql, connection);
+            } catch (SQLException e) {
+                throw new CannotGetJdbcConnectionException("Cannot determine whether a statement writes", e);
             }
         } else if (BodyWrites.isCall(sql)) {
             BodyWrites.check(sql);
