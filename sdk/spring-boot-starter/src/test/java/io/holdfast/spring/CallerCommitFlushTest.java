@@ -1,6 +1,7 @@
 package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.holdfast.spring.EntitiesBetweenCallsTest.Advice;
 import io.holdfast.spring.OperationFlushesTest.Bonus;
@@ -27,6 +28,7 @@ class CallerCommitFlushTest extends JpaApplication {
         @Id
         @GeneratedValue(strategy = GenerationType.IDENTITY)
         public long id;
+        public String status = "new";
         @ElementCollection
         public List<String> items = new ArrayList<>(List.of("tea"));
     }
@@ -70,6 +72,30 @@ class CallerCommitFlushTest extends JpaApplication {
 
                     assertThat(sql.queryForList("select items from Hamper_items", String.class))
                             .containsExactlyInAnyOrder("tea", "jam");
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anEntityThatWasDetachedEarlyCannotEraseALaterWrite(boolean clears) {
+        applicationOn(Banks.database(), Hamper.class).withUserConfiguration(Advice.class).withBean(Shop.class)
+                .withBean(Banks.Bank.class).run(context -> {
+                    Hamper hamper = new Hamper();
+                    hamper.items.clear();
+                    context.getBean(Shop.class).order(() -> {
+                        entities(context).persist(hamper);
+                        if (clears) {
+                            entities(context).clear();
+                        } else {
+                            entities(context).detach(hamper);
+                        }
+                        context.getBean(Banks.Money.class).hold(1);
+                    });
+                    sql.update("update Hamper set status = 'paid'");
+
+                    assertThatThrownBy(
+                            () -> transaction(context).executeWithoutResult(status -> entities(context).merge(hamper)))
+                            .hasMessageContaining("differs from its row");
                 });
     }
 }

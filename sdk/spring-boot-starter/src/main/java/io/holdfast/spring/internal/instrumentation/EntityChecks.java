@@ -8,6 +8,7 @@ import io.holdfast.spring.internal.jpa.BranchVersions;
 import io.holdfast.spring.internal.jpa.BypassedEntities;
 import io.holdfast.spring.internal.jpa.CallerEntities;
 import io.holdfast.spring.internal.jpa.DetachedEntities;
+import io.holdfast.spring.internal.jpa.EarlyDetachments;
 import io.holdfast.spring.internal.jpa.EntitiesAfterCommit;
 import io.holdfast.spring.internal.jpa.EntitiesBetweenSteps;
 import io.holdfast.spring.internal.jpa.EntitiesInBody;
@@ -22,6 +23,7 @@ import io.holdfast.spring.internal.jpa.RevertedColumns;
 import io.holdfast.spring.internal.jpa.StaleMerges;
 import io.holdfast.spring.internal.jpa.StoredCopies;
 import io.holdfast.spring.internal.jpa.UnflushedChanges;
+import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import io.holdfast.spring.internal.transaction.EntitiesBetweenCalls;
 import io.holdfast.spring.internal.transaction.LateLocks;
 import io.holdfast.spring.internal.workflow.DecidingReads;
@@ -80,6 +82,7 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
             EntitiesBetweenCalls.watch(events);
             LateLocks.watch(events);
             CallerEntities.watch(events);
+            EarlyDetachments.watch(events, DatabaseTransaction::isDeciding);
             UnflushedChanges.watch(events);
             RevertedColumns.watch(events);
             RereadEntities.watch(events);
@@ -92,6 +95,7 @@ public final class EntityChecks implements BeanPostProcessor, SmartInitializingS
             new EntityWrites((entity, session) -> {
                 refuseReadOnly();
                 EntitiesWithoutTransaction.onWrite(entity);
+                EarlyDetachments.follow(entity, session, DatabaseTransaction::isDeciding);
                 EntitiesAfterCommit.onWrite(session);
             }).watch(events);
             EntityLoads.Observer inBody = isOn.test(EntitiesInBody.CODE) ? EntitiesInBody.observerOf(sessions) : null;

@@ -46,8 +46,11 @@ public final class DetachedEntities implements MergeEventListener, PostUpdateEve
     /** Called when a caller has committed, and again after its listeners. */
     public static void rememberThoseOfThread() {
         OpenSessions.ofThread().forEach(session -> StaleEntities.loadedBy(session)
-                .forEach((entity, entry) -> remember(entity, entry.getPersister(), i -> entry.getLoadedState()[i],
-                        session)));
+                .forEach((entity, entry) -> rememberStored(entity, entry, session)));
+    }
+
+    static void rememberStored(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
+        remember(entity, entry.getPersister(), i -> entry.getLoadedState()[i], session);
     }
 
     /** The changes of a Try remain in its entities after the caller's rollback, and no Cancel would revert them. */
