@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.CacheNamespace;
 import org.apache.ibatis.annotations.Select;
@@ -162,6 +163,8 @@ class MyBatisCachesTest {
                     assertThat(mapper.free()).isEqualTo(4);
                     // As MyBatis-Plus does before a batch.
                     SqlSessionUtils.getSqlSession(sessions).commit(false);
+                    assertThat(CompletableFuture.supplyAsync(mapper::free).join()).as("in another request")
+                            .isEqualTo(5);
                     throw new IllegalStateException("rejected");
                 })).hasStackTraceContaining(isXa ? "second-level cache" : "rejected");
         assertThat(mapper.free()).isEqualTo(5);

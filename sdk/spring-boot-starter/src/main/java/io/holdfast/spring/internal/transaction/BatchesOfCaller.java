@@ -70,7 +70,7 @@ public final class BatchesOfCaller implements Interceptor {
             STATEMENTS.set(STATEMENTS.get() + 1);
         }
         if (target instanceof Executor && TransactionSynchronizationManager.isSynchronizationActive()) {
-            SessionCache.install(target);
+            ExecutorInternals.replaceSessionCaches(target, SessionCache::new);
         }
         return target instanceof Executor ? Plugin.wrap(target, new BatchesOfCaller()) : target;
     }

@@ -64,6 +64,14 @@ public final class MyBatisCaches implements TransactionSynchronization {
         return sessions;
     }
 
+    private void before(Invocation writeOrCommit) {
+        if (!(writeOrCommit.getArgs()[0] instanceof MappedStatement statement)) {
+            written.addAll(ExecutorInternals.dropUnpublishedResults(writeOrCommit.getTarget()));
+        } else if (statement.getCache() != null) {
+            beforeWrite(statement);
+        }
+    }
+
     private void beforeWrite(MappedStatement statement) {
         if (isXa) {
             throw new IllegalStateException(statement.getId()
@@ -105,8 +113,9 @@ public final class MyBatisCaches implements TransactionSynchronization {
         }
     }
 
-    /** Reports the writes of cached mappers to the transaction of their thread. */
-    @Intercepts(@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}))
+    /** Reports the writes of cached mappers to the transaction of their thread, and withholds the results of its queries. */
+    @Intercepts({@Signature(type = Executor.class, method = "update", args = {MappedStatement.class, Object.class}),
+            @Signature(type = Executor.class, method = "commit", args = boolean.class)})
     public record CachedWrites(Configuration configuration) implements Interceptor {
 
         @Override
@@ -118,11 +127,10 @@ public final class MyBatisCaches implements TransactionSynchronization {
 
         @Override
         public @Nullable Object intercept(Invocation invocation) throws Throwable {
-            MappedStatement statement = (MappedStatement) invocation.getArgs()[0];
-            if (statement.getCache() != null && TransactionSynchronizationManager.isSynchronizationActive()) {
+            if (TransactionSynchronizationManager.isSynchronizationActive()) {
                 for (TransactionSynchronization callback : TransactionSynchronizationManager.getSynchronizations()) {
                     if (callback instanceof MyBatisCaches caches) {
-                        caches.beforeWrite(statement);
+                        caches.before(invocation);
                     }
                 }
             }

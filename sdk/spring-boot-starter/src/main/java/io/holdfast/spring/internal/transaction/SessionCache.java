@@ -3,21 +3,14 @@ package io.holdfast.spring.internal.transaction;
 import io.holdfast.client.internal.caller.Fingerprint;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.workflow.CapturedState;
-import java.lang.reflect.Field;
-import java.lang.reflect.Proxy;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.ibatis.cache.impl.PerpetualCache;
-import org.apache.ibatis.executor.BaseExecutor;
-import org.apache.ibatis.executor.CachingExecutor;
-import org.apache.ibatis.plugin.Plugin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * The cache of one MyBatis session, whose results Holdfast can outdate without discarding unsaved changes. An application may modify a result and
@@ -25,10 +18,6 @@ import org.springframework.util.ReflectionUtils;
  */
 final class SessionCache extends PerpetualCache {
     private static final ThreadLocal<Boolean> IS_OUTDATING = ThreadLocal.withInitial(() -> false);
-    private static final Field TARGET = field(Plugin.class, "target");
-    private static final Field DELEGATE = field(CachingExecutor.class, "delegate");
-    private static final Field RESULTS = field(BaseExecutor.class, "localCache");
-    private static final Field OUTPUTS = field(BaseExecutor.class, "localOutputParameterCache");
 
     /** @param asRead null for simple values */
     private record Result(List<Object> rows, @Nullable CapturedState asRead) {}
@@ -37,26 +26,8 @@ final class SessionCache extends PerpetualCache {
     private final Map<Object, Result> outdated = new HashMap<>();
     private final Map<Object, List<Object>> rereading = new HashMap<>();
 
-    private SessionCache() {
+    SessionCache() {
         super("LocalCache");
-    }
-
-    private static Field field(Class<?> owner, String name) {
-        Field field = Objects.requireNonNull(ReflectionUtils.findField(owner, name));
-        ReflectionUtils.makeAccessible(field);
-        return field;
-    }
-
-    /** For a new executor. One that an unknown plugin hides keeps its cache, which {@link #outdate} then clears. */
-    static void install(@Nullable Object executor) {
-        if (executor instanceof BaseExecutor) {
-            ReflectionUtils.setField(RESULTS, executor, new SessionCache());
-            ReflectionUtils.setField(OUTPUTS, executor, new SessionCache());
-        } else if (executor instanceof CachingExecutor) {
-            install(ReflectionUtils.getField(DELEGATE, executor));
-        } else if (executor instanceof Proxy && Proxy.getInvocationHandler(executor) instanceof Plugin plugin) {
-            install(ReflectionUtils.getField(TARGET, plugin));
-        }
     }
 
     /** @param clearing clears the caches whose rows may have changed */
