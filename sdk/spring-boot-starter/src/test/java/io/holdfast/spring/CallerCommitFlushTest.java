@@ -8,16 +8,21 @@ import io.holdfast.spring.OperationFlushesTest.Bonus;
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
+import jakarta.persistence.LockModeType;
 import java.util.ArrayList;
 import java.util.List;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 
@@ -96,6 +101,35 @@ class CallerCommitFlushTest extends JpaApplication {
                     assertThatThrownBy(
                             () -> transaction(context).executeWithoutResult(status -> entities(context).merge(hamper)))
                             .hasMessageContaining("differs from its row");
+                });
+    }
+
+    static class Packing extends Banks.Bank {
+        private final EntityManager entities;
+
+        Packing(DataSource db, EntityManagerFactory factory) {
+            super(db);
+            entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
+        }
+
+        @Override
+        public void hold(int amount) {
+            int items = entities.find(Hamper.class, 1L).items.size();
+            entities.find(Voucher.class, 1L, LockModeType.PESSIMISTIC_WRITE).amount.cents += items * amount;
+        }
+    }
+
+    @Test
+    void aTryThatLocksCanReadTheCollectionOfANewEntity() {
+        applicationOn(Banks.database(), Hamper.class, Voucher.class).withUserConfiguration(Advice.class)
+                .withBean(Shop.class).withBean(Packing.class).run(context -> {
+                    transaction(context).executeWithoutResult(status -> entities(context).persist(new Voucher()));
+                    context.getBean(Shop.class).order(() -> {
+                        entities(context).persist(new Hamper());
+                        context.getBean(Banks.Money.class).hold(3);
+                    });
+
+                    assertThat(sql.queryForObject("select cents from Voucher", Integer.class)).isEqualTo(3);
                 });
     }
 }

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.LockMode;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
@@ -176,6 +177,11 @@ final class OutdatedInputs {
             SharedSessionContractImplementor session) {
         EntityPersister persister = node.entry().getPersister();
         Type type = persister.getPropertyTypes()[attribute];
+        if (type instanceof CollectionType
+                && persister.getValue(node.entity(), attribute) instanceof PersistentCollection<?> own
+                && StaleLists.awaitsInsert(own, session) && !mayBeWritten(persister, attribute)) {
+            return false;
+        }
         if (type instanceof CollectionType collection) {
             return (hasLocked || mayBeWritten(persister, attribute)
                     || !FilteredFetches.mayBePartial(collection, session))

@@ -95,7 +95,7 @@ final class StaleLists {
     }
 
     /** An entity with an identity column is inserted before its collections. */
-    private static boolean awaitsInsert(PersistentCollection<?> collection, SharedSessionContractImplementor session) {
+    static boolean awaitsInsert(PersistentCollection<?> collection, SharedSessionContractImplementor session) {
         CollectionEntry entry = session.getPersistenceContextInternal().getCollectionEntry(collection);
         return entry != null && entry.getLoadedPersister() == null;
     }
