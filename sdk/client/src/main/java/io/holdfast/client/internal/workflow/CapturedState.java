@@ -80,9 +80,15 @@ public final class CapturedState {
 
     /** Whether everything was recorded, and still has its content, whoever shares it. */
     public boolean isUnchanged() {
-        return contents.values().stream()
-                .allMatch(objects -> objects.size() < MAX_OBJECTS && objects.entrySet().stream()
-                        .allMatch(object -> isSameContent(object.getValue(), ObjectContent.of(object.getKey()))));
+        for (Map<Object, List<@Nullable Object>> objects : contents.values()) {
+            for (Map.Entry<Object, List<@Nullable Object>> object : objects.entrySet()) {
+                if (objects.size() >= MAX_OBJECTS
+                        || !isSameContent(object.getValue(), ObjectContent.of(object.getKey()))) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     /** An object of this run that has changed since; null if there is none. */

@@ -51,14 +51,15 @@ public final class ClassCode {
      * @param texts    its string constants
      * @param sequence its calls in the order of the code, with repetitions and without lambdas
      * @param assigned the fields that it writes
+     * @param reused   the indexes in {@code sequence} of the calls after which it stores a variable that it reads repeatedly
      */
     public record Body(String name, Set<Member> calls, Set<Member> fields, Set<String> created, Set<String> obtained,
             List<Task> tasks, Set<Member> guarded, Set<Member> locked, Set<String> texts, List<Member> sequence,
-            Set<Member> assigned) {
+            Set<Member> assigned, Set<Integer> reused) {
 
         Body with(Set<String> references) {
-            return new Body(name, calls, fields, created, references, tasks, guarded, locked, texts, sequence,
-                    assigned);
+            return new Body(name, calls, fields, created, references, tasks, guarded, locked, texts, sequence, assigned,
+                    reused);
         }
 
         /** A static method may get whatever its caller has. */
@@ -72,7 +73,7 @@ public final class ClassCode {
             return new Body(name, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>(),
                     new LinkedHashSet<>(),
                     new ArrayList<>(), new LinkedHashSet<>(), new LinkedHashSet<>(), new HashSet<>(),
-                    new ArrayList<>(), new HashSet<>());
+                    new ArrayList<>(), new HashSet<>(), new HashSet<>());
         }
 
         /** The calls that it makes itself, not in the lambdas that it passes. */
@@ -335,6 +336,9 @@ public final class ClassCode {
 
         /** The variables that hold {@code this}. Kotlin's inline functions copy and cast it. */
         private final Set<Integer> aliases = new HashSet<>(Set.of(0));
+        /** By local variable, the last call before it was stored. */
+        private final Map<Integer, Integer> sources = new HashMap<>();
+        private final Set<Integer> readVariables = new HashSet<>();
         private boolean isThisOnTop;
 
         Instructions(Body body, CriticalSection section) {
@@ -364,6 +368,12 @@ public final class ClassCode {
 
         @Override
         public void visitVarInsn(int opcode, int variable) {
+            if (opcode >= Opcodes.ISTORE) {
+                sources.put(variable, body.sequence().size() - 1);
+                readVariables.remove(variable);
+            } else if (!readVariables.add(variable)) {
+                body.reused().add(sources.getOrDefault(variable, -1));
+            }
             if (opcode == Opcodes.ASTORE && isThisOnTop) {
                 aliases.add(variable);
             } else if (opcode == Opcodes.ASTORE) {

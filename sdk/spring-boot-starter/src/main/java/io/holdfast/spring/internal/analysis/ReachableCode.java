@@ -460,7 +460,7 @@ public final class ReachableCode {
             Class<?> owner = code.load(target.owner());
             if (owner != null && !ClientRuntime.isContract(owner)) {
                 List<Call> onValues = captured.stream().filter(owner::isInstance)
-                        .map(value -> callOn(path, value, target.signature())).toList();
+                        .flatMap(value -> callsOn(path, value, target.signature())).toList();
                 calls.addAll(onValues.isEmpty() ? callsOnBeans(path, owner, target) : onValues);
             }
         }
@@ -487,7 +487,7 @@ public final class ReachableCode {
             Class<?> owner = code.load(member.owner());
             if (owner != null && owner != Object.class && !ClientRuntime.isContract(owner)) {
                 List<Call> onValues = values.stream().filter(value -> !member.isStatic() && owner.isInstance(value))
-                        .map(value -> callOn(path, value, member.signature())).toList();
+                        .flatMap(value -> callsOn(path, value, member.signature())).toList();
                 calls.addAll(onValues);
                 if (onValues.isEmpty() && !code.isOwn(member, caller.type())) {
                     calls.addAll(callsOnBeans(path, owner, member));
@@ -508,7 +508,7 @@ public final class ReachableCode {
             }
             Class<?> type = beans.getType(name, false);
             if (bean != null && owner.isInstance(bean) && !hasChangingTarget(bean)) {
-                calls.add(callOn(path, bean, member.signature()));
+                callsOn(path, bean, member.signature()).forEach(calls::add);
             } else if (type != null) {
                 calls.add(new Call(path, ClassUtils.getUserClass(type), null, member.signature()));
             }
@@ -520,10 +520,15 @@ public final class ReachableCode {
         return beanNames.computeIfAbsent(type, missing -> beans.getBeanNamesForType(type, true, false));
     }
 
+    private static Stream<Call> callsOn(String path, Object receiver, String signature) {
+        return Stream.concat(Stream.of(receiver), RepositoryFragments.implementing(receiver, signature))
+                .map(target -> callOn(path, target, signature));
+    }
+
     private static Call callOn(String path, Object receiver, String signature) {
         Class<?> type = ClassUtils.getUserClass(AdviceChain.singletonTarget(receiver));
         if (Proxy.isProxyClass(receiver.getClass()) && (isLibrary(type) || Proxy.isProxyClass(type))) {
-            // A mapper or repository: the application has written only its interface.
+            // A mapper or repository: its interface has the statements and default methods.
             for (Class<?> declared : receiver.getClass().getInterfaces()) {
                 for (Method method : isLibrary(declared) ? new Method[0] : declared.getMethods()) {
                     if (!isLibrary(method.getDeclaringClass()) && ClassCode.signature(method).equals(signature)

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -140,8 +141,7 @@ public final class ThreadLocalReads {
         return Stream.of(LibraryContext.values())
                 .filter(context -> reflected.stream().flatMap(region -> region.bodies().stream())
                         .flatMap(body -> body.calls().stream()).anyMatch(context::mayBeReadBy)
-                        || bodies.stream().flatMap(body -> body.calls().stream()).anyMatch(context::mayBeReadBy)
-                                && !isOnlyLogged((body, call) -> context.mayBeReadBy(call)))
+                        || bodies.stream().flatMap(body -> body.calls().stream()).anyMatch(context::mayBeReadBy))
                 .toList();
     }
 
@@ -235,7 +235,7 @@ public final class ThreadLocalReads {
                                 .findFirst();
                         if (next.isEmpty()) {
                             accessors.add(body.name());
-                        } else if (LOGGER.matcher(next.get().owner()).matches()) {
+                        } else if (LOGGER.matcher(next.get().owner()).matches() && !isKept(body, i)) {
                             isLogged = true;
                         } else {
                             return false;
@@ -245,6 +245,13 @@ public final class ThreadLocalReads {
             }
         }
         return isLogged;
+    }
+
+    /** Whether the result of a call may be used again after its first consumer. */
+    private static boolean isKept(Body body, int call) {
+        return IntStream.range(call, body.sequence().size())
+                .takeWhile(i -> i == call || !consumes(body.sequence().get(i)))
+                .anyMatch(body.reused()::contains);
     }
 
     private static boolean consumes(Member call) {

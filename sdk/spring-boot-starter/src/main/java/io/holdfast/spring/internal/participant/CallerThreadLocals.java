@@ -13,10 +13,15 @@ import io.holdfast.spring.internal.settings.Library;
 import io.holdfast.spring.internal.settings.ParticipantDefinition;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.lang.reflect.Method;
+import java.nio.Buffer;
+import java.text.Format;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TimeZone;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -101,16 +106,29 @@ final class CallerThreadLocals {
             return "";
         }
         String type = value.getClass().getName();
-        if (value instanceof Enum || VALUE.matcher(type).matches()) {
+        if (value instanceof Enum || value instanceof Number || value instanceof AtomicBoolean || value instanceof Class
+                || VALUE.matcher(type).matches()) {
             return value.toString();
+        }
+        if (value instanceof TimeZone zone) {
+            return zone.getID();
         }
         // A collection of Hibernate may not be loaded.
         Stream<?> parts = depth == 0 || type.startsWith("org.hibernate.") ? null : partsOf(value);
         if (parts == null) {
-            return type.startsWith("java.") ? "" : type;
+            return isValue(value) ? type + "#" + value.hashCode() : type.startsWith("java.") ? "" : type;
         }
         return parts.limit(MAX_PARTS).map(part -> describe(part, depth - 1)).filter(text -> !text.isEmpty()).sorted()
                 .collect(Collectors.joining(" "));
+    }
+
+    /** Of a library, such as a clock or a path. */
+    private static boolean isValue(Object value) {
+        Class<?> type = value.getClass();
+        return Fingerprint.hasEquals(type) && !ReachableCode.isApplication(type)
+                && !type.getName().startsWith("org.hibernate.")
+                && !(value instanceof Format || value instanceof Buffer || value instanceof Calendar
+                        || value instanceof Collection || value instanceof Map || value instanceof Optional);
     }
 
     /** Null unless it is a container, or an object of the application with fields. */
