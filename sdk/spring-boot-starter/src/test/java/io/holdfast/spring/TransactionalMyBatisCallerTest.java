@@ -54,6 +54,9 @@ class TransactionalMyBatisCallerTest {
         @Select("select id from orders")
         Order only();
 
+        @Select("select id from orders order by id")
+        List<Order> all();
+
         @Insert("insert into orders values (#{id} + 100)")
         void ship(Order order);
 
@@ -283,7 +286,7 @@ class TransactionalMyBatisCallerTest {
     }
 
     @Test
-    void anOutdatedResultIsReadAgainUnlessItWasModified() {
+    void aRepeatedQueryReturnsTheSameObjectsOrFails() {
         DataSource database = Banks.database();
         JdbcTemplate sql = new JdbcTemplate(database);
         sql.execute("create table orders as select 1 as id");
@@ -294,13 +297,9 @@ class TransactionalMyBatisCallerTest {
                     Shop shop = context.getBean(Shop.class);
                     Banks.Money money = context.getBean(Banks.Money.class);
                     shop.order(() -> {
-                        Order first = orders.only();
+                        List<Order> first = orders.all();
                         money.hold(1);
-                        assertThat(orders.only()).isSameAs(first);
-
-                        sql.update("update orders set id = 2");
-                        money.hold(1);
-                        assertThat(orders.only().id).isEqualTo(2);
+                        assertThat(orders.all()).isSameAs(first);
 
                         orders.only().id = 7;
                         money.hold(1);
@@ -309,6 +308,12 @@ class TransactionalMyBatisCallerTest {
                         })).isInstanceOf(ArithmeticException.class);
                         assertThat(orders.only().id).isEqualTo(7);
                     });
+                    assertThatThrownBy(() -> shop.order(() -> {
+                        orders.only();
+                        sql.update("update orders set id = 2");
+                        money.hold(1);
+                        orders.only();
+                    })).hasStackTraceContaining("Set flushCache");
                 });
     }
 

@@ -92,7 +92,7 @@ public final class BatchesOfCaller implements Interceptor {
             mayBeDiscarded |= method.startsWith("query");
         }
         if (method.equals("update") || method.startsWith("query")) {
-            return result;
+            return SessionCache.original(result);
         }
         hasQueued = false;
         if (method.equals("flushStatements")) {

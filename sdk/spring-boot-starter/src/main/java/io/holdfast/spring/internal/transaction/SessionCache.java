@@ -1,8 +1,10 @@
 package io.holdfast.spring.internal.transaction;
 
 import io.holdfast.client.internal.caller.Fingerprint;
+import io.holdfast.client.internal.caller.Refusals;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.client.internal.workflow.CapturedState;
+import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +20,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class SessionCache extends PerpetualCache {
     private static final ThreadLocal<Boolean> IS_OUTDATING = ThreadLocal.withInitial(() -> false);
+
+    private static final ThreadLocal<@Nullable Reread> REREAD = new ThreadLocal<>();
+
+    private record Reread(WeakReference<Object> rows, WeakReference<Object> earlier) {}
 
     /** @param asRead null for simple values */
     private record Result(List<Object> rows, @Nullable CapturedState asRead) {}
@@ -72,15 +78,39 @@ final class SessionCache extends PerpetualCache {
         List<Object> rows = (List<Object>) value;
         List<Object> earlier = rereading.remove(key);
         if (earlier != null && Fingerprint.hasSameFields(earlier, rows)) {
-            // The application may still modify one reference and save the other.
+            // The application may still modify one reference and save the other. A nested query gets only the elements.
             Collections.copy(rows, earlier);
+            REREAD.set(new Reread(new WeakReference<>(rows), new WeakReference<>(earlier)));
+            super.putObject(key, earlier);
+            rows = earlier;
+        } else if (earlier != null && !isSimple(earlier) && isOfTransactionalCaller()) {
+            throw Refusals.lasting(new IllegalStateException(
+                    "a repeated MyBatis query would return cached objects whose rows have changed since,"
+                            + " for example through the JDBC write of a Try. Set flushCache on that query to get new objects"));
         }
         if (isOutdatingLikely()) {
             current.put(key, new Result(rows, new CapturedState(rows, null, this)));
-        } else if (rows.size() <= 1
-                && rows.stream().allMatch(row -> row == null || BeanUtils.isSimpleValueType(row.getClass()))) {
+        } else if (isSimple(rows)) {
             current.put(key, new Result(rows, null));
         }
+    }
+
+    /** The list that the application already has, if a query has read the same rows again; otherwise its result. */
+    @SuppressWarnings("ReferenceEquality") // this very list
+    static @Nullable Object original(@Nullable Object result) {
+        Reread reread = REREAD.get();
+        Object earlier = reread != null && reread.rows().get() == result ? reread.earlier().get() : null;
+        return earlier == null ? result : earlier;
+    }
+
+    private static boolean isSimple(List<Object> rows) {
+        return rows.size() <= 1
+                && rows.stream().allMatch(row -> row == null || BeanUtils.isSimpleValueType(row.getClass()));
+    }
+
+    private static boolean isOfTransactionalCaller() {
+        return DatabaseTransaction.isDeciding() || LocalTry.isJoining()
+                || CurrentScope.isInBody() && DatabaseTransaction.current() != null;
     }
 
     /** Ordinary database transactions do not pay for a record of their results. */
