@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.holdfast.spring.TransactionalCallerTest.Shop;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -136,6 +137,42 @@ class CallerFlushesTest extends HallApplication {
             order(context, 1, 1);
 
             assertThat(other().queryForList("select price from Booking", Integer.class)).containsExactly(5, 5);
+        });
+    }
+
+    static class Adding extends OnlyTrying {
+        static final int OWNING_SIDE = 1;
+        static final int BOTH_SIDES = 2;
+        static final int COUNT = 3;
+
+        Adding(EntityManagerFactory factory) {
+            super(factory);
+        }
+
+        @Override
+        public void hold(int step) {
+            Booking booking = new Booking();
+            booking.hall = entities.find(Hall.class, 1L);
+            if (step == COUNT) {
+                assertThat(booking.hall.bookings).hasSize(1);
+                return;
+            }
+            entities.persist(booking);
+            if (step == BOTH_SIDES) {
+                booking.hall.bookings.add(booking);
+            }
+        }
+    }
+
+    @Test
+    void aNewElementIsNeverFlushedIntoALazyList() {
+        run(Style.ENTITY, Adding.class, context -> {
+            assertThatThrownBy(() -> order(context, Adding.OWNING_SIDE, Adding.COUNT))
+                    .hasStackTraceContaining("contain twice");
+
+            order(context, Adding.BOTH_SIDES, Adding.COUNT);
+
+            assertThat(other().queryForList("select id from Booking")).hasSize(1);
         });
     }
 }

@@ -151,7 +151,10 @@ abstract class HallApplication extends JpaApplication {
                 case ENTITY -> hall.free -= 3;
                 case UPDATE_QUERY -> update(entities, "free");
                 case READ_ONLY_COLUMN -> update(entities, "balance");
-                case FORMULA, COLLECTION -> book(entities, hall);
+                case FORMULA, COLLECTION -> {
+                    book(entities, hall);
+                    entities.flush();
+                }
                 case ASSOCIATION -> entities.createNativeQuery("update Quota set free = free - 3").executeUpdate();
             }
         }
@@ -265,6 +268,7 @@ abstract class HallApplication extends JpaApplication {
                     : entities.find(Attendance.class, 1L);
             assertThat(attendance.seats).isZero();
             entities.persist(new Booking());
+            entities.flush();
         }
     }
 

@@ -68,8 +68,8 @@ public final class SentRequests {
     /** The coordinator only knows that a Try was not recorded, although it may have succeeded in a request that has failed later. */
     public String explain(String reason) {
         if (reason.startsWith("request ") && reason.contains("has no answer")) {
-            return reason
-                    + ". A request also counts as unanswered if the caller rolls back a database transaction or savepoint around it";
+            return reason.replace("has no answer",
+                    "got no response, or was within a database transaction or savepoint that has rolled back");
         }
         if (reason.contains(".lost has not succeeded")) {
             return "a joined service got no response to a request, or has rolled back the database transaction around it ("

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.jpa;
 
 import io.holdfast.spring.internal.analysis.UsedFields;
 import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Generated;
 import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.Subselect;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.Status;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
@@ -48,9 +50,18 @@ final class DerivedValues {
         }
         List<Collection<?>> loaded = managed.stream().filter(field.getDeclaringClass()::isInstance)
                 .flatMap(owner -> Stream.ofNullable(ReflectionUtils.getField(field, owner)))
-                .filter(Hibernate::isInitialized).<Collection<?>>map(EntityGraph::elementsOf).toList();
+                .<Collection<?>>map(DerivedValues::knownElementsOf).toList();
         return writes.entrySet().stream().anyMatch(write -> element.isInstance(write.getKey())
                 && (write.getValue().status() == Status.DELETED
                         || loaded.stream().noneMatch(elements -> elements.contains(write.getKey()))));
+    }
+
+    private static Collection<?> knownElementsOf(Object collection) {
+        if (Hibernate.isInitialized(collection)) {
+            return EntityGraph.elementsOf(collection);
+        }
+        List<Object> queued = new ArrayList<>();
+        ((PersistentCollection<?>) collection).queuedAdditionIterator().forEachRemaining(queued::add);
+        return queued;
     }
 }

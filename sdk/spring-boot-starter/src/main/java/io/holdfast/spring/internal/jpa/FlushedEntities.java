@@ -31,10 +31,7 @@ public final class FlushedEntities {
         @Override
         protected Boolean computeValue(Class<?> entity) {
             return Supertypes.of(entity).anyMatch(type -> type.isAnnotationPresent(EntityListeners.class)
-                    || Stream.of(type.getDeclaredMethods())
-                            .anyMatch(method -> method.isAnnotationPresent(PreUpdate.class)
-                                    || method.isAnnotationPresent(PostUpdate.class)
-                                    || method.isAnnotationPresent(PostPersist.class)));
+                    || declaresCallback(type));
         }
     };
 
@@ -42,6 +39,20 @@ public final class FlushedEntities {
 
     private FlushedEntities(Map<Object, Settled> entities) {
         this.entities = entities;
+    }
+
+    private static boolean declaresCallback(Class<?> type) {
+        return Stream.of(type.getDeclaredMethods()).anyMatch(method -> method.isAnnotationPresent(PreUpdate.class)
+                || method.isAnnotationPresent(PostUpdate.class) || method.isAnnotationPresent(PostPersist.class));
+    }
+
+    /** The auditing of Spring Data does not count, because it can be repeated. */
+    static boolean hasOwnCallbacks(Object entity) {
+        Stream<Class<?>> listeners = Supertypes.of(entity.getClass())
+                .flatMap(type -> Stream.ofNullable(type.getAnnotation(EntityListeners.class)))
+                .flatMap(declared -> Stream.<Class<?>>of(declared.value()));
+        return Stream.concat(Stream.of(entity.getClass()), listeners).flatMap(Supertypes::of)
+                .anyMatch(type -> !type.getName().startsWith("org.springframework.") && declaresCallback(type));
     }
 
     public static void watch(EventListenerRegistry events) {

@@ -195,7 +195,8 @@ public final class UnflushedChanges implements LocalTransaction.Member {
                         .map(one -> "this Try's changes to " + one.getValue().persister().getEntityName()))
                 .or(() -> UncascadedEntities.ofThread(Integer.MAX_VALUE).exist()
                         ? Optional.of("a new entity by cascade")
-                        : Optional.empty());
+                        : Optional.empty())
+                .or(() -> EarlyFlushes.observableIn(ofTrys));
     }
 
     private void requireNoUnfinishedWork(String reason) {
