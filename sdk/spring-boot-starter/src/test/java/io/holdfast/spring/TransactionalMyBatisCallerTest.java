@@ -15,10 +15,13 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Flush;
 import org.apache.ibatis.annotations.Insert;
+import org.apache.ibatis.annotations.Many;
 import org.apache.ibatis.annotations.Options;
+import org.apache.ibatis.annotations.Result;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.executor.BatchResult;
 import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.mapping.FetchType;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSession;
@@ -56,6 +59,10 @@ class TransactionalMyBatisCallerTest {
 
         @Select("select id from orders order by id")
         List<Order> all();
+
+        @Select("select id, id as other from orders")
+        @Result(property = "others", column = "other", many = @Many(select = "all", fetchType = FetchType.LAZY))
+        Batch withLazyProperty();
 
         @Insert("insert into orders values (#{id} + 100)")
         void ship(Order order);
@@ -158,6 +165,11 @@ class TransactionalMyBatisCallerTest {
                         batch.flush();
                     })).hasStackTraceContaining("results of this MyBatis batch are unknown");
                 });
+    }
+
+    public static class Batch {
+        public int id;
+        public List<Order> others = List.of();
     }
 
     public static class Order {
@@ -302,11 +314,19 @@ class TransactionalMyBatisCallerTest {
                         assertThat(orders.all()).isSameAs(first);
 
                         orders.only().id = 7;
+                        orders.withLazyProperty().id = 8;
                         money.hold(1);
                         assertThatThrownBy(() -> shop.nested(() -> {
                             throw new ArithmeticException();
                         })).isInstanceOf(ArithmeticException.class);
                         assertThat(orders.only().id).isEqualTo(7);
+                        assertThat(orders.withLazyProperty().id).isEqualTo(8);
+
+                        assertThatThrownBy(() -> shop.nested(() -> {
+                            orders.save(5);
+                            throw new ArithmeticException("orders: " + orders.all().size());
+                        })).hasMessage("orders: 2");
+                        assertThat(orders.all()).hasSize(1);
                     });
                     assertThatThrownBy(() -> shop.order(() -> {
                         orders.only();

@@ -82,13 +82,18 @@ public final class CapturedState {
     public boolean isUnchanged() {
         for (Map<Object, List<@Nullable Object>> objects : contents.values()) {
             for (Map.Entry<Object, List<@Nullable Object>> object : objects.entrySet()) {
-                if (objects.size() >= MAX_OBJECTS
+                if (objects.size() >= MAX_OBJECTS || leadsBeyond(object.getValue(), objects.keySet())
                         || !isSameContent(object.getValue(), ObjectContent.of(object.getKey()))) {
                     return false;
                 }
             }
         }
         return true;
+    }
+
+    /** Proxies and deeply nested objects are not recorded. */
+    private static boolean leadsBeyond(List<@Nullable Object> content, Set<Object> recorded) {
+        return content.stream().anyMatch(part -> part != null && !isValue(part) && !recorded.contains(part));
     }
 
     /** An object of this run that has changed since; null if there is none. */

@@ -43,6 +43,7 @@ public final class BatchesOfCaller implements Interceptor {
 
     private static final ThreadLocal<Boolean> IS_OWN_FLUSH = ThreadLocal.withInitial(() -> false);
 
+    private static final ThreadLocal<Long> UPDATES = ThreadLocal.withInitial(() -> 0L);
     /** Reveals lazy loads, which bypass the plugins of an executor. */
     private static final ThreadLocal<Long> STATEMENTS = ThreadLocal.withInitial(() -> 0L);
 
@@ -53,6 +54,10 @@ public final class BatchesOfCaller implements Interceptor {
     /** Whether a query may have discarded the retained results. That depends on caches and on the order of nested calls. */
     private boolean mayBeDiscarded;
     private long savepointRollbacks = OrmState.rollbacksOfThread();
+
+    static long updatesOfThread() {
+        return UPDATES.get();
+    }
 
     static void flush(SqlSession session) {
         IS_OWN_FLUSH.set(true);
@@ -83,6 +88,9 @@ public final class BatchesOfCaller implements Interceptor {
         String method = invocation.getMethod().getName();
         mayBeDiscarded = !retained.isEmpty() && (mayBeDiscarded || !isUpdating && STATEMENTS.get() != statementsSeen);
         isUpdating = method.equals("update");
+        if (isUpdating) {
+            UPDATES.set(UPDATES.get() + 1);
+        }
         Object result;
         try {
             result = invocation.proceed();

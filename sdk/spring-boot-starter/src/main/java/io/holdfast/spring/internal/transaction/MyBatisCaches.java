@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -30,6 +31,7 @@ public final class MyBatisCaches implements TransactionSynchronization {
 
     private final Set<Cache> published = new HashSet<>();
     private final Set<Cache> written = new HashSet<>();
+    private final Map<Object, Long> updatesAtSavepoints = new WeakHashMap<>(0);
     private final boolean isXa;
 
     private MyBatisCaches(boolean isXa) {
@@ -88,10 +90,20 @@ public final class MyBatisCaches implements TransactionSynchronization {
         return HIGHEST_PRECEDENCE;
     }
 
-    /** A session would still return the rows that it has read since the savepoint. */
+    @Override
+    public void savepoint(Object savepoint) {
+        updatesAtSavepoints.put(savepoint, BatchesOfCaller.updatesOfThread());
+    }
+
+    /** A session would still return the rows that it has read since the savepoint. After an update it has no earlier ones. */
     @Override
     public void savepointRollback(Object savepoint) {
-        if (Library.MYBATIS_SPRING.isPresent()) {
+        if (!Library.MYBATIS_SPRING.isPresent()) {
+            return;
+        }
+        if (updatesAtSavepoints.getOrDefault(savepoint, Long.MAX_VALUE) < BatchesOfCaller.updatesOfThread()) {
+            clearSessions();
+        } else {
             outdateSessions();
         }
     }

@@ -113,9 +113,9 @@ final class SessionCache extends PerpetualCache {
                 || CurrentScope.isInBody() && DatabaseTransaction.current() != null;
     }
 
-    /** Ordinary database transactions do not pay for a record of their results. */
+    /** Other database transactions, including those of a fence, keep their objects as without Holdfast. */
     private static boolean isOutdatingLikely() {
-        return CurrentScope.get() != null || !TransactionSynchronizationManager.isActualTransactionActive()
+        return isOfTransactionalCaller() || !TransactionSynchronizationManager.isActualTransactionActive()
                 || ListenerCommits.isInEndedTransaction();
     }
 }
