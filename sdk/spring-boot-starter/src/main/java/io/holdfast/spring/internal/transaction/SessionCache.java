@@ -16,7 +16,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * The cache of one MyBatis session, whose results Holdfast can outdate without discarding unsaved changes. An application may modify a result and
- * rely on a repeated query to return it, so only a result that is known to be unmodified is read again. For one thread.
+ * rely on a repeated query to return it, so only a result that is known to be unmodified is read again. Changed objects are refused, because either copy could lose a write. For one thread.
  */
 final class SessionCache extends PerpetualCache {
     private static final ThreadLocal<Boolean> IS_OUTDATING = ThreadLocal.withInitial(() -> false);
@@ -83,10 +83,10 @@ final class SessionCache extends PerpetualCache {
             REREAD.set(new Reread(new WeakReference<>(rows), new WeakReference<>(earlier)));
             super.putObject(key, earlier);
             rows = earlier;
-        } else if (earlier != null && !isSimple(earlier) && isOfTransactionalCaller()) {
+        } else if (earlier != null && !isSimple(earlier)) {
             throw Refusals.lasting(new IllegalStateException(
                     "a repeated MyBatis query would return cached objects whose rows have changed since,"
-                            + " for example through the JDBC write of a Try. Set flushCache on that query to get new objects"));
+                            + " for example through a branch. Set flushCache on that query to get new objects"));
         }
         if (isOutdatingLikely()) {
             current.put(key, new Result(rows, new CapturedState(rows, null, this)));
