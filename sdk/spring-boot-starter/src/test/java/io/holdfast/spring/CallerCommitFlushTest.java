@@ -132,4 +132,20 @@ class CallerCommitFlushTest extends JpaApplication {
                     assertThat(sql.queryForObject("select cents from Voucher", Integer.class)).isEqualTo(3);
                 });
     }
+
+    @Test
+    void aCallerCanRepeatItsUpdateQueryOnTheEntity() {
+        applicationOn(Banks.database(), Hamper.class).withUserConfiguration(Advice.class).withBean(Shop.class)
+                .withBean(Banks.Bank.class).run(context -> {
+                    context.getBean(Shop.class).order(() -> {
+                        Hamper hamper = new Hamper();
+                        entities(context).persist(hamper);
+                        context.getBean(Banks.Money.class).hold(1);
+                        sql.update("update Hamper set status = 'paid'");
+                        hamper.status = "paid";
+                    });
+
+                    assertThat(sql.queryForObject("select status from Hamper", String.class)).isEqualTo("paid");
+                });
+    }
 }

@@ -12,6 +12,7 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.Id;
 import jakarta.persistence.PostUpdate;
 import jakarta.persistence.PreUpdate;
+import jakarta.persistence.Version;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
@@ -137,6 +138,28 @@ class OperationFlushesTest extends JpaApplication {
             });
 
             assertThat(deliver(context, Operation.ACTION)).asString().contains("differs from its row");
+        });
+    }
+
+    @Entity(name = "Memo")
+    static class Memo {
+        @Id
+        public long id = 1;
+        @Version
+        public int version;
+        @Convert(converter = Remarks.class)
+        public Remark remark = new Remark();
+    }
+
+    @Test
+    void aValueWithoutEqualsIsUpdatedOnce() {
+        application(Memo.class).withUserConfiguration(Advice.class).withBean(Service.class).run(context -> {
+            sql.update("insert into Memo (id, version, remark) values (1, 0, '')");
+            code = () -> context.getBean(Service.class)
+                    .write(() -> entities(context).find(Memo.class, 1L).remark.text = "paid");
+
+            assertThat(deliver(context, Operation.ACTION)).asString().contains("Done");
+            assertThat(sql.queryForObject("select version from Memo", Integer.class)).isOne();
         });
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The entities that still appear changed after a flush which stands for a commit, because a value lacks {@code equals} or a callback has
- * changed it. A further flush would update them again, and repeat their callbacks. For one thread.
+ * changed it. A further flush would update them again, and repeat their callbacks and triggers. For one thread.
  */
 public final class FlushedEntities {
     static final FlushedEntities NONE = new FlushedEntities(Map.of());
@@ -72,16 +72,22 @@ public final class FlushedEntities {
 
     @SuppressWarnings("ReferenceEquality") // an update or refresh replaces the array
     private static @Nullable Settled settledIn(FlushEntityEvent event) {
-        Settled settled = HAS_CALLBACKS.get(event.getEntity().getClass()) ? SETTLED.get(event.getEntity()) : null;
+        Settled settled = canStayChanged(event.getEntity(), event.getEntityEntry())
+                ? SETTLED.get(event.getEntity())
+                : null;
         return settled != null && EntityState.isLoaded(event.getEntityEntry())
                 && settled.state.get() == event.getEntityEntry().getLoadedState() ? settled : null;
+    }
+
+    private static boolean canStayChanged(Object entity, EntityEntry entry) {
+        return entry.getPersister().hasMutableProperties() || HAS_CALLBACKS.get(entity.getClass());
     }
 
     /** From now on, a flush ignores those of their values that have the content of the row. */
     static FlushedEntities afterFlushOf(List<SharedSessionContractImplementor> sessions) {
         Map<Object, Settled> found = new IdentityHashMap<>(1);
         sessions.forEach(session -> StaleEntities.loadedBy(session).forEach((entity, entry) -> {
-            if (HAS_CALLBACKS.get(entity.getClass()) && EntityState.isLoaded(entry)) {
+            if (canStayChanged(entity, entry) && EntityState.isLoaded(entry)) {
                 Settled settled = new Settled(entity, entry, session);
                 if (!settled.contents.isEmpty()) {
                     found.put(entity, settled);

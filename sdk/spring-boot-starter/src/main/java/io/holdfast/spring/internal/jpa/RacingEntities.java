@@ -204,15 +204,30 @@ public final class RacingEntities {
         }
     }
 
-    /** For a statement of an operation that has its own transaction. */
-    public static void beforeStatementOfOperation(String sql) {
+    /** For a statement of a transactional caller, or of an operation that has its own transaction. */
+    public static void beforeOwnStatement(String sql) {
         if (SqlText.mayChangeExistingRows(sql) && !OpenSessions.isFlushing()) {
             for (SharedSessionContractImplementor session : OpenSessions.ofThread()) {
-                Set<String> words = Objects.requireNonNullElseGet(OWN_UPDATES.get(session), HashSet::new);
+                Set<String> words = Objects.requireNonNullElseGet(OWN_UPDATES.get(session),
+                        () -> untilTransactionEnds(session));
                 words.addAll(SqlText.words(CONDITION.split(sql, 2)[0]));
                 OWN_UPDATES.put(session, words);
             }
         }
+    }
+
+    /** An open-in-view session goes on, and must not take the write of a Confirm for its own. */
+    private static Set<String> untilTransactionEnds(SharedSessionContractImplementor session) {
+        Set<String> words = new HashSet<>();
+        session.getEventListenerManager().addListener(new SessionEventListener() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public void transactionCompletion(boolean isSuccessful) {
+                words.clear();
+            }
+        });
+        return words;
     }
 
     /** Whether the statements of this thread are those of a guard, and not of the application. */

@@ -127,7 +127,10 @@ final class StaleLists {
             SharedSessionContractImplementor session) {
         Type element = type.getElementType(session.getFactory());
         return elements.stream()
-                .filter(one -> others.stream().anyMatch(other -> element.isEqual(one, other, session.getFactory())))
+                .filter(one -> others.stream()
+                        .anyMatch(other -> element.isEqual(one, other, session.getFactory())
+                                || !element.isEntityType() && AttributeContent.of(element, one, session)
+                                        .equals(AttributeContent.of(element, other, session))))
                 .count();
     }
 }

@@ -1,7 +1,9 @@
 package io.holdfast.spring.internal.jpa;
 
+import io.holdfast.spring.internal.analysis.Supertypes;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
+import jakarta.persistence.SecondaryTable;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,9 +135,21 @@ public final class StoredCopies implements AutoCloseable {
 
     @Nullable
     Object locked(Class<?> type, Object id, LockModeType lock) {
+        if (cannotLockAllTables(type)) {
+            List<?> found = ((EntityManager) copies)
+                    .createQuery("select id(e) from " + type.getName() + " e where id(e) = :id").setParameter("id", id)
+                    .setLockMode(lock).getResultList();
+            return found.isEmpty() ? null : noted(copies.find(type, id));
+        }
         // A join for an eager association would lock that row too.
         return noted(copies.find(type, id, lock,
                 Map.of(SpecHints.HINT_SPEC_FETCH_GRAPH, ((EntityManager) copies).createEntityGraph(type))));
+    }
+
+    /** PostgreSQL cannot lock an outer join, and Hibernate's separate lock fails if the optional row is absent. */
+    private boolean cannotLockAllTables(Class<?> type) {
+        return ((SharedSessionContractImplementor) copies).getJdbcServices().getDialect() instanceof PostgreSQLDialect
+                && Supertypes.of(type).anyMatch(level -> level.getAnnotationsByType(SecondaryTable.class).length > 0);
     }
 
     @Override

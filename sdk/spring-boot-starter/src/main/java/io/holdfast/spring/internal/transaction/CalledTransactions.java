@@ -159,7 +159,7 @@ public final class CalledTransactions implements AutoCloseable {
 
     private void follow(String sql) {
         if (entities != null && entities.hasAny() && !LocalTry.isJoining()) {
-            RacingEntities.beforeStatementOfOperation(sql);
+            RacingEntities.beforeOwnStatement(sql);
         }
         observers.forEach(observer -> observer.beforeStatement(sql));
         if (entities != null && !isOneCall && entities.hasAny()

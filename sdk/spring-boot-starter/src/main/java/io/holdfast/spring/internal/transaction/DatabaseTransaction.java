@@ -16,6 +16,7 @@ import io.holdfast.spring.internal.jdbc.CommittingProcedures;
 import io.holdfast.spring.internal.jdbc.SqlText;
 import io.holdfast.spring.internal.jpa.DetachedEntities;
 import io.holdfast.spring.internal.jpa.FlushedEntities;
+import io.holdfast.spring.internal.jpa.RacingEntities;
 import io.holdfast.spring.internal.jpa.SessionConnections;
 import io.holdfast.spring.internal.jpa.UnflushedChanges;
 import io.holdfast.spring.internal.listener.PendingConfirms;
@@ -202,6 +203,9 @@ public final class DatabaseTransaction implements LocalTransaction, CheckingTran
                     if (SqlText.returnsToSavepoint(statement)) {
                         returnsToSavepoint();
                     }
+                }
+                if (Library.HIBERNATE.isPresent() && !LocalTry.isJoining()) {
+                    RacingEntities.beforeOwnStatement(sql);
                 }
                 deciding.procedures().check(sql);
                 connected();
