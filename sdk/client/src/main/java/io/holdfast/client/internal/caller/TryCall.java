@@ -109,7 +109,7 @@ public final class TryCall {
                     + " OngoingException until the work is complete";
         } else if (limit.equals(configured)) {
             advice = "its timeout of " + limit.toMillis() + " ms. To allow more time, set "
-                    + BranchTimeouts.key(planned.contract().name()) + " in the caller";
+                    + BranchTimeouts.key(planned.contract().name()) + " in the service that calls the branch method";
         } else {
             advice = "the deadline of the transaction. To allow more time, raise holdfast.deadline, or the deadline"
                     + " that the transaction declares";

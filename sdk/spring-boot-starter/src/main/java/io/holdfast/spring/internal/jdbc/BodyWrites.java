@@ -50,7 +50,8 @@ public final class BodyWrites {
     /** As {@link #check}, for a query that calls a stored function which writes. */
     public static void checkFunctions(String sql, Connection connection) {
         if (StrayWrite.isPossible() && WritingFunctions.areCalledBy(sql, connection)) {
-            checkWrite("a query calls a stored function that writes");
+            checkWrite(
+                    "a query calls a stored function that writes (one that the database user cannot read needs READS SQL DATA)");
         }
     }
 

@@ -59,13 +59,16 @@ public final class WritingFunctions {
             + " provolatile = 'v', prolang in (select oid from pg_language where lanname = 'plpgsql' or lanname = 'sql' and prosrc !~* 'into')"
             + " from pg_proc where oid >= 16384";
     private static final String MARIADB = "select routine_name, coalesce(nullif(routine_definition, ''),"
-            + " if(sql_data_access = 'MODIFIES SQL DATA', 'insert', '')), true, routine_definition <> '' from information_schema.routines"
+            + " if(sql_data_access = 'MODIFIES SQL DATA' or routine_type = 'FUNCTION' and sql_data_access = 'CONTAINS SQL'"
+            + " and is_deterministic = 'NO', 'insert', '')), true, routine_definition <> '' from information_schema.routines"
             + " where routine_schema <> 'sys' and routine_schema <> 'mysql'";
     private static final Map<String, String> CATALOGS = Map.of("PostgreSQL", POSTGRESQL, "MariaDB", MARIADB, "MySQL",
             MARIADB);
     private static final Set<String> OWN_QUERIES = Set.of(POSTGRESQL, MARIADB, Views.POSTGRESQL, Views.MARIADB);
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final long EVICTION_NANOS = TimeUnit.HOURS.toNanos(1);
+    private static final Set<String> DIAGNOSTICS = Set.of("found_rows", "row_count", "last_insert_id", "count");
     /** By JDBC URL, because a router has several databases. */
     private static final Map<String, Names> KNOWN = new ConcurrentHashMap<>();
 
@@ -91,7 +94,7 @@ public final class WritingFunctions {
     public static boolean areCalledBy(String sql, Connection connection) {
         try {
             return mayBeCalledBy(sql)
-                    && callsAny(sql, SqlText.mayFollowOwnQuery(sql) ? namesOf(connection) : lastNamesOf(connection));
+                    && callsAny(sql, namesBefore(sql, connection));
         } catch (SQLException e) {
             throw new IllegalStateException("cannot determine whether a statement writes: " + e.getMessage(), e);
         }
@@ -116,7 +119,7 @@ public final class WritingFunctions {
      */
     public static boolean readSnapshotIn(String sql, Connection connection) {
         try {
-            Names names = SqlText.mayFollowOwnQuery(sql) ? namesOf(connection) : lastNamesOf(connection);
+            Names names = namesBefore(sql, connection);
             Predicate<String> callsOne = text -> !Collections.disjoint(names.querying(), callsIn(text));
             return names.isMariaDb() && (callsOne.test(codeOf(sql, true))
                     || names.views().reach(SqlText.words(sql), callsOne.or(UNLOCKED_IN_VIEW.asPredicate())));
@@ -162,9 +165,18 @@ public final class WritingFunctions {
         return namesOf(connection).all();
     }
 
-    /** Runs no query. */
-    private static Names lastNamesOf(Connection connection) throws SQLException {
-        return KNOWN.getOrDefault(DatabaseUrls.of(connection.getMetaData()), Names.NONE);
+    /** Prefers outdated names to a query that would change the result of the statement. */
+    private static Names namesBefore(String sql, Connection connection) throws SQLException {
+        if (SqlText.mayFollowOwnQuery(sql)) {
+            return namesOf(connection);
+        }
+        Names last = KNOWN.get(DatabaseUrls.of(connection.getMetaData()));
+        if (last != null) {
+            return last;
+        }
+        return (SqlText.readsFoundRows(sql) || SqlText.readsDiagnostics(sql)) && !DIAGNOSTICS.containsAll(callsIn(sql))
+                ? namesOf(connection)
+                : Names.NONE;
     }
 
     private static Names namesOf(Connection connection) throws SQLException {
@@ -174,10 +186,10 @@ public final class WritingFunctions {
             return Names.NONE;
         }
         long now = System.nanoTime();
-        KNOWN.values().removeIf(known -> now - known.readNanos() > REFRESH_NANOS);
+        KNOWN.values().removeIf(known -> now - known.readNanos() > EVICTION_NANOS);
         String url = DatabaseUrls.of(database);
         Names known = KNOWN.get(url);
-        if (known == null) {
+        if (known == null || now - known.readNanos() > REFRESH_NANOS) {
             known = read(catalog, connection, now);
             KNOWN.put(url, known);
         }
