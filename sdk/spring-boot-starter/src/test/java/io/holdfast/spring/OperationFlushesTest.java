@@ -7,12 +7,17 @@ import io.holdfast.spring.EntitiesBetweenCallsTest.Advice;
 import io.holdfast.spring.EntitiesBetweenCallsTest.Service;
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.Convert;
+import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
 import jakarta.persistence.PostUpdate;
 import jakarta.persistence.PreUpdate;
 import jakarta.persistence.Version;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
@@ -141,12 +146,20 @@ class OperationFlushesTest extends JpaApplication {
         });
     }
 
+    @Embeddable
+    static class Attachment {
+        @Convert(converter = Remarks.class)
+        public Remark remark = new Remark();
+    }
+
     @Entity(name = "Memo")
     static class Memo {
         @Id
         public long id = 1;
         @Version
         public int version;
+        @ElementCollection(fetch = FetchType.EAGER)
+        public List<Attachment> attachments = new ArrayList<>();
         @Convert(converter = Remarks.class)
         public Remark remark = new Remark();
     }
@@ -155,11 +168,22 @@ class OperationFlushesTest extends JpaApplication {
     void aValueWithoutEqualsIsUpdatedOnce() {
         application(Memo.class).withUserConfiguration(Advice.class).withBean(Service.class).run(context -> {
             sql.update("insert into Memo (id, version, remark) values (1, 0, '')");
+            sql.update("insert into Memo_attachments (Memo_id, remark) values (1, '')");
             code = () -> context.getBean(Service.class)
                     .write(() -> entities(context).find(Memo.class, 1L).remark.text = "paid");
 
             assertThat(deliver(context, Operation.ACTION)).asString().contains("Done");
             assertThat(sql.queryForObject("select version from Memo", Integer.class)).isOne();
+
+            sql.update("delete from holdfast_fence where gid = 'order'");
+            code = () -> {
+                Memo memo = entities(context).find(Memo.class, 1L);
+                context.getBean(Service.class).write(() -> memo.remark.text = "shipped");
+                memo.attachments.get(0).remark.text = "changed after the flush";
+            };
+            assertThat(deliver(context, Operation.ACTION)).asString().contains("Done");
+            assertThat(sql.queryForObject("select remark from Memo_attachments", String.class))
+                    .isEqualTo("changed after the flush");
         });
     }
 }

@@ -26,6 +26,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+
 /** Routines write and commit although the SQL of their caller does not show it. */
 class StoredRoutinesIT {
 
@@ -287,5 +288,22 @@ class StoredRoutinesIT {
                         jdbc.update("update orders set id = 9");
                     }
                 }));
+    }
+
+    @Test
+    void aFunctionThatTheUserCannotReadCountsAsAWriteUnlessItDeclaresOtherwise() throws Exception {
+        MariaDbServer.require();
+        try (MariaDbServer server = MariaDbServer.start()) {
+            String url = server.url("routines");
+            List.of("create function undeclared() returns int return 1",
+                    "create function declared() returns int reads sql data return 1",
+                    "create user clerk@'127.0.0.1'", "grant execute on routines.* to clerk@'127.0.0.1'")
+                    .forEach(new JdbcTemplate(new DriverManagerDataSource(url))::execute);
+
+            try (Connection clerk = DriverManager.getConnection(url.substring(0, url.indexOf('?')), "clerk", "")) {
+                assertThat(WritingFunctions.areCalledBy("select undeclared(), found_rows()", clerk)).isTrue();
+                assertThat(WritingFunctions.areCalledBy("select declared()", clerk)).isFalse();
+            }
+        }
     }
 }

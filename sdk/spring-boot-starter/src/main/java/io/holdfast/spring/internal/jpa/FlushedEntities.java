@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * changed it. A further flush would update them again, and repeat their callbacks and triggers. For one thread.
  */
 public final class FlushedEntities {
-    static final FlushedEntities NONE = new FlushedEntities(Map.of());
+    static final FlushedEntities NONE = new FlushedEntities(Map.of(), List.of());
 
     private static final WeakIdentityMap<Settled> SETTLED = new WeakIdentityMap<>();
     private static final ClassValue<Boolean> HAS_CALLBACKS = new ClassValue<>() {
@@ -36,8 +36,10 @@ public final class FlushedEntities {
     };
 
     private final Map<Object, Settled> entities;
+    private final List<FlushedSession> sessions;
 
-    private FlushedEntities(Map<Object, Settled> entities) {
+    private FlushedEntities(Map<Object, Settled> entities, List<FlushedSession> sessions) {
+        this.sessions = sessions;
         this.entities = entities;
     }
 
@@ -56,6 +58,7 @@ public final class FlushedEntities {
     }
 
     public static void watch(EventListenerRegistry events) {
+        FlushedSession.watch(events);
         events.prependListeners(EventType.FLUSH_ENTITY, event -> {
             Settled settled = settledIn(event);
             if (settled != null) {
@@ -95,7 +98,8 @@ public final class FlushedEntities {
                 }
             }
         }));
-        return new FlushedEntities(found);
+        return new FlushedEntities(found, sessions.stream()
+                .flatMap(session -> FlushedSession.afterFlushOf(session, !found.isEmpty()).stream()).toList());
     }
 
     /** Called when all sessions of the transaction are flushed, and Hibernate's own commit follows. */
@@ -106,6 +110,7 @@ public final class FlushedEntities {
 
     /** Only the commit follows, so it also ignores what the callbacks of that flush have changed. */
     void beforeCommit() {
+        sessions.forEach(FlushedSession::beforeCommit);
         entities.values().forEach(settled -> settled.includesCallbacks = true);
     }
 

@@ -63,6 +63,11 @@ record PendingWrite(EntityPersister persister, SharedSessionContractImplementor 
                 || EntityState.isLoaded(entry) && EntityState.isChanged(entity, entry, session))) {
             return null;
         }
+        return contentOf(entity, entry, session);
+    }
+
+    /** Whether or not the entity is changed. */
+    static PendingWrite contentOf(Object entity, EntityEntry entry, SharedSessionContractImplementor session) {
         Type[] types = entry.getPersister().getPropertyTypes();
         Object[] values = entry.getPersister().getValues(entity);
         return new PendingWrite(entry.getPersister(), session, entry.getStatus(),
