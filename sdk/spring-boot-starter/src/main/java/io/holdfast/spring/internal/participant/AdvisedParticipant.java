@@ -7,6 +7,8 @@ import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.payload.HiddenValues;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.internal.analysis.AdviceChain;
+import io.holdfast.spring.internal.analysis.ConfirmFields;
+import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.check.BatchedConfirmCheck;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.check.SelfCallCheck;
@@ -40,11 +42,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopContext;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Invokes the operations of a participant bean through its Spring advice. Thread-safe. */
 final class AdvisedParticipant implements ParticipantAdvice {
@@ -61,7 +66,8 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final Map<Method, ArgumentChanges> argumentChanges;
     private final boolean checksPayloads;
     private final boolean checksHiddenValues;
-    private final boolean hasConfirm;
+    /** Null for a branch without a Confirm. */
+    private final @Nullable Supplier<ConfirmFields> confirm;
     private volatile @Nullable Instance instance;
     private volatile @Nullable Method batched;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -80,8 +86,14 @@ final class AdvisedParticipant implements ParticipantAdvice {
 
         checksPayloads = CheckSwitches.isOn(definition.beans(), GeneratedIdCheck.CODE);
         checksHiddenValues = GeneratedIdCheck.checksHiddenValues(definition.beans());
-        hasConfirm = definition.operations().stream()
-                .anyMatch(operation -> operation.isAnnotationPresent(Confirm.class));
+        confirm = definition.operations().stream().filter(operation -> operation.isAnnotationPresent(Confirm.class))
+                .findFirst()
+                .map(operation -> SingletonSupplier
+                        .of(() -> ConfirmFields
+                                .of(new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean)),
+                                        ParticipantDefinition.implementation(operation,
+                                                ClassUtils.getUserClass(AdviceChain.singletonTarget(bean))))))
+                .orElse(null);
         watches = watchesOf(definition);
         withEntityPayload = definition.operations().stream()
                 .filter(operation -> GeneratedIdCheck.appliesTo(definition, operation)).toList();
@@ -252,9 +264,9 @@ final class AdvisedParticipant implements ParticipantAdvice {
 
     /** A caller without a database transaction may change the collections of a single record, as existing programs do. */
     private void watch(List<?> values) {
-        if (checksPayloads && hasConfirm && (argumentChanges.containsValue(ArgumentChanges.REFUSED)
+        if (checksPayloads && confirm != null && (argumentChanges.containsValue(ArgumentChanges.REFUSED)
                 || Library.JDBC.isPresent() && DatabaseTransaction.current() != null)) {
-            CallerPayloads.watch(definition.branch(), values);
+            CallerPayloads.watch(definition.branch(), confirm, values);
         }
     }
 

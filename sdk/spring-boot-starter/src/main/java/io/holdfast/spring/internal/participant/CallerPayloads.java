@@ -2,10 +2,12 @@ package io.holdfast.spring.internal.participant;
 
 import io.holdfast.client.internal.caller.BodyChecks;
 import io.holdfast.client.internal.caller.LocalTransaction;
+import io.holdfast.client.internal.caller.Refusals;
 import io.holdfast.client.internal.payload.HiddenValues;
 import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.client.internal.payload.PayloadParts;
 import io.holdfast.client.internal.propagation.CurrentScope;
+import io.holdfast.spring.internal.analysis.ConfirmFields;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.lang.reflect.Field;
@@ -14,6 +16,8 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +29,7 @@ final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member 
 
     /** What each branch has last received, by object. A loop may reuse one object for several calls. */
     private final Map<String, Map<Object, Runnable>> checks = new HashMap<>();
+    private final Map<String, Supplier<ConfirmFields>> confirms = new HashMap<>();
     private final @Nullable LocalTransaction caller;
 
     private CallerPayloads(@Nullable LocalTransaction caller) {
@@ -32,13 +37,13 @@ final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member 
     }
 
     /** @param values the arguments of a Try before they are copied, or its result */
-    static void watch(String branch, List<?> values) {
+    static void watch(String branch, Supplier<ConfirmFields> confirm, List<?> values) {
         CallerPayloads payloads = CurrentScope.isDecidedHere()
                 ? ofTransaction()
                 : BodyChecks.current(CallerPayloads.class, () -> new CallerPayloads(null));
         if (payloads != null) {
             CopiedIdentities.requirePreserved(values);
-            payloads.add(branch, values);
+            payloads.add(branch, confirm, values);
         }
     }
 
@@ -53,11 +58,29 @@ final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member 
         return payloads;
     }
 
-    private synchronized void add(String branch, List<?> values) {
+    private synchronized void add(String branch, Supplier<ConfirmFields> confirm, List<?> values) {
         Map<Object, Runnable> added = new IdentityHashMap<>();
         values.forEach(value -> addChecks(value, "an argument or result", added));
+        confirms.put(branch, confirm);
+        checks.forEach((earlier, objects) -> {
+            if (!earlier.equals(branch)) {
+                added.keySet().stream().filter(objects::containsKey)
+                        .forEach(shared -> requireNoHandOver(shared, earlier, confirm));
+            }
+        });
         added.put(values, () -> HiddenValues.requireNone(values));
         checks.computeIfAbsent(branch, first -> new IdentityHashMap<>()).putAll(added);
+    }
+
+    private void requireNoHandOver(Object shared, String earlier, Supplier<ConfirmFields> later) {
+        for (Field field : PayloadParts.fieldsOf(shared).keySet()) {
+            if (Objects.requireNonNull(confirms.get(earlier)).get().assigned().contains(field)
+                    && later.get().read().contains(field)) {
+                throw Refusals.lasting(new IllegalArgumentException("[holdfast " + GeneratedIdCheck.CODE
+                        + "] the Confirm of branch " + earlier + " assigns " + PayloadParts.nameOf(field)
+                        + ", which a later Confirm would read from its own copy. Read the value from the database, or pass each branch its own object"));
+            }
+        }
     }
 
     /** For all fields: reflection, type handlers and {@code toString} hide which of them a Confirm reads. */

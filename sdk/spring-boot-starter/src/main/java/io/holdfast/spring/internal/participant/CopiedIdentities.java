@@ -6,6 +6,7 @@ import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.client.internal.payload.PayloadParts;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
+import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,8 +17,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ReflectionUtils;
 
-/** Refuses a payload whose collections would not find the same objects in a copy. For one thread. */
+/** Refuses a payload whose objects would compare differently in a copy. For one thread. */
 final class CopiedIdentities {
     private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Object> enclosing = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -28,11 +30,11 @@ final class CopiedIdentities {
     private CopiedIdentities() {
     }
 
-    /** @throws IllegalArgumentException if the element of a collection would arrive as two objects */
+    /** @throws IllegalArgumentException if an object would lose an identity that matters */
     static void requirePreserved(List<?> values) {
         CopiedIdentities identities = new CopiedIdentities();
         values.forEach(value -> identities.visit(value, false));
-        identities.repeated.stream().filter(identities.ofElements::contains).forEach(identities::requireRepeatable);
+        identities.repeated.forEach(identities::requireRepeatable);
     }
 
     private void visit(@Nullable Object part, boolean isElement) {
@@ -50,6 +52,7 @@ final class CopiedIdentities {
                 && !PayloadComparison.fields(type).isEmpty();
         if (isOfApplication) {
             (isElement ? ofElements : ofOthers).add(type);
+            requireNoConstant(part);
         }
 
         if (visited.add(part)) {
@@ -58,7 +61,7 @@ final class CopiedIdentities {
                 Fingerprint.fields(part, PayloadComparison.fields(type)::contains)
                         .forEach(value -> visit(value, false));
             }
-        } else {
+        } else if (isOfApplication) {
             repeated.add(type);
         }
         enclosing.remove(part);
@@ -69,9 +72,22 @@ final class CopiedIdentities {
             throw refusal("a " + element.getSimpleName()
                     + " occurs twice in a payload, and its copies would not be equal. Implement equals, or pass ids");
         }
-        if (ofOthers.contains(element)) {
+        if (ofElements.contains(element) && ofOthers.contains(element)) {
             throw refusal("a " + element.getSimpleName()
                     + " is passed both in a collection and beside it, and would arrive as two objects. Pass its id or a copy");
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // this very instance
+    private static void requireNoConstant(Object part) {
+        if (!Fingerprint.hasEquals(part.getClass())) {
+            ReflectionUtils.doWithFields(part.getClass(), constant -> {
+                if (constant.get(null) == part) {
+                    throw refusal("the copy of " + PayloadParts.nameOf(constant)
+                            + " would not equal that constant. Implement equals, or use an enum");
+                }
+            }, field -> Modifier.isStatic(field.getModifiers()) && field.getType().isInstance(part)
+                    && field.trySetAccessible());
         }
     }
 
