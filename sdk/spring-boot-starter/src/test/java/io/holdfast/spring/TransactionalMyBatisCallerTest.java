@@ -284,12 +284,14 @@ class TransactionalMyBatisCallerTest {
                     assertThatThrownBy(() -> context.getBean(Shop.class).order(() -> {
                         points.reserve(reused);
                         reused.id = 7;
+                        points.reserve(reused);
                     })).hasMessageContaining("Order.id was assigned after");
                     context.getBean(Shop.class).order(() -> {
                         Order cached = orders.only();
                         points.reserve(reused);
-                        reused.id = 8;
-                        points.reserve(reused);
+                        Order next = new Order();
+                        next.id = 8;
+                        points.reserve(next);
                         assertThat(cached.id).isEqualTo(3);
                     });
                     assertThat(new JdbcTemplate(database).queryForList("select id from orders", Integer.class))

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member {
     private static final ThreadLocal<@Nullable CallerPayloads> DECIDING = new ThreadLocal<>();
 
-    /** What each branch has last received, by object. A loop may reuse one object for several calls. */
+    /** What each branch has first received, by object. */
     private final Map<String, Map<Object, Runnable>> checks = new HashMap<>();
     private final Map<String, Supplier<ConfirmFields>> confirms = new HashMap<>();
     private final @Nullable LocalTransaction caller;
@@ -69,7 +69,7 @@ final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member 
             }
         });
         added.put(values, () -> HiddenValues.requireNone(values));
-        checks.computeIfAbsent(branch, first -> new IdentityHashMap<>()).putAll(added);
+        added.forEach(checks.computeIfAbsent(branch, first -> new IdentityHashMap<>())::putIfAbsent);
     }
 
     private void requireNoHandOver(Object shared, String earlier, Supplier<ConfirmFields> later) {
