@@ -86,13 +86,19 @@ class SharedArgumentsTest {
                     Address home = new Address();
 
                     assertThatThrownBy(() -> shop.order(() -> labels.reserve(home, home)))
-                            .hasStackTraceContaining("occurs twice");
+                            .hasStackTraceContaining("one of its two copies");
                     assertThatThrownBy(() -> shop.order(() -> labels.reserve(home, Address.PICKUP)))
                             .hasStackTraceContaining("Address.PICKUP");
                     assertThatThrownBy(() -> shop.order(() -> {
                         labels.reserve(new Address(), home);
                         parcels.reserve(new Address(), home);
-                    })).hasStackTraceContaining("assigns Address.label");
+                    })).hasStackTraceContaining("share one Address");
+                    assertThatThrownBy(() -> shop.order(() -> {
+                        labels.reserve(new Address(), home);
+                        labels.reserve(new Address(), home);
+                    })).hasStackTraceContaining("share one Address");
+                    assertThatThrownBy(() -> shop.order(() -> parcels.reserve(home, home)))
+                            .hasStackTraceContaining("Implement equals");
                     shop.order(() -> {
                         parcels.reserve(new Address(), home);
                         labels.reserve(new Address(), home);

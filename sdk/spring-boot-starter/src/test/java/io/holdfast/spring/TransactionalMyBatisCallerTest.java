@@ -230,6 +230,7 @@ class TransactionalMyBatisCallerTest {
                         Order order = new Order();
                         points.reserve(order);
                         batch.create(order);
+                        points.reserve(order);
                     })).hasMessageContaining("Order.id was assigned after");
                     context.getBean(Shop.class).order(() -> {
                         Order cached = batch.only();
@@ -285,7 +286,7 @@ class TransactionalMyBatisCallerTest {
                         points.reserve(reused);
                         reused.id = 7;
                         points.reserve(reused);
-                    })).hasMessageContaining("Order.id was assigned after");
+                    })).hasMessageContaining("may modify or save");
                     context.getBean(Shop.class).order(() -> {
                         Order cached = orders.only();
                         points.reserve(reused);

@@ -7,7 +7,7 @@ import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.payload.HiddenValues;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.internal.analysis.AdviceChain;
-import io.holdfast.spring.internal.analysis.ConfirmFields;
+import io.holdfast.spring.internal.analysis.ModifiedObjects;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.check.BatchedConfirmCheck;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
@@ -67,7 +67,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final boolean checksPayloads;
     private final boolean checksHiddenValues;
     /** Null for a branch without a Confirm. */
-    private final @Nullable Supplier<ConfirmFields> confirm;
+    private final @Nullable Supplier<ModifiedObjects> confirm;
     private volatile @Nullable Instance instance;
     private volatile @Nullable Method batched;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -89,7 +89,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
         confirm = definition.operations().stream().filter(operation -> operation.isAnnotationPresent(Confirm.class))
                 .findFirst()
                 .map(operation -> SingletonSupplier
-                        .of(() -> ConfirmFields
+                        .of(() -> ModifiedObjects
                                 .of(new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean)),
                                         ParticipantDefinition.implementation(operation,
                                                 ClassUtils.getUserClass(AdviceChain.singletonTarget(bean))))))
@@ -254,19 +254,19 @@ final class AdvisedParticipant implements ParticipantAdvice {
             // A queued insert has not assigned its key yet.
             MyBatisBatches.runQueued();
         }
-        watch(arguments);
+        watch(CallerPayloads.Direction.ARGUMENTS, arguments);
     }
 
     @Override
     public void beforeReturn(Object result) {
-        watch(List.of(result));
+        watch(CallerPayloads.Direction.RESULT, List.of(result));
     }
 
     /** A caller without a database transaction may change the collections of a single record, as existing programs do. */
-    private void watch(List<?> values) {
+    private void watch(CallerPayloads.Direction direction, List<?> values) {
         if (checksPayloads && confirm != null && (argumentChanges.containsValue(ArgumentChanges.REFUSED)
                 || Library.JDBC.isPresent() && DatabaseTransaction.current() != null)) {
-            CallerPayloads.watch(definition.branch(), confirm, values);
+            CallerPayloads.watch(new CallerPayloads.Receiver(definition.branch(), confirm), direction, values);
         }
     }
 

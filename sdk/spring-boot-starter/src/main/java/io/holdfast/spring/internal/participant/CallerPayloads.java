@@ -7,16 +7,14 @@ import io.holdfast.client.internal.payload.HiddenValues;
 import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.client.internal.payload.PayloadParts;
 import io.holdfast.client.internal.propagation.CurrentScope;
-import io.holdfast.spring.internal.analysis.ConfirmFields;
+import io.holdfast.spring.internal.analysis.ModifiedObjects;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.lang.reflect.Field;
 import java.util.ConcurrentModificationException;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,23 +25,30 @@ import org.jspecify.annotations.Nullable;
 final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member {
     private static final ThreadLocal<@Nullable CallerPayloads> DECIDING = new ThreadLocal<>();
 
-    /** What each branch has first received, by object. */
-    private final Map<String, Map<Object, Runnable>> checks = new HashMap<>();
-    private final Map<String, Supplier<ConfirmFields>> confirms = new HashMap<>();
+    /** By object, as it was first passed. */
+    private final Map<Object, Runnable> checks = new IdentityHashMap<>();
+    /** The last call that has received each object. */
+    private final Map<Object, Receiver> receivers = new IdentityHashMap<>();
     private final @Nullable LocalTransaction caller;
+
+    record Receiver(String branch, Supplier<ModifiedObjects> confirm) {}
+
+    enum Direction {
+        ARGUMENTS, RESULT
+    }
 
     private CallerPayloads(@Nullable LocalTransaction caller) {
         this.caller = caller;
     }
 
     /** @param values the arguments of a Try before they are copied, or its result */
-    static void watch(String branch, Supplier<ConfirmFields> confirm, List<?> values) {
+    static void watch(Receiver receiver, Direction direction, List<?> values) {
         CallerPayloads payloads = CurrentScope.isDecidedHere()
                 ? ofTransaction()
                 : BodyChecks.current(CallerPayloads.class, () -> new CallerPayloads(null));
         if (payloads != null) {
-            CopiedIdentities.requirePreserved(values);
-            payloads.add(branch, confirm, values);
+            CopiedIdentities.requirePreserved(values, receiver.confirm());
+            payloads.add(receiver, direction, values);
         }
     }
 
@@ -58,29 +63,23 @@ final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member 
         return payloads;
     }
 
-    private synchronized void add(String branch, Supplier<ConfirmFields> confirm, List<?> values) {
+    private synchronized void add(Receiver receiver, Direction direction, List<?> values) {
         Map<Object, Runnable> added = new IdentityHashMap<>();
         values.forEach(value -> addChecks(value, "an argument or result", added));
-        confirms.put(branch, confirm);
-        checks.forEach((earlier, objects) -> {
-            if (!earlier.equals(branch)) {
-                added.keySet().stream().filter(objects::containsKey)
-                        .forEach(shared -> requireNoHandOver(shared, earlier, confirm));
-            }
-        });
-        added.put(values, () -> HiddenValues.requireNone(values));
-        added.forEach(checks.computeIfAbsent(branch, first -> new IdentityHashMap<>())::putIfAbsent);
-    }
-
-    private void requireNoHandOver(Object shared, String earlier, Supplier<ConfirmFields> later) {
-        for (Field field : PayloadParts.fieldsOf(shared).keySet()) {
-            if (Objects.requireNonNull(confirms.get(earlier)).get().assigned().contains(field)
-                    && later.get().read().contains(field)) {
+        for (Object part : added.keySet()) {
+            Receiver earlier = receivers.put(part, receiver);
+            // A Try can return its own argument.
+            if (earlier != null && !(direction == Direction.RESULT && earlier.equals(receiver))
+                    && earlier.confirm().get().mayInclude(part)) {
                 throw Refusals.lasting(new IllegalArgumentException("[holdfast " + GeneratedIdCheck.CODE
-                        + "] the Confirm of branch " + earlier + " assigns " + PayloadParts.nameOf(field)
-                        + ", which a later Confirm would read from its own copy. Read the value from the database, or pass each branch its own object"));
+                        + "] two calls share one " + part.getClass().getSimpleName()
+                        + ", which the Confirm of branch " + earlier.branch()
+                        + " may modify or save. The later Confirm would get a copy without that change."
+                        + " Pass ids and immutable values, and load the row in each Confirm"));
             }
         }
+        added.put(values, () -> HiddenValues.requireNone(values));
+        added.forEach(checks::putIfAbsent);
     }
 
     /** For all fields: reflection, type handlers and {@code toString} hide which of them a Confirm reads. */
@@ -114,7 +113,7 @@ final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member 
     @Override
     public synchronized void verify() {
         try {
-            checks.values().forEach(byObject -> byObject.values().forEach(Runnable::run));
+            checks.values().forEach(Runnable::run);
         } catch (ConcurrentModificationException ofView) {
             throw tooLate("the list behind a subList was modified");
         }

@@ -4,6 +4,7 @@ import io.holdfast.client.internal.caller.Fingerprint;
 import io.holdfast.client.internal.caller.Refusals;
 import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.client.internal.payload.PayloadParts;
+import io.holdfast.spring.internal.analysis.ModifiedObjects;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import java.lang.reflect.Modifier;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
@@ -26,13 +28,15 @@ final class CopiedIdentities {
     private final Set<Class<?>> ofElements = new HashSet<>();
     private final Set<Class<?>> ofOthers = new HashSet<>();
     private final Set<Class<?>> repeated = new HashSet<>();
+    private final Supplier<ModifiedObjects> confirm;
 
-    private CopiedIdentities() {
+    private CopiedIdentities(Supplier<ModifiedObjects> confirm) {
+        this.confirm = confirm;
     }
 
     /** @throws IllegalArgumentException if an object would lose an identity that matters */
-    static void requirePreserved(List<?> values) {
-        CopiedIdentities identities = new CopiedIdentities();
+    static void requirePreserved(List<?> values, Supplier<ModifiedObjects> confirm) {
+        CopiedIdentities identities = new CopiedIdentities(confirm);
         values.forEach(value -> identities.visit(value, false));
         identities.repeated.forEach(identities::requireRepeatable);
     }
@@ -61,6 +65,9 @@ final class CopiedIdentities {
                 Fingerprint.fields(part, PayloadComparison.fields(type)::contains)
                         .forEach(value -> visit(value, false));
             }
+        } else if (confirm.get().mayInclude(part)) {
+            throw refusal("a " + type.getSimpleName()
+                    + " occurs twice in a payload, and Confirm may modify one of its two copies. Pass ids");
         } else if (isOfApplication) {
             repeated.add(type);
         }
