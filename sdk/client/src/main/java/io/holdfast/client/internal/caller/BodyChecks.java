@@ -25,6 +25,10 @@ public final class BodyChecks {
 
         /** Called when a block of {@link TransactionContext#independently} has ended. */
         void afterIndependentBlock();
+
+        /** Called before each branch call. */
+        default void beforeCall() {
+        }
     }
 
     private static final ThreadLocal<@Nullable BodyChecks> AROUND_BLOCK = new ThreadLocal<>();
@@ -63,6 +67,7 @@ public final class BodyChecks {
     }
 
     void passed(@Nullable Object payload) {
+        checks.values().forEach(Check::beforeCall);
         if (payload != null) {
             payloads.add(payload);
         }

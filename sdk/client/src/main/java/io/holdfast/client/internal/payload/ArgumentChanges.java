@@ -49,7 +49,7 @@ public enum ArgumentChanges {
         PayloadComparison.Difference change = this == REFUSED ? PayloadComparison.keepingTypes(value, copy) : null;
         if (change != null) {
             throw new IllegalArgumentException("[holdfast P14] " + name + change.path() + " " + change.problem()
-                    + ". Use java.time for a date. For a collection, declare its exact type and keep its order");
+                    + ". Declare the exact type of a collection and keep its order, or use java.time if it is a date");
         }
     }
 

@@ -68,7 +68,9 @@ final class AttributeContent {
         }
         if (type instanceof CompositeType embedded) {
             Object[] values = embedded.getPropertyValues(value, session);
-            return IntStream.range(0, values.length).mapToObj(i -> of(embedded.getSubtypes()[i], values[i], session))
+            return IntStream.range(0, values.length)
+                    .mapToObj(i -> of(embedded.getSubtypes()[i],
+                            embedded.getSubtypes()[i].isCollectionType() ? null : values[i], session))
                     .toList();
         }
         return new Basic(type, Objects.requireNonNullElse(type.deepCopy(value, factory), value));

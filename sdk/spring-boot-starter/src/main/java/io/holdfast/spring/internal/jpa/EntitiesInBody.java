@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
@@ -32,6 +33,9 @@ public final class EntitiesInBody implements BodyChecks.Check {
 
     /** Those that the body has received or that were changed before it, with the callers that may save them. */
     private final Map<Object, LaterWrites> arguments = new IdentityHashMap<>(0);
+
+    /** A branch may add the same amount, which then looks as if the body had mirrored it. */
+    private final Map<Object, LoadedEntity> changedBeforeCall = new IdentityHashMap<>(0);
 
     public static EntityLoads.Observer observerOf(SessionFactory sessions) {
         WATCHED.add(sessions);
@@ -115,6 +119,17 @@ public final class EntitiesInBody implements BodyChecks.Check {
     public synchronized void afterIndependentBlock() {
         ofBlock.forEach(this::watch);
         ofBlock.clear();
+        changedBeforeCall.values().removeIf(entity -> entity.lostAttribute().isEmpty());
+    }
+
+    @Override
+    public synchronized void beforeCall() {
+        // The comparison loads further entities.
+new IdentityHashMap<>(loaded).forEach((entity, content) -> {
+            if (!changedBeforeCall.containsKey(entity) && content.hasUnsavedNumber()) {
+                changedBeforeCall.put(entity, content);
+            }
+        });
     }
 
     /** A branch may save its payload in the Confirm. */
@@ -122,7 +137,10 @@ public final class EntitiesInBody implements BodyChecks.Check {
     public synchronized void verify(List<Object> payloads) {
         HeldObjects.inPayload(payloads).forEach(loaded::remove);
         loaded.entrySet().stream()
-                .flatMap(entity -> entity.getValue().lostAttribute().filter(lost -> !mayBeSaved(entity.getKey()))
+                .flatMap(entity -> entity.getValue().lostAttribute()
+                        .or(() -> Optional.ofNullable(changedBeforeCall.get(entity.getKey()))
+                                .flatMap(LoadedEntity::changedAttribute))
+                        .filter(lost -> !mayBeSaved(entity.getKey()))
                         .stream())
                 .findFirst()
                 .ifPresent(attribute -> {

@@ -43,7 +43,9 @@ public final class EntityState {
 
     static boolean isChangedCollection(@Nullable Object value, Type type, SharedSessionContractImplementor session) {
         return type.isCollectionType() && value != null
-                && !(value instanceof PersistentCollection<?> collection && !isChanged(collection, type, session));
+                && !(value instanceof PersistentCollection<?> collection && !isChanged(collection, type, session))
+                || EmbeddedCollection.in(type, value, session).stream()
+                        .anyMatch(part -> isChangedCollection(part.value(), part.type(), session));
     }
 
     /** A change to an element in place does not mark its collection. */
@@ -90,7 +92,8 @@ public final class EntityState {
             }
             Hibernate.initialize(stored);
         }
-        return hasSameContent(type, value, stored, session);
+        return hasSameContent(type, value, stored, session) && !EmbeddedCollection.anyDiffers(type, value, stored,
+                session, (own, other) -> !hasSameContent(own.type(), own.value(), other.value(), session));
     }
 
     /** Whether an attribute differs from that of the copy, other than by a normalized value or a modification time. */
@@ -239,7 +242,13 @@ public final class EntityState {
             SharedSessionContractImplementor session) {
         Type type = entry.getPersister().getPropertyTypes()[attribute];
         return !type.isCollectionType() && !entry.getPersister().getPropertyLaziness()[attribute]
-                && !hasSameContent(type, entry.getLoadedState()[attribute], stored[attribute], session);
+                && (!hasSameContent(type, entry.getLoadedState()[attribute], stored[attribute], session)
+                        || EmbeddedCollection.anyDiffers(type, entry.getLoadedState()[attribute], stored[attribute],
+                                session,
+                                (own, other) -> own.value() instanceof PersistentCollection<?> loaded
+                                        && !StaleLists.awaitsInsert(loaded, session)
+                                        && !hasSameContent(own.type(), AttributeContent.snapshotOf(loaded),
+                                                other.value(), session)));
     }
 
     private static boolean wouldOverwrite(EntityEntry entry, int staleAttribute, Object[] stored) {

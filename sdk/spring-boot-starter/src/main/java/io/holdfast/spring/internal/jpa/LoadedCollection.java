@@ -20,6 +20,7 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.EntityType;
+import org.hibernate.type.ListType;
 import org.jspecify.annotations.Nullable;
 
 /** A collection attribute of a {@link LoadedEntity}. The application may load, change or replace its value. For one thread. */
@@ -56,8 +57,13 @@ final class LoadedCollection {
             // Hibernate notes an addition without loading the collection, until its session is flushed.
             return true;
         }
-        Object inRow = value != null && isChanged(value) ? stored.get() : null;
-        return value != null && inRow != null && !hasSameElements(value, inRow);
+        if (value == null) {
+            return loaded != null
+                    && !session.getFactory().getMappingMetamodel().getCollectionDescriptor(type.getRole()).isInverse()
+                    && !hasSameElements(List.of(), stored.get());
+        }
+        Object inRow = isChanged(value) ? stored.get() : null;
+        return inRow != null && !hasSameElements(value, inRow);
     }
 
     /** Whether the collection is as it was loaded, while the database has other elements. */
@@ -115,6 +121,9 @@ final class LoadedCollection {
         Hibernate.initialize(stored);
         if (!(content(collection) instanceof Collection<?> items && content(stored) instanceof Collection<?> saved)) {
             return true;
+        }
+        if (type instanceof ListType && items.stream().allMatch(item -> newEntity(item) == null)) {
+            return List.copyOf(items).equals(List.copyOf(saved));
         }
         Set<Object> unmatched = new HashSet<>(saved);
         if (items.size() != saved.size()

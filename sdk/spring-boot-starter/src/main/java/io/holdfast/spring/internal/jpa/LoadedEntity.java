@@ -37,6 +37,7 @@ public final class LoadedEntity {
     private final List<Object> original;
     /** By the numbers of their attributes. */
     private final Map<Integer, LoadedCollection> collections = new HashMap<>(0);
+    private final Map<Integer, List<LoadedCollection>> embedded = new HashMap<>(0);
 
     public LoadedEntity(PostLoadEvent event) {
         this(event.getEntity(), event.getPersister(), event.getSession());
@@ -60,6 +61,11 @@ public final class LoadedEntity {
         for (int i = 0; i < original.size(); i++) {
             if (persister.getPropertyTypes()[i] instanceof CollectionType type) {
                 collections.put(i, new LoadedCollection(type, persister.getValue(entity, i), session, acceptsUnsaved));
+            } else if (persister.getPropertyTypes()[i].isComponentType()) {
+                embedded.put(i,
+                        embeddedIn(entity, i).stream()
+                                .map(part -> new LoadedCollection(part.type(), part.value(), session, acceptsUnsaved))
+                                .toList());
             }
         }
     }
@@ -126,7 +132,7 @@ public final class LoadedEntity {
     Optional<String> changedAttribute() {
         return attribute(i -> collections.containsKey(i)
                 ? collections.get(i).isLost(persister.getValue(entity, i), List::of)
-                : !content(entity, i).equals(original.get(i)));
+                : !content(entity, i).equals(original.get(i)) || hasLostEmbedded(i, part -> List.of()));
     }
 
     /** Whether it has one of these attributes. */
@@ -170,6 +176,9 @@ public final class LoadedEntity {
                 return stored == null ? null : persister.getValue(stored, attribute);
             });
         }
+        if (hasLostEmbedded(attribute, part -> embeddedIn(rows.apply(entity), attribute).get(part).value())) {
+            return true;
+        }
         Object changed = content(entity, attribute);
         Object stored = changed.equals(original.get(attribute)) ? null : rows.apply(entity);
         if (stored == null) {
@@ -177,5 +186,26 @@ public final class LoadedEntity {
         }
         Object inRow = content(stored, attribute);
         return needsSameValue ? !inRow.equals(changed) : inRow.equals(original.get(attribute));
+    }
+
+    private List<EmbeddedCollection> embeddedIn(@Nullable Object owner, int attribute) {
+        return EmbeddedCollection.in(persister.getPropertyTypes()[attribute],
+                owner == null ? null : persister.getValue(owner, attribute), session);
+    }
+
+    /** @param stored each embedded collection of the row, by its position */
+    private boolean hasLostEmbedded(int attribute, IntFunction<@Nullable Object> stored) {
+        List<LoadedCollection> parts = embedded.getOrDefault(attribute, List.of());
+        return IntStream.range(0, parts.size()).anyMatch(part -> parts.get(part)
+                .isLost(embeddedIn(entity, attribute).get(part).value(), () -> stored.apply(part)));
+    }
+
+    /** Whether the next commit of its session would save a changed number, if it were not for Holdfast. */
+    boolean hasUnsavedNumber() {
+        return session.isOpen() && OpenSessions.ofThread().contains(session)
+                && session.getPersistenceContextInternal().isEntryFor(entity)
+                && attribute(i -> AttributeContent.basicValue(original.get(i)) instanceof Number
+                        && !content(entity, i).equals(original.get(i))).isPresent()
+                && unwrittenAttribute().isPresent();
     }
 }

@@ -86,7 +86,10 @@ record PendingWrite(EntityPersister persister, SharedSessionContractImplementor 
     /** Whether one of these words names its table, or that of one of its collections. */
     boolean mayWriteAny(Set<String> words) {
         return ReachableTypes.isNamed(persister, words)
-                || Stream.of(persister.getPropertyTypes()).filter(Type::isCollectionType)
+                || Stream.of(persister.getPropertyTypes())
+                        .flatMap(type -> Stream.concat(Stream.of(type),
+                                EmbeddedCollection.in(type, null, session).stream().map(EmbeddedCollection::type)))
+                        .filter(Type::isCollectionType)
                         .flatMap(type -> Stream.of(persister.getFactory().getMappingMetamodel()
                                 .getCollectionDescriptor(((CollectionType) type).getRole()).getCollectionSpaces()))
                         .map(SqlText::tableName).anyMatch(words::contains);
@@ -101,6 +104,11 @@ record PendingWrite(EntityPersister persister, SharedSessionContractImplementor 
         if (type instanceof CollectionType collection
                 && collection.getElementType(session.getFactory()).isEntityType()) {
             return EntityGraph.elementsOf(value).stream().map(Reference::new).toList();
+        }
+        List<EmbeddedCollection> embedded = EmbeddedCollection.in(type, value, session);
+        if (!embedded.isEmpty()) {
+            return List.of(AttributeContent.of(type, value, session),
+                    embedded.stream().map(part -> content(part.type(), part.value(), session)).toList());
         }
         return type.isEntityType() ? new Reference(value) : AttributeContent.of(type, value, session);
     }
