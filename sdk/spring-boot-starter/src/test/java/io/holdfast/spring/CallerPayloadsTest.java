@@ -145,6 +145,9 @@ class CallerPayloadsTest {
                     sorted.add(line);
                     assertThatThrownBy(() -> shop.order(() -> picking.reserve(new Cart(sorted))))
                             .hasStackTraceContaining("may not find the same keys");
+                    assertThatThrownBy(() -> shop
+                            .order(() -> picking.reserve(new Cart(Collections.unmodifiableCollection(sorted)))))
+                            .hasStackTraceContaining("Cart.lines has a sorted set");
                 });
     }
 

@@ -125,7 +125,7 @@ public final class EntitiesInBody implements BodyChecks.Check {
     @Override
     public synchronized void beforeCall() {
         // The comparison loads further entities.
-new IdentityHashMap<>(loaded).forEach((entity, content) -> {
+        new IdentityHashMap<>(loaded).forEach((entity, content) -> {
             if (!changedBeforeCall.containsKey(entity) && content.hasUnsavedNumber()) {
                 changedBeforeCall.put(entity, content);
             }

@@ -9,14 +9,16 @@ import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
@@ -37,18 +39,18 @@ final class CopiedIdentities {
     /** @throws IllegalArgumentException if an object would lose an identity that matters */
     static void requirePreserved(List<?> values, Supplier<ModifiedObjects> confirm) {
         CopiedIdentities identities = new CopiedIdentities(confirm);
-        values.forEach(value -> identities.visit(value, false));
+        values.forEach(value -> identities.visit(value, "an argument or result", false));
         identities.repeated.forEach(identities::requireRepeatable);
     }
 
-    private void visit(@Nullable Object part, boolean isElement) {
+    private void visit(@Nullable Object part, String name, boolean isElement) {
         if (part == null || part instanceof Enum || !enclosing.add(part)) {
             return;
         }
-        if ((part instanceof SortedMap<?, ?> map ? map.keySet() : part) instanceof SortedSet<?> sorted
-                && !findsByEquals(sorted)) {
+        if ((part instanceof Map<?, ?> map ? map.keySet() : part) instanceof Collection<?> keys
+                && !findsByEquals(keys)) {
             throw refusal(
-                    "the copy of a sorted set or map may not find the same keys. Pass a List, LinkedHashSet or LinkedHashMap");
+                    name + " has a sorted set or map, whose copy may not find the same keys. Pass a List, LinkedHashSet or LinkedHashMap");
         }
 
         Class<?> type = part.getClass();
@@ -60,10 +62,9 @@ final class CopiedIdentities {
         }
 
         if (visited.add(part)) {
-            PayloadParts.contentOf(part).forEach(element -> visit(element, true));
+            PayloadParts.contentOf(part).forEach(element -> visit(element, name, true));
             if (isOfApplication) {
-                Fingerprint.fields(part, PayloadComparison.fields(type)::contains)
-                        .forEach(value -> visit(value, false));
+                PayloadParts.fieldsOf(part).forEach((field, value) -> visit(value, PayloadParts.nameOf(field), false));
             }
         } else if (confirm.get().mayInclude(part)) {
             throw refusal("a " + type.getSimpleName()
@@ -98,8 +99,13 @@ final class CopiedIdentities {
         }
     }
 
-    private static boolean findsByEquals(SortedSet<?> keys) {
-        Comparator<?> order = keys.comparator();
+    /** A spliterator also shows the order behind an unmodifiable or synchronized wrapper. */
+    private static boolean findsByEquals(Collection<?> keys) {
+        Spliterator<?> elements = keys.spliterator();
+        if (!(keys instanceof SortedSet) && !elements.hasCharacteristics(Spliterator.SORTED)) {
+            return true;
+        }
+        Comparator<?> order = keys instanceof SortedSet<?> sorted ? sorted.comparator() : elements.getComparator();
         return (order == null || order.equals(Comparator.naturalOrder()) || order.equals(Comparator.reverseOrder()))
                 && keys.stream().allMatch(key -> key instanceof Enum
                         || !(key instanceof BigDecimal) && key.getClass().getName().startsWith("java."));
