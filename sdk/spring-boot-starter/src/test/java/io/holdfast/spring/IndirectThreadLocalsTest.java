@@ -2,10 +2,14 @@ package io.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.holdfast.spring.TransactionalCallerTest.Shop;
 import jakarta.persistence.EntityManagerFactory;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.TimeZone;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -77,6 +81,70 @@ class IndirectThreadLocalsTest extends JpaApplication {
             CLOCK.set(Clock.fixed(Instant.EPOCH, ZoneOffset.UTC));
 
             assertThatThrownBy(() -> Banks.hold(context, 1).get()).hasMessageContaining("depends on a thread-local");
+        });
+    }
+
+    enum Tariff {
+        LOCAL {
+            @Override
+            int fee() {
+                return ZONE.get().getRawOffset();
+            }
+        };
+
+        abstract int fee();
+    }
+
+    static class ByEnum extends Banks.Bank {
+        ByEnum(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(amount + Tariff.valueOf("LOCAL").fee());
+        }
+    }
+
+    static class ByStaticLambda extends Banks.Bank {
+        private static final List<Fees> FEES = List.of(() -> ZONE.get().getRawOffset());
+
+        ByStaticLambda(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(amount + FEES.get(0).fee());
+        }
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Priced {
+        Class<? extends Fees> by();
+    }
+
+    record Price(@Priced(by = FeesByZone.class) int amount) {}
+
+    static class ByAnnotation extends Banks.Bank {
+        ByAnnotation(DataSource db) {
+            super(db);
+        }
+
+        @Override
+        public void take(int amount) {
+            super.take(new Price(amount).amount());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {ByEnum.class, ByStaticLambda.class, ByAnnotation.class})
+    void aStrategyThatIsNoBeanCountsForATransactionalCaller(Class<?> participant) {
+        Banks.with(Shop.class, participant).run(context -> {
+            ZONE.set(TimeZone.getTimeZone("Asia/Tokyo"));
+
+            assertThatThrownBy(() -> HallApplication.order(context, 1))
+                    .hasMessageContaining("depends on a thread-local");
         });
     }
 }

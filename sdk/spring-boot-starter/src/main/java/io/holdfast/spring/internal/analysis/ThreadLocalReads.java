@@ -70,8 +70,12 @@ public final class ThreadLocalReads {
                 .flatMap(call -> Stream.concat(MapperStatements.typeHandlersOf(call),
                         call.method().stream().flatMap(method -> Stream.of(method.getParameterTypes()))));
         applicationClasses(Stream.of(created.stream(), Stream.of(operation.getParameterTypes()), ofMappers)
-                .flatMap(types -> types))
-                .forEach(type -> reflected.add(code.regionOf(type, signature -> true)));
+                .flatMap(types -> types)).forEach(type -> {
+                    reflected.add(code.regionOf(type, signature -> true));
+                    ifLinkable(() -> applicationClasses(StrategyCode.namedByAnnotationsOf(type))
+                            .forEach(named -> reflected.add(code.regionOf(named, signature -> true))));
+                });
+        ifLinkable(() -> StrategyCode.ofConstants(region, code, classes).forEach(reflected::add));
         PossibleCallbacks possible = new PossibleCallbacks(beans, classes, region);
         possible.types().forEach(type -> ifLinkable(() -> reflected.add(code.regionOf(type, signature -> true))));
         WriteCallbacks callbacks = new WriteCallbacks(classes, region);
