@@ -57,7 +57,7 @@ class ChecksPageTest {
             | Code | Problem |
             |---|---|
             | P13 | An operation reads and writes [under a lock](../guides/java-participants.md#concurrency) that is released before the fence commits, or overwrites a concurrent change to an entity. |
-            | P14 | A Try or action [modifies its arguments](../guides/payloads.md#payloads-are-copied), for example by generating an id. |
+            | P14 | A Try or action [modifies its arguments](../guides/payloads.md#payloads-are-copied), for example by generating an id, or a copy of them would behave differently. |
             | P15 | A table uses a non-transactional storage engine. |
             | P16 | An operation continues after one of its transactions was marked rollback-only. |
             | P17 | A workflow depends on a value that it read between steps and that has changed since. |
