@@ -139,10 +139,11 @@ class IndirectThreadLocalsTest extends JpaApplication {
 
     @ParameterizedTest
     @ValueSource(classes = {ByEnum.class, ByStaticLambda.class, ByAnnotation.class})
-    void aStrategyThatIsNoBeanCountsForATransactionalCaller(Class<?> participant) {
+    void aStrategyThatIsNoBeanCounts(Class<?> participant) {
         Banks.with(Shop.class, participant).run(context -> {
             ZONE.set(TimeZone.getTimeZone("Asia/Tokyo"));
 
+            assertThatThrownBy(() -> Banks.hold(context, 1).get()).hasMessageContaining("depends on a thread-local");
             assertThatThrownBy(() -> HallApplication.order(context, 1))
                     .hasMessageContaining("depends on a thread-local");
         });

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** A call is refused if its Confirm depends on the identity of an argument, which a copy lacks. */
 class SharedArgumentsTest {
+    private static final Address DEPOT = new Address();
+
     public static class Address {
         static final Address PICKUP = new Address();
         public String label = "";
@@ -66,7 +68,7 @@ class SharedArgumentsTest {
 
         @Override
         public void confirm(Address billing, Address shipping) {
-            assertThat(shipping.label).isNotNull();
+            assertThat(shipping).isNotEqualTo(DEPOT);
         }
 
         @Override
@@ -89,6 +91,8 @@ class SharedArgumentsTest {
                             .hasStackTraceContaining("one of its two copies");
                     assertThatThrownBy(() -> shop.order(() -> labels.reserve(home, Address.PICKUP)))
                             .hasStackTraceContaining("Address.PICKUP");
+                    assertThatThrownBy(() -> shop.order(() -> parcels.reserve(home, DEPOT)))
+                            .hasStackTraceContaining("DEPOT");
                     assertThatThrownBy(() -> shop.order(() -> {
                         labels.reserve(new Address(), home);
                         parcels.reserve(new Address(), home);

@@ -42,6 +42,8 @@ public final class ThreadLocalReads {
     /** The code of objects that a library may call by reflection. */
     private final List<CodeRegion> reflected = new ArrayList<>();
     private final List<UsedField> ofCallbacks = new ArrayList<>();
+    /** Their reads count, but not their assignments, because another strategy may be selected. */
+    private final Set<Member> ofStrategies = new HashSet<>();
     private final Set<Field> inSql = new HashSet<>();
     private final List<UsedField> variables = new ArrayList<>();
 
@@ -73,9 +75,9 @@ public final class ThreadLocalReads {
                 .flatMap(types -> types)).forEach(type -> {
                     reflected.add(code.regionOf(type, signature -> true));
                     ifLinkable(() -> applicationClasses(StrategyCode.namedByAnnotationsOf(type))
-                            .forEach(named -> reflected.add(code.regionOf(named, signature -> true))));
+                            .forEach(named -> addStrategy(code.regionOf(named, signature -> true))));
                 });
-        ifLinkable(() -> StrategyCode.ofConstants(region, code, classes).forEach(reflected::add));
+        ifLinkable(() -> StrategyCode.ofConstants(region, code, classes).forEach(this::addStrategy));
         PossibleCallbacks possible = new PossibleCallbacks(beans, classes, region);
         possible.types().forEach(type -> ifLinkable(() -> reflected.add(code.regionOf(type, signature -> true))));
         WriteCallbacks callbacks = new WriteCallbacks(classes, region);
@@ -90,6 +92,12 @@ public final class ThreadLocalReads {
             bodies.addAll(callback.bodies());
             addStoredValues(callback);
         });
+    }
+
+    private void addStrategy(CodeRegion strategy) {
+        reflected.add(strategy);
+        addStoredValues(strategy);
+        strategy.bodies().forEach(body -> ofStrategies.addAll(body.calls()));
     }
 
     /** A hook for a missing library cannot run, and must not end the check of the other code. */
@@ -218,9 +226,10 @@ public final class ThreadLocalReads {
     public List<LibraryContext> ofLibraries() {
         List<Member> calls = bodies.stream().flatMap(body -> body.calls().stream()).toList();
         return Stream.of(LibraryContext.values())
-                .filter(context -> calls.stream().anyMatch(context::isReadBy)
-                        && calls.stream().noneMatch(context::isSetBy)
-                        && !isOnlyLogged((body, call) -> context.isReadBy(call)))
+                .filter(context -> calls.stream().noneMatch(context::isSetBy))
+                .filter(context -> ofStrategies.stream().anyMatch(context::isReadBy)
+                        || calls.stream().anyMatch(context::isReadBy)
+                                && !isOnlyLogged((body, call) -> context.isReadBy(call)))
                 .toList();
     }
 

@@ -7,7 +7,7 @@ import io.holdfast.client.internal.payload.Arguments;
 import io.holdfast.client.internal.payload.HiddenValues;
 import io.holdfast.client.internal.propagation.CurrentScope;
 import io.holdfast.spring.internal.analysis.AdviceChain;
-import io.holdfast.spring.internal.analysis.ModifiedObjects;
+import io.holdfast.spring.internal.analysis.ArgumentUses;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.check.BatchedConfirmCheck;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
@@ -67,7 +67,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
     private final boolean checksPayloads;
     private final boolean checksHiddenValues;
     /** Null for a branch without a Confirm. */
-    private final @Nullable Supplier<ModifiedObjects> confirm;
+    private final @Nullable Supplier<ArgumentUses> confirm;
     private volatile @Nullable Instance instance;
     private volatile @Nullable Method batched;
     private volatile WorkflowThreadLocals threadLocals = WorkflowThreadLocals.NONE;
@@ -89,7 +89,7 @@ final class AdvisedParticipant implements ParticipantAdvice {
         confirm = definition.operations().stream().filter(operation -> operation.isAnnotationPresent(Confirm.class))
                 .findFirst()
                 .map(operation -> SingletonSupplier
-                        .of(() -> ModifiedObjects
+                        .of(() -> ArgumentUses
                                 .of(new ReachableCode(definition.beans(), AdviceChain.singletonTarget(bean)),
                                         ParticipantDefinition.implementation(operation,
                                                 ClassUtils.getUserClass(AdviceChain.singletonTarget(bean))))))

@@ -7,7 +7,7 @@ import io.holdfast.client.internal.payload.HiddenValues;
 import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.client.internal.payload.PayloadParts;
 import io.holdfast.client.internal.propagation.CurrentScope;
-import io.holdfast.spring.internal.analysis.ModifiedObjects;
+import io.holdfast.spring.internal.analysis.ArgumentUses;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
 import io.holdfast.spring.internal.transaction.DatabaseTransaction;
 import java.lang.reflect.Field;
@@ -31,7 +31,7 @@ final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member 
     private final Map<Object, Receiver> receivers = new IdentityHashMap<>();
     private final @Nullable LocalTransaction caller;
 
-    record Receiver(String branch, Supplier<ModifiedObjects> confirm) {}
+    record Receiver(String branch, Supplier<ArgumentUses> confirm) {}
 
     enum Direction {
         ARGUMENTS, RESULT
@@ -70,7 +70,7 @@ final class CallerPayloads implements BodyChecks.Check, LocalTransaction.Member 
             Receiver earlier = receivers.put(part, receiver);
             // A Try can return its own argument.
             if (earlier != null && !(direction == Direction.RESULT && earlier.equals(receiver))
-                    && earlier.confirm().get().mayInclude(part)) {
+                    && earlier.confirm().get().mayModify(part)) {
                 throw Refusals.lasting(new IllegalArgumentException("[holdfast " + GeneratedIdCheck.CODE
                         + "] two calls share one " + part.getClass().getSimpleName()
                         + ", which the Confirm of branch " + earlier.branch()

@@ -110,6 +110,10 @@ final class CallerThreadLocals {
                 || VALUE.matcher(type).matches()) {
             return value.toString();
         }
+        if (value instanceof Calendar day && Library.JDBC.isPresent() && DatabaseTransaction.current() != null) {
+            // Other callers may always have used one as a buffer.
+            return day.toInstant().toString();
+        }
         if (value instanceof TimeZone zone) {
             return zone.getID();
         }

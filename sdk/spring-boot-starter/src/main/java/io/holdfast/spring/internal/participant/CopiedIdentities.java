@@ -4,11 +4,13 @@ import io.holdfast.client.internal.caller.Fingerprint;
 import io.holdfast.client.internal.caller.Refusals;
 import io.holdfast.client.internal.payload.PayloadComparison;
 import io.holdfast.client.internal.payload.PayloadParts;
-import io.holdfast.spring.internal.analysis.ModifiedObjects;
+import io.holdfast.spring.internal.analysis.ArgumentUses;
 import io.holdfast.spring.internal.analysis.ReachableCode;
 import io.holdfast.spring.internal.check.GeneratedIdCheck;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,14 +32,14 @@ final class CopiedIdentities {
     private final Set<Class<?>> ofElements = new HashSet<>();
     private final Set<Class<?>> ofOthers = new HashSet<>();
     private final Set<Class<?>> repeated = new HashSet<>();
-    private final Supplier<ModifiedObjects> confirm;
+    private final Supplier<ArgumentUses> confirm;
 
-    private CopiedIdentities(Supplier<ModifiedObjects> confirm) {
+    private CopiedIdentities(Supplier<ArgumentUses> confirm) {
         this.confirm = confirm;
     }
 
     /** @throws IllegalArgumentException if an object would lose an identity that matters */
-    static void requirePreserved(List<?> values, Supplier<ModifiedObjects> confirm) {
+    static void requirePreserved(List<?> values, Supplier<ArgumentUses> confirm) {
         CopiedIdentities identities = new CopiedIdentities(confirm);
         values.forEach(value -> identities.visit(value, "an argument or result", false));
         identities.repeated.forEach(identities::requireRepeatable);
@@ -66,7 +68,7 @@ final class CopiedIdentities {
             if (isOfApplication) {
                 PayloadParts.fieldsOf(part).forEach((field, value) -> visit(value, PayloadParts.nameOf(field), false));
             }
-        } else if (confirm.get().mayInclude(part)) {
+        } else if (confirm.get().mayModify(part)) {
             throw refusal("a " + type.getSimpleName()
                     + " occurs twice in a payload, and Confirm may modify one of its two copies. Pass ids");
         } else if (isOfApplication) {
@@ -87,15 +89,18 @@ final class CopiedIdentities {
     }
 
     @SuppressWarnings("ReferenceEquality") // this very instance
-    private static void requireNoConstant(Object part) {
-        if (!Fingerprint.hasEquals(part.getClass())) {
-            ReflectionUtils.doWithFields(part.getClass(), constant -> {
-                if (constant.get(null) == part) {
-                    throw refusal("the copy of " + PayloadParts.nameOf(constant)
-                            + " would not equal that constant. Implement equals, or use an enum");
-                }
-            }, field -> Modifier.isStatic(field.getModifiers()) && field.getType().isInstance(part)
-                    && field.trySetAccessible());
+    private void requireNoConstant(Object part) {
+        if (Fingerprint.hasEquals(part.getClass())) {
+            return;
+        }
+        List<Field> constants = new ArrayList<>(confirm.get().constants());
+        ReflectionUtils.doWithFields(part.getClass(), constants::add, field -> Modifier.isStatic(field.getModifiers()));
+        for (Field constant : constants) {
+            if (constant.getType().isInstance(part) && constant.trySetAccessible()
+                    && ReflectionUtils.getField(constant, null) == part) {
+                throw refusal("the copy of " + PayloadParts.nameOf(constant)
+                        + " would not equal that constant. Implement equals, or use an enum");
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -14,30 +15,33 @@ import java.util.stream.Stream;
 import org.springframework.core.ResolvableType;
 
 /**
- * The kinds of objects that an operation may modify. Class files do not show which instances.
+ * What an operation may do with its arguments: the kinds of objects that it modifies, and the constants that it uses. Class files do not show which instances.
  *
  * @param types those whose fields it assigns, or that it passes to a library that may assign keys, versions or copied properties
+ * @param constants the static fields that it may compare its arguments with
  */
-public record ModifiedObjects(Set<Class<?>> types, boolean includesCollections) {
+public record ArgumentUses(Set<Class<?>> types, boolean modifiesCollections, List<Field> constants) {
     private static final Pattern COLLECTION_CHANGE = Pattern
             .compile("java\\.util\\.\\w*(List|Set|Map|Collections?|Queue|Deque|Iterator)"
                     + "\\.((add|put|remove|retain|compute|replace|poll|offer)\\w*|clear|set|sort|reverse|merge|push|pop)");
     private static final Pattern REFLECTIVE_CHANGE = Pattern
             .compile("copyProperties|populate|set(Field|Property)(Value)?|updateValue");
 
-    public static ModifiedObjects of(ReachableCode code, Method operation) {
+    public static ArgumentUses of(ReachableCode code, Method operation) {
         try {
             CodeRegion region = code.regionOf(operation);
             Stream<Class<?>> assigned = region.bodies().stream().filter(body -> !body.name().equals("<init>"))
                     .flatMap(body -> body.assigned().stream()).flatMap(member -> code.field(member).stream())
                     .map(Field::getDeclaringClass);
-            return new ModifiedObjects(
-                    Stream.concat(assigned, region.calls().stream().flatMap(ModifiedObjects::filledBy))
+            return new ArgumentUses(
+                    Stream.concat(assigned, region.calls().stream().flatMap(ArgumentUses::filledBy))
                             .collect(Collectors.toSet()),
                     region.bodies().stream().flatMap(body -> body.calls().stream())
-                            .anyMatch(call -> COLLECTION_CHANGE.matcher(call.owner() + "." + call.name()).matches()));
+                            .anyMatch(call -> COLLECTION_CHANGE.matcher(call.owner() + "." + call.name()).matches()),
+                    region.fields().flatMap(member -> code.field(member).stream())
+                            .filter(field -> Modifier.isStatic(field.getModifiers())).toList());
         } catch (LinkageError | TypeNotPresentException unreadable) {
-            return new ModifiedObjects(Set.of(Object.class), true);
+            return new ArgumentUses(Set.of(Object.class), true, List.of());
         }
     }
 
@@ -57,9 +61,9 @@ public record ModifiedObjects(Set<Class<?>> types, boolean includesCollections) 
                 .<Class<?>>map(ResolvableType::toClass).filter(ReachableCode::isApplication);
     }
 
-    public boolean mayInclude(Object part) {
+    public boolean mayModify(Object part) {
         if (part instanceof Collection || part instanceof Map) {
-            return includesCollections
+            return modifiesCollections
                     && !part.getClass().getName().matches("java\\.util\\..*(Immutable|Unmodifiable|Empty|Singleton).*");
         }
         return types.stream().anyMatch(type -> type.isInstance(part)) && isMutable(part);
