@@ -155,6 +155,8 @@ class KotlinPayloadsTest {
     @Test
     fun aSecondaryConstructorDoesNotHideADefault() {
         val json = """{"pieces":3,"note":"gift"}""".toByteArray()
-        assertThat(Payloads.read(json, Payloads.type(Billed::class.java))).usingRecursiveComparison().isEqualTo(Billed(3, 7, "gift"))
+        assertThat(
+            Payloads.read(json, Payloads.type(Billed::class.java)),
+        ).usingRecursiveComparison().isEqualTo(Billed(3, 7, "gift"))
     }
 }
