@@ -158,6 +158,8 @@ class OperationFlushesTest extends JpaApplication {
         public long id = 1;
         @Version
         public int version;
+        @ElementCollection
+        public List<String> tags = new ArrayList<>();
         @ElementCollection(fetch = FetchType.EAGER)
         public List<Attachment> attachments = new ArrayList<>();
         @Convert(converter = Remarks.class)
@@ -184,6 +186,22 @@ class OperationFlushesTest extends JpaApplication {
             assertThat(deliver(context, Operation.ACTION)).asString().contains("Done");
             assertThat(sql.queryForObject("select remark from Memo_attachments", String.class))
                     .isEqualTo("changed after the flush");
+        });
+    }
+
+    @Test
+    void aLazyCollectionThatIsReplacedAfterAFlushIsSaved() {
+        application(Memo.class).withUserConfiguration(Advice.class).withBean(Service.class).run(context -> {
+            sql.update("insert into Memo (id, version, remark) values (1, 0, '')");
+            sql.update("insert into Memo_tags (Memo_id, tags) values (1, 'open')");
+            code = () -> {
+                Memo memo = entities(context).find(Memo.class, 1L);
+                context.getBean(Service.class).write(() -> memo.remark.text = "paid");
+                memo.tags = new ArrayList<>();
+            };
+
+            assertThat(deliver(context, Operation.ACTION)).asString().contains("Done");
+            assertThat(sql.queryForList("select tags from Memo_tags")).isEmpty();
         });
     }
 }

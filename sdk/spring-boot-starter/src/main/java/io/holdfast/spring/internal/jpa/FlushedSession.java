@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.SessionEventListener;
 import org.hibernate.collection.spi.PersistentCollection;
@@ -97,8 +98,16 @@ final class FlushedSession implements SessionEventListener {
         Map.Entry<Object, EntityEntry>[] entries = session.getPersistenceContextInternal().reentrantSafeEntityEntries();
         return entries.length == contents.size() && values != null && values.isUnchanged()
                 && collectionsOf(session).stream().noneMatch(PersistentCollection::isDirty)
-                && Stream.of(entries).allMatch(one -> one.getValue().isExistsInDatabase() && PendingWrite
-                        .contentOf(one.getKey(), one.getValue(), session).equals(contents.get(one.getKey())));
+                && Stream.of(entries).allMatch(one -> one.getValue().isExistsInDatabase()
+                        && !hasReplacedCollection(one.getKey(), one.getValue()) && PendingWrite
+                                .contentOf(one.getKey(), one.getValue(), session).equals(contents.get(one.getKey())));
+    }
+
+    /** One that was never loaded has the same content as an empty replacement. */
+    private static boolean hasReplacedCollection(Object entity, EntityEntry entry) {
+        Type[] types = entry.getPersister().getPropertyTypes();
+        return EntityState.isLoaded(entry) && IntStream.range(0, types.length)
+                .anyMatch(i -> types[i].isCollectionType() && StaleLists.isReplaced(entity, entry, i));
     }
 
     /** The rows may now differ from the contents. */

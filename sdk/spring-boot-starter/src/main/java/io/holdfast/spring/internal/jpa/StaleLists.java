@@ -48,7 +48,7 @@ final class StaleLists {
     }
 
     @SuppressWarnings("ReferenceEquality") // the application may replace the collection with an equal one
-    private static boolean isReplaced(Object entity, EntityEntry entry, int attribute) {
+    static boolean isReplaced(Object entity, EntityEntry entry, int attribute) {
         return entry.getPersister().getValue(entity, attribute) != entry.getLoadedState()[attribute];
     }
 
