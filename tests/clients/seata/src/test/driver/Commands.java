@@ -47,8 +47,7 @@ final class Commands {
                 case "measure" ->
                     Load.measure(command.get(1).asInt(), command.get(2).asInt(), () -> transactional(command.get(3)));
                 case "lockedRead" -> boundaries.locked(() -> databases.read(argument, command.get(2).asText()));
-                case "stateMachine" -> beans.getBean(StateMachineEngine.class)
-                        .start(argument, null, new HashMap<>(Map.of("order", command.get(2).asText()))).getId();
+                case "stateMachine" -> stateMachine(argument, command.get(2).asText());
                 default -> throw new IllegalArgumentException("unknown command " + command);
             };
         } finally {
@@ -61,6 +60,10 @@ final class Commands {
         transaction.begin(timeoutMillis, "conformance");
         begun.put(transaction.getXid(), transaction);
         return transaction.getXid();
+    }
+
+    private String stateMachine(String name, String order) {
+        return beans.getBean(StateMachineEngine.class).start(name, null, new HashMap<>(Map.of("order", order))).getId();
     }
 
     private String transactional(JsonNode steps) throws Exception {
@@ -79,6 +82,7 @@ final class Commands {
                 case "xaRolledBack" -> databases.xa(target, argument, false);
                 case "xaAfterCaughtError" -> databases.xaAfterCaughtError(target, argument);
                 case "action" -> beans.getBean(target, Action.class).run(argument);
+                case "stateMachine" -> stateMachine(target, argument);
                 case "throw" -> throw new IllegalStateException("the business logic has failed");
                 default -> throw new IllegalArgumentException("unknown step " + step);
             }

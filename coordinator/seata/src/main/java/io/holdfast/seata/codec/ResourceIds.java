@@ -11,12 +11,13 @@ public final class ResourceIds {
     private static final String HIDDEN = "***";
     private static final Pattern GO_ADDRESS = Pattern.compile("^.*@(?=(?:tcp[46]?|unix)?(?:\\([^()]*\\))?/)");
     private static final Pattern GO_PROTOCOL = Pattern.compile("(?:^|@)(?:tcp[46]?|unix)\\([^()]*\\)/");
-    private static final Pattern RELIABLE_PREPARE = Pattern.compile("jdbc:(?:mysql|mariadb|oracle):");
+    private static final Pattern MYSQL = Pattern.compile("jdbc:(?:[\\w-]+:)*(?:mysql|mariadb):");
     private static final Pattern URL_CREDENTIALS = Pattern.compile("(?<=://|:thin:|:oci:)[^?]+@");
     private static final Pattern PASSWORD = Pattern.compile("(?i)(password|pwd)=[^&; ]*");
     private static final Pattern GO_TCP = Pattern.compile("(?:\\*\\*\\*@)?(?:tcp[46]?\\(([^()]*)\\))?/([^?]*).*");
     private static final Pattern URL = Pattern
             .compile("(?:jdbc:)?(mysql|mariadb|postgres(?:ql)?)(?::\\w+)?://(?:\\*\\*\\*@)?([^/?]*)/([^?]*)(.*)");
+    private static final Pattern ADDRESSED = Pattern.compile("(?:[^/]*//)?[^/]+/([^/;]*).*");
     private static final Pattern SCHEMA = Pattern.compile("[?&]currentschema=(?!public(?:&|$))([^&]+)");
     private static final Pattern LOOPBACK = Pattern
             .compile("(?i)\\blocalhost\\b|\\b127\\.\\d+\\.\\d+\\.\\d+|\\[::1]|unix\\(|^jdbc:(?:h2:(?!tcp)|sqlite:)");
@@ -46,9 +47,9 @@ public final class ResourceIds {
         return !id.startsWith("jdbc:") && GO_PROTOCOL.matcher(id).find();
     }
 
-    /** Whether the database certainly fails the prepare of an aborted XA branch. PostgreSQL rolls it back, and reports success. */
-    public static boolean reportsFailedPrepare(String storedId) {
-        return RELIABLE_PREPARE.matcher(storedId).lookingAt() || isDataSourceName(storedId);
+    /** Whether other sessions may be unable to complete a prepared XA branch while its own session lives. */
+    public static boolean hidesPreparedBranches(String storedId) {
+        return MYSQL.matcher(storedId).lookingAt() || isDataSourceName(storedId);
     }
 
     /** seata-go cuts a data source name at its first question mark, even within the password, which leaves {@code user:secret}. */
@@ -72,6 +73,12 @@ public final class ResourceIds {
         }
         Matcher go = GO_TCP.matcher(id);
         return go.matches() ? server(Objects.requireNonNullElse(go.group(1), ""), 3306) + "/" + go.group(2) : id;
+    }
+
+    /** A result of {@link #database} without its server and schema. The name stays whole if its form is unknown. */
+    public static String withoutAddress(String database) {
+        Matcher name = ADDRESSED.matcher(database);
+        return name.matches() ? "*/" + name.group(1) : database;
     }
 
     private static String server(String address, int defaultPort) {

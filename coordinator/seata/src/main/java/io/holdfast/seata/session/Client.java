@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
  */
 public record Client(int version, boolean isJava, String application, String group, String host, int port) {
 
+    public static final int VERSION_1_5 = 105;
+    public static final int VERSION_1_6 = 106;
     public static final int VERSION_2_0 = 200;
     static final int VERSION_2_3 = 203;
     private static final int GO_RESOURCE_MANAGER_VERSION = 105;

@@ -9,8 +9,9 @@ import io.holdfast.seata.codec.FieldWriter;
  *
  * @param status       meaningful only for {@link End#RESPONSE}
  * @param isFromOrigin whether the connection that registered the branch has received the call and responded
+ * @param clientVersion the {@link Client#version} of the receiver; meaningful only for {@link End#RESPONSE}
  */
-public record Delivery(End end, BranchStatus status, boolean isFromOrigin, String error) {
+public record Delivery(End end, BranchStatus status, boolean isFromOrigin, int clientVersion, String error) {
 
     public enum End {
         /** Nothing was sent. */
@@ -21,15 +22,17 @@ public record Delivery(End end, BranchStatus status, boolean isFromOrigin, Strin
     }
 
     public static Delivery without(End end) {
-        return new Delivery(end, BranchStatus.UNKNOWN, false, "");
+        return new Delivery(end, BranchStatus.UNKNOWN, false, 0, "");
     }
 
     public byte[] encode() {
-        return new FieldWriter().constant(end).constant(status).flag(isFromOrigin).text32(error).toBytes();
+        return new FieldWriter().constant(end).constant(status).flag(isFromOrigin).int32(clientVersion).text32(error)
+                .toBytes();
     }
 
     public static Delivery decode(byte[] bytes) {
         FieldReader in = new FieldReader(bytes);
-        return new Delivery(in.constant(End.values()), in.constant(BranchStatus.values()), in.flag(), in.text32());
+        return new Delivery(in.constant(End.values()), in.constant(BranchStatus.values()), in.flag(), in.int32(),
+                in.text32());
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class GoAdmission {
 
     /** The client reads at most 127 bytes of a message. */
-    private static final String REFUSAL = "seata-go can report wrong results, and needs seata.allowGoClients on the server";
+    private static final String REFUSAL = "seata-go can report wrong results, and needs go-clients in the server's seata.acceptedRisks";
 
     private final boolean isAllowed;
     private final Rejections rejections;

@@ -46,15 +46,18 @@ public final class PendingCalls {
     public boolean complete(Message.BranchResponse response, @Nullable Connection sender) {
         Pending call = pending.get(new Key(response.xid(), response.branchId(), response.isCommit()));
         return call != null && call.end().complete(new Delivery(Delivery.End.RESPONSE, response.status(),
-                call.isToOrigin() && call.receiver().equals(sender), response.error()));
+                call.isToOrigin() && call.receiver().equals(sender), call.receiver().client().version(),
+                response.error()));
     }
 
     /** The client has responded with a header alone. */
     void failed(Connection receiver, int frameId) {
         for (Pending call : pending.values()) {
             if (call.receiver().equals(receiver) && call.frameId() == frameId) {
-                call.end().complete(new Delivery(Delivery.End.RESPONSE, BranchStatus.UNKNOWN, false,
-                        "the client threw an exception: see its log"));
+                call.end()
+                        .complete(new Delivery(Delivery.End.RESPONSE, BranchStatus.UNKNOWN, false,
+                                receiver.client().version(),
+                                "the client threw an exception: see its log"));
             }
         }
     }

@@ -69,6 +69,12 @@ final class BranchRequests {
         if (type == null) {
             return registerState(coordinator, invocation, request.xid());
         }
+        if (type == ResourceType.XA && invocation.client().isJava()
+                && invocation.client().version() < Client.VERSION_1_5
+                && !options.accepts(Risk.LEGACY_XA)) {
+            throw new IllegalArgumentException("XA clients before 1.5 can report wrong results. Upgrade, or add "
+                    + Risk.LEGACY_XA.key() + " to the server's seata.acceptedRisks");
+        }
         boolean isAt = type == ResourceType.AT;
         String id = storedId(invocation, request);
         Resource resource = new Resource(type, id, invocation.origin(), isAt ? locks(id, request) : RowLocks.NONE,
@@ -83,7 +89,7 @@ final class BranchRequests {
                         : CompletableFuture.completedFuture(refusal(invocation, request, reply)));
     }
 
-    private static Payload payload(byte[] data) {
+    static Payload payload(byte[] data) {
         return Bounds.payload("applicationData", data, Bounds.MAX_PAYLOAD_BYTES);
     }
 
@@ -106,7 +112,8 @@ final class BranchRequests {
             throw new IllegalArgumentException(
                     "AT is suspended, because its locks are not shared with the coordinator at " + other);
         }
-        return options.aliases().locks(storedId, LockKeys.parse(request.lockKey()));
+        return options.aliases().locks(storedId, LockKeys.parse(request.lockKey(), options.accepts(Risk.BINARY_KEYS)),
+                options.accepts(Risk.UNLISTED_ALIASES));
     }
 
     /** A state machine needs only an id for its own log. Another transaction would never compensate the state. */

@@ -44,8 +44,16 @@ public record DatabaseAliases(Map<String, List<String>> others) {
         return name.contains("?") ? name.substring(0, name.indexOf('?')) : name;
     }
 
-    RowLocks locks(String storedId, List<Row> rows) {
+    /**
+     * A row conflicts under every name, so held locks stay effective when the configuration changes.
+     *
+     * @param isComplete whether all aliases are listed. Otherwise, databases of the same name share their locks at any address
+     */
+    RowLocks locks(String storedId, List<Row> rows, boolean isComplete) {
         String name = nameOf(storedId);
-        return new RowLocks(name, others.getOrDefault(name, List.of()), rows);
+        String held = isComplete ? name : ResourceIds.withoutAddress(name);
+        return new RowLocks(held, Stream.concat(Stream.of(name), others.getOrDefault(name, List.of()).stream())
+                .flatMap(each -> Stream.of(each, ResourceIds.withoutAddress(each))).distinct()
+                .filter(each -> !each.equals(held)).toList(), rows);
     }
 }

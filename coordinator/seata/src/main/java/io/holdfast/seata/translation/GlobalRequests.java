@@ -3,14 +3,11 @@ package io.holdfast.seata.translation;
 import io.holdfast.api.Decision;
 import io.holdfast.api.Mode;
 import io.holdfast.api.State;
-import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Attributes;
 import io.holdfast.core.Branch;
 import io.holdfast.core.CallPolicy;
-import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
-import io.holdfast.core.RecoveryDirection;
 import io.holdfast.core.Reply;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.SagaOrder;
@@ -59,7 +56,7 @@ final class GlobalRequests {
                 .withLabel("name", label(request.name()));
         Command begin = new Command.Begin(invocation.newXid(), Mode.TCC, isMachine ? 0 : timeoutMillis, POLICY,
                 SagaOrder.SEQUENTIAL, attributes, List.of())
-                .as(isMachine ? stateMachine(client, timeoutMillis) : new KindTerms.Managed(isSequential));
+                .as(isMachine ? MachineRequests.terms(client, timeoutMillis) : new KindTerms.Managed(isSequential));
         return Failures.submit(coordinator, begin).thenApply(reply -> switch (reply.ofTransaction()) {
             case Reply.Done done -> done.transaction().state() == State.TRYING
                     && done.transaction().branches().isEmpty()
@@ -67,14 +64,6 @@ final class GlobalRequests {
                             : Failures.of(invocation, "the transaction has already ended");
             case Reply.Refused refused -> Failures.of(invocation, refused.message());
         });
-    }
-
-    private static KindTerms stateMachine(Client client, long timeoutMillis) {
-        String resourceId = client.application() + "#" + client.group();
-        return new KindTerms.StateMachine(
-                new Callback(Addresses.of(ResourceType.SAGA, client.application(), resourceId), timeoutMillis,
-                        resourceId),
-                RecoveryDirection.AFTER_TIMEOUT);
     }
 
     private static String label(String text) {
@@ -150,25 +139,7 @@ final class GlobalRequests {
                 view != null && view.transaction().hasResources() ? view.transaction() : null));
     }
 
-    /** Only the owner of a state machine reports. The core refuses these commands for other transactions. */
-    static CompletableFuture<byte[]> report(Coordinator coordinator, Request.Report report) {
-        String xid = report.xid();
-        Command command = switch (report.status()) {
-            case COMMITTED -> Command.Resolve.confirm(xid, TransactionKind.SAGA, Command.CallChanges.NONE, 0);
-            case ROLLBACKED -> Command.Resolve.cancel(xid, TransactionKind.SAGA, "its state machine was compensated");
-            case FINISHED -> Command.Resolve.cancel(xid, TransactionKind.SAGA, "its state machine has failed");
-            case COMMIT_RETRYING -> new Command.Recover(xid, RecoveryDirection.FORWARD);
-            case UNKNOWN, ROLLBACK_RETRYING, TIMEOUT_ROLLBACK_RETRYING ->
-                new Command.Recover(xid, RecoveryDirection.BACKWARD);
-            default -> null;
-        };
-        return command == null
-                ? status(coordinator, MessageType.REPORT, xid)
-                : Failures.submit(coordinator, command)
-                        .thenApply(reply -> statusOf(MessageType.REPORT, ownTransaction(reply)));
-    }
-
-    private static byte[] statusOf(MessageType type, @Nullable Transaction transaction) {
+    static byte[] statusOf(MessageType type, @Nullable Transaction transaction) {
         return Messages.status(type, transaction == null ? GlobalStatus.FINISHED : Statuses.of(transaction));
     }
 

@@ -11,9 +11,11 @@ import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.seata.codec.BranchStatus;
 import io.holdfast.seata.codec.BranchType;
+import io.holdfast.seata.codec.FieldReader;
 import io.holdfast.seata.session.BranchCall;
 import io.holdfast.seata.session.Delivery;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -23,24 +25,39 @@ public final class MachineRecovery {
 
     /** The id of a call that addresses a state machine as a whole. */
     private static final long STATE_MACHINE = -1;
+    /** The branch that stands for a state machine within another transaction. Its payload is a {@link RecoveryDirection}. */
+    static final String NESTED_BRANCH = Long.toString(STATE_MACHINE);
+    private static final Result WRITES_MAY_HAVE_ESCAPED = new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
+            "a state machine ran in this transaction, and its client made any later writes outside of it. Undo those,"
+                    + " then retry the transaction to compensate the state machine");
 
     private static final Result REPORT_MAY_BE_LOST = new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
-            "a node was down, so the state machine may have succeeded without a report. Settle the transaction if"
-                    + " seata_state_machine_inst shows the status SU; otherwise retry it");
+            "the state machine may have succeeded without a report. Settle the transaction if seata_state_machine_inst"
+                    + " shows the status SU; otherwise retry it once the state machine has stopped running");
 
     private final Function<BranchCall, CompletableFuture<Delivery>> transport;
     private final Coordinator coordinator;
+    private final TranslationOptions options;
     private final LongFunction<CompletableFuture<Boolean>> isUninterruptedSince;
 
     /** @param isUninterruptedSince whether every node has accepted requests since a time */
     public MachineRecovery(Function<BranchCall, CompletableFuture<Delivery>> transport, Coordinator coordinator,
-            LongFunction<CompletableFuture<Boolean>> isUninterruptedSince) {
+            TranslationOptions options, LongFunction<CompletableFuture<Boolean>> isUninterruptedSince) {
+        this.options = options;
         this.transport = transport;
         this.coordinator = coordinator;
         this.isUninterruptedSince = isUninterruptedSince;
     }
 
-    public CompletableFuture<Result> call(Transaction transaction, KindTerms.StateMachine machine, Call call) {
+    /** Whether the call addresses a state machine, and not an ordinary branch. */
+    public static boolean handles(Transaction transaction, Call call) {
+        return transaction.isPrepared() || call.branchId().equals(NESTED_BRANCH);
+    }
+
+    public CompletableFuture<Result> call(Transaction transaction, Call call) {
+        if (!(transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine)) {
+            return completeNested(transaction, call);
+        }
         return mayRecover(transaction, machine).thenCompose(isSafe -> isSafe
                 ? recover(machine, call)
                 : CompletableFuture.completedFuture(REPORT_MAY_BE_LOST));
@@ -51,28 +68,57 @@ public final class MachineRecovery {
         if (machine.direction() != RecoveryDirection.AFTER_TIMEOUT) {
             return CompletableFuture.completedFuture(true);
         }
-        // The dispatcher's copy lacks later commands of operators.
-        return isUninterruptedSince.apply(transaction.terms().createdWallMillis())
-                .thenCombine(coordinator.peek(transaction.gid()),
-                        (isUninterrupted, now) -> isUninterrupted || now != null
-                                && now.audit().stream()
-                                        .anyMatch(line -> line.action() == Command.OperatorAction.RETRY));
+        CompletableFuture<Boolean> isRetried = isRetriedByOperator(transaction);
+        return options.accepts(Risk.STATE_MACHINE_TIMEOUTS)
+                ? isUninterruptedSince.apply(transaction.terms().createdWallMillis()).thenCombine(isRetried,
+                        Boolean::logicalOr)
+                : isRetried;
     }
 
-    /** The result of a callback is the decision: success confirms, and failure cancels. */
-    private CompletableFuture<Result> recover(KindTerms.StateMachine machine, Call call) {
-        boolean isForward = machine.direction() == RecoveryDirection.FORWARD;
+    /** The dispatcher's copy of the transaction lacks later commands of operators. */
+    private CompletableFuture<Boolean> isRetriedByOperator(Transaction transaction) {
+        return coordinator.peek(transaction.gid()).thenApply(now -> now != null && now.audit().stream()
+                .anyMatch(line -> line.action() == Command.OperatorAction.RETRY && line.stateBefore() == now.state()));
+    }
+
+    /** A commit lets the state machine finish in its own direction, and a rollback compensates it. */
+    private CompletableFuture<Result> completeNested(Transaction transaction, Call call) {
+        boolean isCommit = call.operation().isForward();
+        BranchCall sent = request(call,
+                Objects.requireNonNull(Objects.requireNonNull(transaction.branch(NESTED_BRANCH)).resource()).id(),
+                isCommit
+                        ? new FieldReader(call.body().bytes()).constant(RecoveryDirection.values())
+                        : RecoveryDirection.BACKWARD);
+        BranchStatus completed = sent.isCommit() ? BranchStatus.COMMITTED : BranchStatus.ROLLBACKED;
+        return isRetriedByOperator(transaction).thenCompose(isRetried -> {
+            if (!isCommit && !isRetried && !options.accepts(Risk.NESTED_STATE_MACHINES)) {
+                return CompletableFuture.completedFuture(WRITES_MAY_HAVE_ESCAPED);
+            }
+            return transport.apply(sent).thenApply(
+                    delivery -> delivery.status() == completed
+                            ? new Result.Success(false)
+                            : PhaseTwo.failed(sent, delivery));
+        });
+    }
+
+    private static BranchCall request(Call call, String resourceId, RecoveryDirection direction) {
         // The client compares the name of the global status.
-        String status = switch (machine.direction()) {
+        String status = switch (direction) {
             case AFTER_TIMEOUT -> "TimeoutRollbacking";
             case FORWARD -> "CommitRetrying";
             case BACKWARD -> "RollbackRetrying";
         };
-        String resourceId = machine.callback().owner();
-        BranchCall sent = new BranchCall(isForward, call.gid(), STATE_MACHINE, BranchType.SAGA, resourceId,
+        return new BranchCall(direction == RecoveryDirection.FORWARD, call.gid(), STATE_MACHINE, BranchType.SAGA,
+                resourceId,
                 status.getBytes(StandardCharsets.UTF_8),
                 new ResourceClient(resourceId.substring(0, resourceId.lastIndexOf('#')), "", "", 0),
                 BranchCall.Audience.APPLICATION, true, call.timeoutMillis());
+    }
+
+    /** The result of a callback is the decision: success confirms, and failure cancels. */
+    private CompletableFuture<Result> recover(KindTerms.StateMachine machine, Call call) {
+        BranchCall sent = request(call, machine.callback().owner(), machine.direction());
+        boolean isForward = sent.isCommit();
         return transport.apply(sent).thenCompose(delivery -> {
             if (delivery.status() == (isForward
                     ? BranchStatus.ROLLBACK_FAILED_RETRYABLE

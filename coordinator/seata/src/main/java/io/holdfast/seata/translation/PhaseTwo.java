@@ -9,6 +9,7 @@ import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.ResourceIds;
 import io.holdfast.seata.session.BranchCall;
+import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Delivery;
 import java.time.InstantSource;
 import java.util.Objects;
@@ -18,16 +19,16 @@ import java.util.function.Function;
 /** Translates the calls of the dispatcher to {@link BranchCall}s, and their responses to results. Thread-safe. */
 public final class PhaseTwo {
 
-    /**
-     * MariaDB and MySQL hide a prepared branch from other sessions while its own session lives. By default a client prepares within 60 seconds,
-     * and keeps that session for another 10.
-     */
+    /** By default a client prepares an XA branch within 60 seconds, and keeps its session for another 10. */
     private static final long XA_HIDDEN_MILLIS = 75_000;
 
     private final Function<BranchCall, CompletableFuture<Delivery>> transport;
+    private final TranslationOptions options;
     private final InstantSource clock;
 
-    public PhaseTwo(Function<BranchCall, CompletableFuture<Delivery>> transport, InstantSource clock) {
+    public PhaseTwo(Function<BranchCall, CompletableFuture<Delivery>> transport, TranslationOptions options,
+            InstantSource clock) {
+        this.options = options;
         this.transport = transport;
         this.clock = clock;
     }
@@ -54,11 +55,21 @@ public final class PhaseTwo {
             case COMMITTED -> isCommit ? new Result.Success(false) : failed(sent, delivery);
             case ROLLBACKED -> isCommit ? failed(sent, delivery) : new Result.Success(false);
             case ROLLBACK_FAILED_UNRETRYABLE, COMMIT_FAILED_UNRETRYABLE -> unretryable(sent, delivery);
+            case ROLLBACK_FAILED_RETRYABLE -> mayBeForeignWrite(sent, delivery)
+                    ? new Result.Failure(
+                            "a client before 1.6 has failed, possibly because a write outside the transaction"
+                                    + " has changed its rows; see its log")
+                    : failed(sent, delivery);
             case COMMIT_FAILED_XAER_NOTA, ROLLBACK_FAILED_XAER_NOTA -> type == BranchType.XA
                     ? unknownToDatabase(transaction, resource, call, delivery)
                     : failed(sent, delivery);
             default -> failed(sent, delivery);
         });
+    }
+
+    private boolean mayBeForeignWrite(BranchCall call, Delivery delivery) {
+        return call.type() == BranchType.AT && !call.isCommit() && delivery.clientVersion() < Client.VERSION_1_6
+                && !options.accepts(Risk.LEGACY_ROLLBACK_RETRIES);
     }
 
     /** A blind retry of an AT rollback could find the old values by coincidence, and skip the rollback. */
@@ -77,16 +88,25 @@ public final class PhaseTwo {
         if (!isCertain && clock.millis() - transaction.decidedWallMillis() < XA_HIDDEN_MILLIS) {
             return new Result.Ongoing("the database does not show the XA branch to this client");
         }
+        boolean assumesCompletion = options.accepts(Risk.MISSING_XA_BRANCHES);
+        // The session of a frozen or unreachable process can last for hours.
+        boolean mayBeHidden = !delivery.isFromOrigin() && ResourceIds.hidesPreparedBranches(resource.id());
         if (!call.operation().isForward()) {
-            return new Result.Success(true);
+            return assumesCompletion || !mayBeHidden || resource.hasFailed()
+                    ? new Result.Success(true)
+                    : new Result.Failure(
+                            "the branch has ended, or another database session still holds it; check XA RECOVER");
         }
+        String hint = mayBeHidden ? ". Another database session may also still hold it; check XA RECOVER" : "";
         if (!call.mayBeRepetition() || resource.hasFailed()) {
-            return new Result.Failure("the database has no such prepared transaction, so its writes may be lost");
+            return new Result.Failure(
+                    "the database has no such prepared transaction, so its writes may be lost" + hint);
         }
-        return ResourceIds.reportsFailedPrepare(resource.id())
+        // Clients never report a successful prepare.
+        return assumesCompletion
                 ? new Result.Success(true)
                 : new Result.Failure("the database has no such prepared transaction. Either an earlier attempt has"
-                        + " committed it, or its prepare has rolled it back after a caught SQL error");
+                        + " committed it, or it was never prepared" + hint);
     }
 
     static Result failed(BranchCall call, Delivery delivery) {

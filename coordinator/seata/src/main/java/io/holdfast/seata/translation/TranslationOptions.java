@@ -1,6 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.core.KindTerms;
+import java.util.Set;
 
 /**
  * How requests become commands.
@@ -8,4 +9,14 @@ import io.holdfast.core.KindTerms;
  * @param lockWaitMillis how long one request waits for row locks
  * @param isSequential   see {@link KindTerms.Managed}
  */
-public record TranslationOptions(DatabaseAliases aliases, int lockWaitMillis, boolean isSequential) {}
+public record TranslationOptions(DatabaseAliases aliases, int lockWaitMillis, boolean isSequential,
+        Set<Risk> acceptedRisks) {
+
+    public TranslationOptions {
+        acceptedRisks = Set.copyOf(acceptedRisks);
+    }
+
+    public boolean accepts(Risk risk) {
+        return acceptedRisks.contains(risk);
+    }
+}

@@ -51,7 +51,7 @@ public final class Translator {
                 case ROLLBACK -> global.rollback(coordinator, invocation, request.xid());
                 default -> GlobalRequests.status(coordinator, request.type(), request.xid());
             };
-            case Request.Report report -> GlobalRequests.report(coordinator, report);
+            case Request.Report report -> MachineRequests.report(coordinator, invocation, report);
             case Request.OfResource request -> request.type() == MessageType.LOCK_QUERY
                     ? branches.queryLocks(coordinator, invocation, request)
                     : branches.register(coordinator, invocation, request);

@@ -15,24 +15,42 @@ class LockKeysTest {
     @CsvSource(delimiter = '|', value = {"stock:1,2;orders:7_a|stock=1 stock=2 orders=7_a", "STOCK:1;|stock=1",
             "`shop`.`Stock`:1;\"public\".\"t\":2|stock=1 t=2", "t:a;b,c;u:d|t=a;b t=c u=d",
             "t:12:30,13:00|t=12:30 t=13:00",
-            "t:a;,b|t=a t=b", "t:a;b=c:d,e|t=a;b=c:d t=e", "t:|t="})
+            "t:a;,b|t=a t=b", "t:a;b=c:d,e|t=a;b=c:d t=e", "t:|t=",
+            "t:a;u:b,c,7|t=a u=b u=c t=c u=7 t=7", "t:1;u:2,c|t=1 u=2 u=c t=c", "t:1;u:2,3|t=1 u=2 u=3",
+            "t:[B@1f2e_7|t=(binary)_7", "t:[1, -2]_7|t=(binary)_7"})
     void everyRowIsFound(String text, String rows) {
-        assertThat(LockKeys.parse(text).stream().map(row -> row.table() + "=" + row.key())
+        assertThat(LockKeys.parse(text, false).stream().map(row -> row.table() + "=" + row.key())
                 .collect(Collectors.joining(" "))).isEqualTo(rows);
     }
 
     @Test
     void aKeyWithoutATableIsRefused() {
-        assertThatThrownBy(() -> LockKeys.parse("1,2")).hasMessageContaining("no table");
+        assertThatThrownBy(() -> LockKeys.parse("1,2", false)).hasMessageContaining("no table");
     }
 
     @Test
     void aliasesConflictInBothDirections() {
         DatabaseAliases aliases = DatabaseAliases
                 .parse(List.of("jdbc:mysql://db/shop?x=1  app:s3cret@tcp(proxy:6033)/shop"));
-        assertThat(aliases.locks("jdbc:mariadb://db/shop", List.of()).aliases()).containsExactly("proxy:6033/shop");
-        assertThat(aliases.locks("***@tcp(proxy:6033)/shop", List.of()).aliases()).containsExactly("db:3306/shop");
+        assertThat(aliases.locks("jdbc:mariadb://db/shop", List.of(), true).aliases()).containsExactly("*/shop",
+                "proxy:6033/shop");
+        assertThat(aliases.locks("***@tcp(proxy:6033)/shop", List.of(), true).aliases()).containsExactly("*/shop",
+                "db:3306/shop");
         assertThatThrownBy(() -> DatabaseAliases.parse(List.of("app:s3cret@tcp(db)/shop")))
                 .hasMessageContaining("separated by spaces").hasMessageNotContaining("s3cret");
+    }
+
+    @Test
+    void aTrustedBinaryKeyIsOneRow() {
+        assertThat(LockKeys.parse("t:[1, -2],[1, 3]", true)).extracting(row -> row.key()).containsExactly("[1 -2]",
+                "[1 3]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jdbc:mysql://10.0.0.7/shop", "'jdbc:mysql:loadbalance://a,b/shop'", "jdbc:p6spy:mysql://db/shop",
+            "jdbc:postgresql://db/shop?currentSchema=acme", "jdbc:oracle:thin:@//db:1521/shop"})
+    void addressesSeparateLocksOnlyIfAllAliasesAreListed(String id) {
+        assertThat(DatabaseAliases.NONE.locks(id, List.of(), false).database()).isEqualTo("*/shop");
+        assertThat(DatabaseAliases.NONE.locks(id, List.of(), true).database()).doesNotContain("*");
     }
 }

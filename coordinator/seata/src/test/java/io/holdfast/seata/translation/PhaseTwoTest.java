@@ -27,7 +27,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -55,31 +57,45 @@ class PhaseTwoTest {
             AT,  CANCEL,  ROLLBACK_FAILED_UNRETRYABLE,  true,  false, 0,  Failure
             XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    true,  false, 0,  Ongoing
             XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    false, true,  74, Ongoing
-            XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    false, false, 75, Success
+            XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    false, false, 75, Failure
+            XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    true,  false, 75, Success
+            AT,  CANCEL,  ROLLBACK_FAILED_RETRYABLE,    true,  false, 0,  Unknown
             XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      true,  false, 0,  Failure
-            XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      true,  true,  0,  Success
+            XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      true,  true,  0,  Failure
             XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      false, true,  74, Ongoing
             XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      false, false, 75, Failure
             """)
     void onlyACertainResponseCompletesABranch(ResourceType type, Decision decision, BranchStatus response,
             boolean isFromOrigin, boolean isRepetition, long seconds, String expected) {
-        assertThat(call(decided(type, "jdbc:mysql://db/shop", decision), decision, response, isFromOrigin, isRepetition,
-                seconds)).isEqualTo(expected);
+        assertThat(call(decided(type, "jdbc:mysql://db/shop", decision), decision,
+                new Delivery(Delivery.End.RESPONSE, response, isFromOrigin, 206, ""), isRepetition, seconds))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @CsvSource({"jdbc:mariadb://db/shop, Success", "***@tcp(db:3306)/shop, Success",
-            "jdbc:postgresql://db/shop, Failure", "jdbc:kingbase8://db/shop, Failure"})
-    void aMissingXaBranchProvesAnEarlierCommitOnlyIfItsPrepareWasReliable(String resourceId, String expected) {
-        assertThat(call(decided(ResourceType.XA, resourceId, Decision.CONFIRM), Decision.CONFIRM,
-                BranchStatus.COMMIT_FAILED_XAER_NOTA, true, true, 0)).isEqualTo(expected);
+    @CsvSource({"XA, CONFIRM, COMMIT_FAILED_XAER_NOTA, MISSING_XA_BRANCHES, Success",
+            "XA, CANCEL, ROLLBACK_FAILED_XAER_NOTA, MISSING_XA_BRANCHES, Success",
+            "AT, CANCEL, ROLLBACK_FAILED_RETRYABLE, LEGACY_ROLLBACK_RETRIES, Unknown"})
+    void anAmbiguousResponseBlocksUnlessItsRiskIsAccepted(ResourceType type, Decision decision, BranchStatus response,
+            Risk risk, String whenAccepted) {
+        Transaction transaction = decided(type, "jdbc:mariadb://db/shop", decision);
+        Delivery delivery = new Delivery(Delivery.End.RESPONSE, response, false, 105, "");
+
+        assertThat(call(transaction, decision, delivery, true, 75)).isEqualTo("Failure");
+        assertThat(call(transaction, decision, delivery, true, 75, risk)).isEqualTo(whenAccepted);
     }
 
-    private static String call(Transaction transaction, Decision decision, BranchStatus response, boolean isFromOrigin,
-            boolean isRepetition, long seconds) {
-        PhaseTwo phaseTwo = new PhaseTwo(
-                call -> CompletableFuture
-                        .completedFuture(new Delivery(Delivery.End.RESPONSE, response, isFromOrigin, "")),
+    @Test
+    void anyClientCanTellThatPostgresqlHasNothingToRollBack() {
+        assertThat(call(decided(ResourceType.XA, "jdbc:postgresql://db/shop", Decision.CANCEL), Decision.CANCEL,
+                new Delivery(Delivery.End.RESPONSE, BranchStatus.ROLLBACK_FAILED_XAER_NOTA, false, 206, ""), true, 75))
+                .isEqualTo("Success");
+    }
+
+    private static String call(Transaction transaction, Decision decision, Delivery delivery, boolean isRepetition,
+            long seconds, Risk... accepted) {
+        PhaseTwo phaseTwo = new PhaseTwo(call -> CompletableFuture.completedFuture(delivery),
+                new TranslationOptions(DatabaseAliases.NONE, 0, true, Set.of(accepted)),
                 InstantSource.fixed(Instant.ofEpochSecond(seconds)));
         Result result = phaseTwo.call(transaction,
                 new Participants.Call("x", Mode.TCC, "7",

@@ -168,7 +168,7 @@ public record Notice(Type type, List<String> subjects) {
                 "These branches stay blocked until an operator retries or settles the transaction"),
         EARLY_RECOVERY(Severity.WARNING,
                 "The application is told to recover the state machine now, even before its timeout. This can "
-                        + "compensate a state machine that is still running"),
+                        + "compensate a state machine that is still running or has succeeded"),
         KEEPS_LOCKS(Severity.WARNING,
                 "Pausing releases no row locks, and suspends the rollback that would release them. Other "
                         + "transactions cannot write the locked rows"),

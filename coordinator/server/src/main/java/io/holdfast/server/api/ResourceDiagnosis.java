@@ -95,16 +95,26 @@ final class ResourceDiagnosis {
 
     /** What an operator has to do about a blocked branch, without a full stop. */
     String repair() {
+        if (isXaRollbackBlocked()) {
+            return "an operator must roll back the XA branch if the database lists it, and settle the transaction";
+        }
         return transaction.state() == State.CONFIRMING
                 ? "an operator must check the database, apply any lost writes and settle the transaction"
                 : "an operator must restore the rows and retry, or repair them and settle the transaction";
+    }
+
+    private boolean isXaRollbackBlocked() {
+        return transaction.state() == State.CANCELLING
+                && blocked().filter(branch -> resourceOf(branch).type() == ResourceType.XA).isPresent();
     }
 
     String blockedOutlook() {
         if (transaction.state() == State.CONFIRMING) {
             return "The blocked commit is not retried automatically; the decision is final, so the other branches commit.";
         }
-        return "The blocked rollback is not retried automatically, and its rows stay locked against other transactions.";
+        return "The blocked rollback is not retried automatically, and its rows "
+                + (isXaRollbackBlocked() ? "may stay" : "stay")
+                + " locked against other transactions.";
     }
 
     /** What happens to an undecided state machine without intervention. */
@@ -122,7 +132,9 @@ final class ResourceDiagnosis {
                     case AFTER_TIMEOUT -> "continue or compensate the state machine, as its recovery strategy says";
                     case FORWARD -> "continue the state machine";
                     case BACKWARD -> "compensate the state machine";
-                } + ", and retries until it has ended.";
+                } + ", and retries until it has ended." + (machine.direction() == RecoveryDirection.AFTER_TIMEOUT
+                        ? " By default, an operator must first allow this with a retry."
+                        : "");
     }
 
     /** Whether the branch is known to have no lock or reservation. */

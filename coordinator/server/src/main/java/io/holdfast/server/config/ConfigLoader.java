@@ -13,6 +13,7 @@ import io.holdfast.etcd.EtcdAddress;
 import io.holdfast.files.TextFile;
 import io.holdfast.protocol.dtm.CallOrder;
 import io.holdfast.seata.translation.DatabaseAliases;
+import io.holdfast.seata.translation.Risk;
 import io.holdfast.seata.translation.TranslationOptions;
 import io.holdfast.server.participant.AllowList;
 import io.holdfast.server.settings.EtcdSource;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -106,20 +109,21 @@ public final class ConfigLoader {
                 ListenAddress.resolve(Setting.LISTEN, text(Setting.LISTEN)), port);
         String registry = confidential(Setting.SEATA_REGISTRY);
         return new SeataConfig(port, advertised,
-                new TranslationOptions(aliases(), (int) number(Setting.SEATA_LOCK_WAIT_MILLIS),
-                        flag(Setting.SEATA_SEQUENTIAL_CALLS)),
-                flag(Setting.SEATA_ALLOW_GO_CLIENTS),
+                new TranslationOptions(parsed(Setting.SEATA_RESOURCE_ALIASES, DatabaseAliases::parse),
+                        (int) number(Setting.SEATA_LOCK_WAIT_MILLIS),
+                        flag(Setting.SEATA_SEQUENTIAL_CALLS),
+                        parsed(Setting.SEATA_ACCEPTED_RISKS,
+                                keys -> Set.copyOf(keys.stream().map(Risk::parse).toList()))),
                 texts(Setting.SEATA_PREDECESSORS).stream()
                         .map(address -> SeataConfig.address(Setting.SEATA_PREDECESSORS, address)).toList(),
                 registry == null ? null : DiscoveryConfig.ofSeata(Setting.SEATA_REGISTRY, registry, advertised));
     }
 
-    private DatabaseAliases aliases() {
+    private <T> T parsed(Setting list, Function<List<String>, T> parser) {
         try {
-            return DatabaseAliases.parse(texts(Setting.SEATA_RESOURCE_ALIASES));
+            return parser.apply(texts(list));
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(Setting.SEATA_RESOURCE_ALIASES.key() + ": " + e.getMessage(),
-                    Setting.SEATA_RESOURCE_ALIASES);
+            throw new ConfigException(list.key() + ": " + e.getMessage(), list);
         }
     }
 

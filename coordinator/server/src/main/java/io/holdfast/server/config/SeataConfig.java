@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param predecessors the Seata servers that must not run while AT branches are accepted
  * @param registry     where this server registers; null for nowhere
  */
-public record SeataConfig(int port, String advertised, TranslationOptions translation, boolean allowsGoClients,
-        List<URI> predecessors,
+public record SeataConfig(int port, String advertised, TranslationOptions translation, List<URI> predecessors,
         @Nullable DiscoveryConfig registry) {
 
     /** Sets the registry without exposing its password in the process list. */

@@ -1,6 +1,5 @@
 package io.holdfast.server.seata;
 
-import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
 import io.holdfast.seata.translation.MachineRecovery;
@@ -20,8 +19,8 @@ public final class SeataParticipants extends ForwardingParticipants {
     private record Calls(PhaseTwo branches, MachineRecovery machines) {
 
         CompletableFuture<Result> call(Transaction transaction, Call call) {
-            return transaction.isPrepared() && transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine
-                    ? machines.call(transaction, machine, call)
+            return MachineRecovery.handles(transaction, call)
+                    ? machines.call(transaction, call)
                     : branches.call(transaction, call);
         }
     }

@@ -9,6 +9,7 @@ import io.holdfast.seata.SeataService;
 import io.holdfast.seata.session.Listener;
 import io.holdfast.seata.translation.MachineRecovery;
 import io.holdfast.seata.translation.PhaseTwo;
+import io.holdfast.seata.translation.Risk;
 import io.holdfast.seata.translation.Translator;
 import io.holdfast.server.cluster.ClusterPart;
 import io.holdfast.server.config.SeataConfig;
@@ -71,11 +72,13 @@ public final class SeataServer implements AutoCloseable {
         service = new SeataService(config.advertised(), cluster, translator, host.participants()::reachable, clock,
                 host.registry());
         host.participants()
-                .start(new PhaseTwo(service::deliver, clock),
-                        new MachineRecovery(service::deliver, host.engine(), service::isUninterruptedSince));
+                .start(new PhaseTwo(service::deliver, config.translation(), clock),
+                        new MachineRecovery(service::deliver, host.engine(), config.translation(),
+                                service::isUninterruptedSince));
         host.endpoints().start(service);
         listener = new Listener(new InetSocketAddress(server.listenAddress(), config.port()),
-                address -> address.isLoopbackAddress() || server.trusted().contains(address), config.allowsGoClients(),
+                address -> address.isLoopbackAddress() || server.trusted().contains(address),
+                config.translation().accepts(Risk.GO_CLIENTS),
                 OpenFiles.ofThisProcess().connections() / 2, service.connections(), service, host.registry());
         var unused = scheduler.scheduleWithFixedDelay(predecessors::check, 1, 1, TimeUnit.SECONDS);
         unused = scheduler.scheduleWithFixedDelay(

@@ -21,7 +21,7 @@ final class Deployment {
 
     private Deployment(Dialect dialect) throws Exception {
         this.dialect = dialect;
-        server = Server.launch("{}");
+        server = Server.launch("seata.acceptedRisks: [legacy-xa, state-machine-timeouts]");
         orders = dialect.database("orders");
         billing = dialect.database("billing");
     }

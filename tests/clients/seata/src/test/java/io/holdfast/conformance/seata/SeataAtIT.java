@@ -101,14 +101,10 @@ class SeataAtIT {
     private String blockedRollback() throws Exception {
         String xid = shop.begin(account.add(5));
         deployment.orders.execute(account.update(1_000));
-        // Older clients report a foreign write like any other failure.
-        boolean isBlocked = ClientVersion.SELECTED.isAtLeast("1.6");
-
-        assertThat(shop.rollback(xid)).isEqualTo(isBlocked ? "RollbackFailed" : "RollbackRetrying");
-
+        assertThat(shop.rollback(xid)).isEqualTo("RollbackFailed");
         assertThatThrownBy(() -> shop.transactional(account.add(1))).hasMessageContaining("Lock");
         assertThat(account.balance()).isEqualTo(1_105);
-        assertThat(deployment.server.get("transactions?" + (isBlocked ? "needsAttention=true" : "state=CANCELLING"))
+        assertThat(deployment.server.get("transactions?needsAttention=true")
                 .findValuesAsText("gid")).contains(xid);
         return xid;
     }

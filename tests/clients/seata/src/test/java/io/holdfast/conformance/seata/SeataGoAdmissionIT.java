@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How a server without {@code seata.allowGoClients} recognises the Go client, whichever of its messages a node receives. */
+/** How a server with its default guards recognises the Go client, whichever of its messages a node receives. */
 @Tag("nightly")
 class SeataGoAdmissionIT {
 

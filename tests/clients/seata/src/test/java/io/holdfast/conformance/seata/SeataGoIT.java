@@ -80,7 +80,7 @@ class SeataGoIT {
         try (Server strict = Server.launch("{}"); Application refused = GoDriver.start("refused", strict)) {
             assertThatThrownBy(refused::transactional).hasMessageContaining("Begin");
             assertThatThrownBy(refused::openResources).hasMessageContaining("timeout");
-            assertThat(strict.output()).containsOnlyOnce("seata.allowGoClients");
+            assertThat(strict.output()).containsOnlyOnce("seata.acceptedRisks");
         }
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SeataLockQueueIT {
 
     private static final String DATABASE = "jdbc:mysql://db.invalid:3306/shop";
-    private static final String PROXY = "jdbc:mysql://proxy.invalid:6033/shop";
+    private static final String PROXY = "jdbc:mysql://proxy.invalid:6033/store";
 
     private static Server server;
 
@@ -84,7 +84,8 @@ class SeataLockQueueIT {
 
     // Weakness 9
     @ParameterizedTest
-    @ValueSource(strings = {PROXY, "jdbc:mariadb://db.invalid/shop", "app:secret@tcp(db.invalid:3306)/shop"})
+    @ValueSource(strings = {PROXY, "jdbc:mysql://unlisted.invalid/shop", "jdbc:mariadb://db.invalid/shop",
+            "app:secret@tcp(db.invalid:3306)/shop"})
     void namesOfOneDatabaseShareTheirLocks(String otherName) throws Exception {
         client.begin(Requests.AT, DATABASE, row);
 

@@ -78,7 +78,7 @@ class SeataRowLocksIT {
     void separatorsInKeysLeaveNoRowUnlocked() throws Exception {
         String prefix = Database.newId();
         List<Account> accounts = List.of(orders.newAccount(prefix + "1:a"), orders.newAccount(prefix + "2;b"),
-                orders.newAccount(prefix + "3"));
+                orders.newAccount(prefix + "3;c:d"), orders.newAccount(prefix + "4x"));
         String xid = shop
                 .begin(Step.at(orders, "update account set balance = 0 where id like '" + prefix + "%'"));
 
@@ -163,5 +163,19 @@ class SeataRowLocksIT {
         assertRefused(account.add(10));
         assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
         assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void binaryKeyIsLocked() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB, "the statements are those of MariaDB");
+        orders.execute("create table wallet (id binary(2) primary key, owner int, balance int)");
+        orders.execute("insert into wallet values (x'01fe', 1, 100)");
+        Step deposit = Step.at(orders, "update wallet set balance = balance + 1 where owner = 1");
+        String xid = shop.begin(deposit);
+
+        assertRefused(deposit);
+        assertThat(deployment.server.get("locks?table=wallet").findValuesAsText("key")).containsExactly("(binary)");
+        shop.commit(xid);
+        assertThat(orders.column("select balance from wallet")).containsExactly("101");
     }
 }

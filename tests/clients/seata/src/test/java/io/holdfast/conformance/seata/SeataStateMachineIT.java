@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -21,11 +22,13 @@ class SeataStateMachineIT {
 
     private static final Map<Dialect, Application> AGENCIES = new EnumMap<>(Dialect.class);
 
+    private final Dialect dialect;
     private final Deployment deployment;
     private final Application agency;
     private final Order trip;
 
     SeataStateMachineIT(Dialect dialect) throws Exception {
+        this.dialect = dialect;
         deployment = Deployment.on(dialect);
         Application running = AGENCIES.get(dialect);
         agency = running == null ? start("agency", 300_000, true) : running;
@@ -39,9 +42,13 @@ class SeataStateMachineIT {
     }
 
     private Application start(String name, int timeoutMillis, boolean registersBranches) throws Exception {
-        return deployment.start(name, "driver.machines=" + Workspace.DRIVER.toUri() + "*.json",
+        return deployment.start(name, properties(timeoutMillis, registersBranches));
+    }
+
+    private static String[] properties(int timeoutMillis, boolean registersBranches) {
+        return new String[]{"driver.machines=" + Workspace.DRIVER.toUri() + "*.json",
                 "driver.machineTimeoutMillis=" + timeoutMillis,
-                "client.rm.sagaBranchRegisterEnable=" + registersBranches);
+                "client.rm.sagaBranchRegisterEnable=" + registersBranches};
     }
 
     private static void assumeClientCanRecover() {
@@ -105,7 +112,7 @@ class SeataStateMachineIT {
 
     @Test
     void machineIsRecoveredOnlyByAnOperatorIfItsReportMayBeLost() throws Exception {
-        try (Server server = Server.launch("{}").awaitReady()) {
+        try (Server server = Server.launch("seata.acceptedRisks: [state-machine-timeouts]").awaitReady()) {
             String xid;
             try (RawClient client = RawClient.java(server, "unheard")) {
                 xid = client.call(Requests.beginStateMachine(5_000)).xid();
@@ -119,6 +126,42 @@ class SeataStateMachineIT {
                 assertThat(client.nextCall().isCommit()).isFalse();
             }
         }
+    }
+
+    @Test
+    void machineThatSucceedsAfterItsTimeoutIsNotCompensated() throws Exception {
+        try (Server strict = Server.launch("{}");
+                Application slow = new Application(ClientVersion.SELECTED, "slow", dialect, List.of(strict),
+                        properties(1, false))) {
+            String xid = slow.runStateMachine("compensating", trip);
+
+            eventually(() -> assertThat(strict.get("transactions/" + xid).toString())
+                    .contains("may have succeeded without a report"));
+            assertThat(trip.effects()).containsExactly("book flight", "book hotel", "book car");
+        }
+    }
+
+    @Test
+    void machineWithinAnotherTransactionFollowsItsDecision() throws Exception {
+        assumeClientCanRecover();
+        try (Application nesting = start("nesting", 300_000, false)) {
+            Order unfinished = deployment.orders.newOrder();
+            unfinished.fail("book car", 1);
+            nesting.commit(withMachine(nesting, "persistent", unfinished));
+            eventually(() -> assertThat(unfinished.effects()).containsExactly("book flight", "book hotel", "book car"));
+
+            String xid = withMachine(nesting, "compensating", trip);
+            assertThat(nesting.rollback(xid)).isEqualTo("RollbackRetrying");
+            assertThat(deployment.server.post("transactions/" + xid + "/operator/retry", Map.of())).isEqualTo(200);
+            eventually(() -> assertThat(nesting.status(xid)).isEqualTo("Rollbacked"));
+            assertThat(trip.effects()).contains("release car", "release hotel", "release flight");
+        }
+    }
+
+    private static String withMachine(Application application, String machine, Order order) {
+        String xid = application.begin();
+        application.join(xid, new Step("stateMachine", machine, order.id()));
+        return xid;
     }
 
     private void haltDuring(String machine, Order order) throws Exception {

@@ -3,6 +3,7 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
@@ -112,7 +113,7 @@ class SeataXaIT {
 
         try (Application _ = deployment.start("careless", "driver.mode=xa")) {
             eventually(Duration.ofMinutes(3), () -> assertThat(deployment.server.get("transactions/" + xid).toString())
-                    .contains("is blocked", "after a caught SQL error"));
+                    .contains("is blocked", "never prepared"));
         }
         eventually(() -> assertEndedWith(100, 130));
     }
@@ -130,5 +131,16 @@ class SeataXaIT {
 
         eventually(() -> assertEndedWith(100, 100));
         eventually(() -> assertThat(bank.status(xid)).isEqualTo("Rollbacked"));
+    }
+
+    @Test
+    void clientThatHidesMissingBranchesIsRefusedByDefault() throws Exception {
+        assumeFalse(ClientVersion.SELECTED.isAtLeast("1.5"));
+        try (Server strict = Server.launch("{}");
+                Application old = new Application(ClientVersion.SELECTED, "old", dialect, List.of(strict),
+                        "driver.mode=xa")) {
+            assertThatThrownBy(() -> old.transactional(payer.addWithXa(-30))).hasMessageContaining("legacy-xa");
+        }
+        assertEndedWith(100, 100);
     }
 }

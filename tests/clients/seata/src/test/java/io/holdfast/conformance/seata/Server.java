@@ -25,7 +25,7 @@ final class Server implements Endpoint, AutoCloseable {
 
     /** Generous, because a JVM starts slowly on a busy machine. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
-    private static final String ALLOWS_GO = "seata.allowGoClients: true\n";
+    private static final String ALLOWS_GO = "seata.acceptedRisks: [go-clients]\n";
     private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final ObjectMapper JSON = new ObjectMapper();
 

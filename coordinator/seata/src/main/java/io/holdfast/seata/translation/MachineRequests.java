@@ -1,0 +1,91 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.api.TransactionKind;
+import io.holdfast.core.BranchSpec;
+import io.holdfast.core.Callback;
+import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.Payload;
+import io.holdfast.core.RecoveryDirection;
+import io.holdfast.core.Reply;
+import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceType;
+import io.holdfast.core.Transaction;
+import io.holdfast.core.lock.RowLocks;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.seata.codec.FieldWriter;
+import io.holdfast.seata.codec.MessageType;
+import io.holdfast.seata.codec.Request;
+import io.holdfast.seata.session.Client;
+import io.holdfast.seata.session.Invocation;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Translates the begin and the reported end of a state machine. Thread-safe: no state. */
+final class MachineRequests {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MachineRequests.class);
+
+    private MachineRequests() {
+    }
+
+    static KindTerms terms(Client client, long timeoutMillis) {
+        return new KindTerms.StateMachine(new Callback(address(client), timeoutMillis, resourceId(client)),
+                RecoveryDirection.AFTER_TIMEOUT);
+    }
+
+    private static String resourceId(Client client) {
+        return client.application() + "#" + client.group();
+    }
+
+    private static String address(Client client) {
+        return Addresses.of(ResourceType.SAGA, client.application(), resourceId(client));
+    }
+
+    static CompletableFuture<byte[]> report(Coordinator coordinator, Invocation invocation, Request.Report report) {
+        String xid = report.xid();
+        Command command = switch (report.status()) {
+            case COMMITTED -> Command.Resolve.confirm(xid, TransactionKind.SAGA, Command.CallChanges.NONE, 0);
+            case ROLLBACKED -> Command.Resolve.cancel(xid, TransactionKind.SAGA, "its state machine was compensated");
+            case FINISHED -> Command.Resolve.cancel(xid, TransactionKind.SAGA, "its state machine has failed");
+            case COMMIT_RETRYING -> new Command.Recover(xid, RecoveryDirection.FORWARD);
+            case UNKNOWN, ROLLBACK_RETRYING, TIMEOUT_ROLLBACK_RETRYING ->
+                new Command.Recover(xid, RecoveryDirection.BACKWARD);
+            default -> null;
+        };
+        if (command == null) {
+            return GlobalRequests.status(coordinator, MessageType.REPORT, xid);
+        }
+        return Failures.submit(coordinator, command).thenApply(GlobalRequests::ownTransaction)
+                .thenCompose(transaction -> transaction != null
+                        && transaction.terms().kindTerms() instanceof KindTerms.Managed
+                                ? enlistNested(coordinator, invocation, transaction, command)
+                                : CompletableFuture
+                                        .completedFuture(GlobalRequests.statusOf(MessageType.REPORT, transaction)));
+    }
+
+    /** A state machine that starts within another transaction takes its xid. Only this report reveals it. */
+    private static CompletableFuture<byte[]> enlistNested(Coordinator coordinator, Invocation invocation,
+            Transaction outer, Command reported) {
+        byte[] response = GlobalRequests.statusOf(MessageType.REPORT, outer);
+        if (outer.branch(MachineRecovery.NESTED_BRANCH) != null) {
+            return CompletableFuture.completedFuture(response);
+        }
+        String address = address(invocation.client());
+        BranchSpec branch = reported instanceof Command.Recover unfinished
+                ? new BranchSpec(MachineRecovery.NESTED_BRANCH, address, address,
+                        BranchRequests.payload(new FieldWriter().constant(unfinished.direction()).toBytes()))
+                : new BranchSpec(MachineRecovery.NESTED_BRANCH, "", address, Payload.EMPTY);
+        Resource resource = new Resource(ResourceType.SAGA, resourceId(invocation.client()), invocation.origin(),
+                RowLocks.NONE, false);
+        return Failures.submit(coordinator, new Command.Enlist(outer.gid(), branch, resource, 0)).thenApply(reply -> {
+            if (reply instanceof Reply.Refused refused) {
+                LOG.atError().addKeyValue("gid", outer.gid()).addKeyValue("why", refused.message())
+                        .log("a state machine cannot join the transaction that started it; check seata_state_machine_inst");
+                return Failures.unreadable(invocation);
+            }
+            return response;
+        });
+    }
+}

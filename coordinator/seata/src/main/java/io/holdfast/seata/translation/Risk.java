@@ -1,0 +1,37 @@
+package io.holdfast.seata.translation;
+
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A way in which Seata's clients can produce a wrong result. The server guards against each one that the operator has not accepted. */
+public enum Risk {
+    /** seata-go reports some failures as success. */
+    GO_CLIENTS,
+    /** Clients before 1.5 report an XA branch that they cannot find as completed. */
+    LEGACY_XA,
+    /** Clients before 1.6 report a foreign write like a transient failure. */
+    LEGACY_ROLLBACK_RETRIES,
+    /** An XA branch that the database does not show can be completed, lost, or attached to another session. */
+    MISSING_XA_BRANCHES,
+    /** Clients before 2.6 send the identity hash of a binary primary key instead of its value. */
+    BINARY_KEYS,
+    /** Different addresses can lead to one database. */
+    UNLISTED_ALIASES,
+    /** A client compensates a state machine on request even if it has succeeded. */
+    STATE_MACHINE_TIMEOUTS,
+    /** A state machine that ends within another transaction unbinds that transaction from its thread. */
+    NESTED_STATE_MACHINES;
+
+    /** The name in the configuration. */
+    public String key() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** @throws IllegalArgumentException if no risk has that key */
+    public static Risk parse(String key) {
+        return Stream.of(values()).filter(risk -> risk.key().equalsIgnoreCase(key.strip())).findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("an entry is '" + key + "'; allowed: "
+                        + Stream.of(values()).map(Risk::key).collect(Collectors.joining(", "))));
+    }
+}
