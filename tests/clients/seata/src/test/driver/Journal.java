@@ -3,6 +3,8 @@ package driver;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /** Records the effects of actions in a business table, outside any global transaction. A test plans their failures in another table. */
@@ -14,9 +16,18 @@ public final class Journal {
         this.database = database;
     }
 
+    /** After a crash, older clients restore the outputs of a state machine, but not its start parameters. */
+    public String echo(String order) {
+        return order;
+    }
+
     public boolean record(String order, String effect) {
         if (isPlanned(order, "halt at " + effect)) {
             Runtime.getRuntime().halt(1);
+        }
+        if (isPlanned(order, "delay " + effect)) {
+            new CompletableFuture<>()
+                    .completeOnTimeout("", Long.getLong("driver.machineTimeoutMillis"), TimeUnit.MILLISECONDS).join();
         }
         if (isPlanned(order, effect)) {
             throw new IllegalStateException("planned failure of " + effect);

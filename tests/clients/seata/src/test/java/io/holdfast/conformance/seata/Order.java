@@ -33,6 +33,11 @@ record Order(Database database, String id) {
         fail("halt at " + effect, 1);
     }
 
+    /** Delays the effect by the timeout of a state machine, once. */
+    void exceedTimeoutAt(String effect) throws SQLException {
+        fail("delay " + effect, 1);
+    }
+
     void repair() throws SQLException {
         database.execute("delete from fault where order_id = '" + id + "'");
     }

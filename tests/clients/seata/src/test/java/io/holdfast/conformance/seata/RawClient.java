@@ -53,7 +53,7 @@ final class RawClient implements AutoCloseable {
         return new RawClient(server).register(ONE_WAY, GO_VERSION, application);
     }
 
-    private RawClient register(int kind, String clientVersion, String name) throws IOException {
+    RawClient register(int kind, String clientVersion, String name) throws IOException {
         version = clientVersion;
         application = name;
         write(frame(kind, ++lastId, Requests.registerLauncher(version, application)));

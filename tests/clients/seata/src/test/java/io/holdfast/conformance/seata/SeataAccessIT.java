@@ -52,7 +52,7 @@ class SeataAccessIT {
         try (Server trusting = Server
                 .launch("tokenFile: '" + token + "'\ntrustedNetworks: [" + source.getHostAddress() + "]\n");
                 RawClient friend = new RawClient(trusting.awaitReady(), source)) {
-            assertThat(friend.begin()).isNotEmpty();
+            assertThat(friend.register(RawClient.REQUEST, "2.6.0", "friend").begin()).isNotEmpty();
         }
     }
 

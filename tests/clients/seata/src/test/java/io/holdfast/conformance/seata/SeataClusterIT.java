@@ -74,6 +74,10 @@ class SeataClusterIT {
             leader().kill();
             load.awaitCommits(TRANSFERS_PER_PHASE);
             load.stop();
+            if (!ClientVersion.SELECTED.isAtLeast("1.5")) {
+                // These clients never exclude a listed node.
+                reviveNodes();
+            }
 
             // The client keeps trying the dead node until it has checked its connections.
             eventually(() -> assertThatThrownBy(() -> shop.transactional(held.add(1))).hasMessageContaining("Lock"));
@@ -81,6 +85,24 @@ class SeataClusterIT {
             eventually(() -> assertThat(order.effects()).containsExactly("try stock", "confirm stock"));
             assertThat(held.balance()).isEqualTo(105);
             load.assertConsistent();
+        }
+    }
+
+    // Scenarios 22 and 25
+    @ParameterizedTest
+    @MethodSource(Dialect.SELECTED)
+    void preparedXaBranchesCommitUnderTheNextLeader(Dialect dialect) throws Exception {
+        Account payer = dialect.database("orders").newAccount();
+        Account payee = dialect.database("billing").newAccount();
+        try (Application bank = new Application(ClientVersion.SELECTED, "bank", dialect, followers(),
+                "driver.mode=xa")) {
+            String xid = bank.begin(payer.addWithXa(-30), payee.addWithXa(30));
+
+            leader().kill();
+
+            assertThat(bank.commit(xid)).isIn("Committed", "CommitRetrying");
+            eventually(() -> assertThat(List.of(payer.balance(), payee.balance())).containsExactly(70, 130));
+            assertThat(dialect.preparedTransactions()).isEmpty();
         }
     }
 

@@ -130,9 +130,10 @@ class SeataStateMachineIT {
 
     @Test
     void machineThatSucceedsAfterItsTimeoutIsNotCompensated() throws Exception {
+        trip.exceedTimeoutAt("book car");
         try (Server strict = Server.launch("{}");
                 Application slow = new Application(ClientVersion.SELECTED, "slow", dialect, List.of(strict),
-                        properties(1, false))) {
+                        properties(10_000, false))) {
             String xid = slow.runStateMachine("compensating", trip);
 
             eventually(() -> assertThat(strict.get("transactions/" + xid).toString())

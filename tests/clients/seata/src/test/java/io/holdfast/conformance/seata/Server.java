@@ -25,7 +25,6 @@ final class Server implements Endpoint, AutoCloseable {
 
     /** Generous, because a JVM starts slowly on a busy machine. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
-    private static final String ALLOWS_GO = "seata.acceptedRisks: [go-clients]\n";
     private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -48,7 +47,7 @@ final class Server implements Endpoint, AutoCloseable {
     }
 
     static Server launchForGo() throws IOException {
-        return launch(ALLOWS_GO);
+        return launch("seata.acceptedRisks: [go-clients]");
     }
 
     /** The id of each node is {@code n} and its index. */
@@ -62,7 +61,8 @@ final class Server implements Endpoint, AutoCloseable {
         }
         List<Server> nodes = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            nodes.add(new Server(ports.get(i), ALLOWS_GO + "cluster:\n  node: n" + i + "\n  members:\n" + members));
+            nodes.add(new Server(ports.get(i), "seata.acceptedRisks: [go-clients, legacy-xa, state-machine-timeouts]\n"
+                    + "cluster:\n  node: n" + i + "\n  members:\n" + members));
         }
         return nodes;
     }
