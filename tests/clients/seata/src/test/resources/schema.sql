@@ -16,9 +16,8 @@ create table seata_state_machine_inst (
     id varchar(200) primary key, machine_id text, parent_id text, tenant_id text, business_key text, status text,
     compensation_status text, is_running boolean, start_params text, end_params text, excep BYTES,
     gmt_started MOMENT, gmt_updated MOMENT, gmt_end MOMENT);
--- Clients sort states by their start time, which MySQL's driver truncates to seconds on MariaDB. The position keeps ties in order.
 create table seata_state_inst (
     machine_inst_id varchar(200), id varchar(200), name text, type text, status text, business_key text, service_name text,
     service_method text, service_type text, is_for_update boolean, state_id_compensated_for text, state_id_retried_for text,
     input_params text, output_params text, excep BYTES, gmt_started MOMENT, gmt_updated MOMENT, gmt_end MOMENT,
-    position serial primary key);
+    primary key (machine_inst_id, id));

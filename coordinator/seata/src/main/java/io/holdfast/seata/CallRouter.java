@@ -1,11 +1,11 @@
 package io.holdfast.seata;
 
-import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.session.BranchCall;
 import io.holdfast.seata.session.Connections;
 import io.holdfast.seata.session.Delivery;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,17 +26,15 @@ final class CallRouter {
     /** Widens the audience of the call until a node has a receiver. It never fails. */
     CompletableFuture<Delivery> deliver(BranchCall call) {
         List<String> nodes = new ArrayList<>(cluster.others());
-        nodes.addFirst(cluster.self());
-        if (call.anyHost()) {
-            Collections.shuffle(nodes);
-        }
+        nodes.add(cluster.self());
+        Collections.shuffle(nodes);
         List<Step> steps = new ArrayList<>();
-        if (call.audience() == BranchCall.Audience.ORIGIN && nodes.contains(call.origin().node())) {
+        // Retries start there too, because an action can keep the state of its Try in memory.
+        if (nodes.contains(call.origin().node())) {
             steps.add(new Step(call.origin().node(), BranchCall.Audience.ORIGIN));
         }
-        nodes.forEach(node -> steps.add(new Step(node, BranchCall.Audience.APPLICATION)));
-        if (call.type() == BranchType.AT) {
-            nodes.forEach(node -> steps.add(new Step(node, BranchCall.Audience.DATABASE)));
+        for (BranchCall.Audience audience : EnumSet.range(BranchCall.Audience.HOST, call.audience())) {
+            nodes.forEach(node -> steps.add(new Step(node, audience)));
         }
         return deliver(call, steps.iterator());
     }

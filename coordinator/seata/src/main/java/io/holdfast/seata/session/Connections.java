@@ -64,24 +64,16 @@ public final class Connections {
     }
 
     private @Nullable Connection choose(BranchCall call) {
-        List<Connection> candidates = open.values().stream().filter(each -> mayReceive(each, call)).toList();
+        List<Connection> audience = open.values().stream().filter(each -> isOfApplication(each.client(), call.origin())
+                && (call.audience() == BranchCall.Audience.APPLICATION
+                        || each.client().host().equals(call.origin().host())))
+                .toList();
+        List<Connection> candidates = audience.stream().filter(each -> each.hasResource(call.resourceId())).toList();
         if (candidates.isEmpty() && !ResourceIds.hasHiddenCredentials(call.resourceId())) {
             // After a reconnect, the Go client does not register its resources again.
-            candidates = open.values().stream()
-                    .filter(each -> !each.client().isJava() && isOfApplication(each.client(), call.origin())).toList();
+            candidates = audience.stream().filter(each -> !each.client().isJava()).toList();
         }
-        List<Connection> nearby = candidates.stream().filter(each -> each.client().host().equals(call.origin().host()))
-                .toList();
-        List<Connection> preferred = call.anyHost() || nearby.isEmpty() ? candidates : nearby;
-        return preferred.isEmpty() ? null : preferred.get(ThreadLocalRandom.current().nextInt(preferred.size()));
-    }
-
-    /** A rollback in the wrong database would find no undo log, and succeed. */
-    private static boolean mayReceive(Connection connection, BranchCall call) {
-        Client client = connection.client();
-        return connection.hasResource(call.resourceId()) && (isOfApplication(client, call.origin())
-                || call.audience() == BranchCall.Audience.DATABASE
-                        && (client.host().equals(call.origin().host()) || !ResourceIds.isLocal(call.resourceId())));
+        return candidates.isEmpty() ? null : candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
     }
 
     private static boolean isOfApplication(Client client, ResourceClient origin) {

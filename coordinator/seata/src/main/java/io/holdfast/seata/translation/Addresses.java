@@ -31,9 +31,7 @@ public final class Addresses {
         if (CACHE.size() > MAX_CACHED) {
             CACHE.clear();
         }
-        // Any application can complete an AT branch.
-        return CACHE.computeIfAbsent(new Key(type, type == ResourceType.AT ? "" : application, storedId),
-                Addresses::format);
+        return CACHE.computeIfAbsent(new Key(type, application, storedId), Addresses::format);
     }
 
     private static String format(Key key) {

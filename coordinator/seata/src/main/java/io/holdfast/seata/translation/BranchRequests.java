@@ -188,33 +188,9 @@ final class BranchRequests {
                 "the transaction is no longer active: " + Statuses.of(transaction));
     }
 
-    private static byte[] unknownTransaction(MessageType type) {
+    static byte[] unknownTransaction(MessageType type) {
         return Messages.failure(type, ExceptionCode.UNKNOWN_TRANSACTION,
                 "this coordinator does not know the transaction");
-    }
-
-    static CompletableFuture<byte[]> report(Coordinator coordinator, Request.BranchReport report) {
-        Command.PhaseOne outcome = switch (report.status()) {
-            case PHASE_ONE_FAILED, PHASE_ONE_TIMEOUT, PHASE_ONE_PREPARE_FAILED -> Command.PhaseOne.FAILED;
-            case PHASE_ONE_READ_ONLY -> Command.PhaseOne.READ_ONLY;
-            default -> Command.PhaseOne.UNCHANGED;
-        };
-        Command command = new Command.Report(report.xid(), Long.toString(report.branchId()), outcome,
-                payload(report.data()));
-        return Failures.submit(coordinator, command).thenApply(reply -> {
-            Transaction transaction = GlobalRequests.ownTransaction(reply);
-            // The states of a state machine are not stored as branches.
-            if (!(reply instanceof Reply.Refused refused)
-                    || transaction != null && transaction.terms().kindTerms() instanceof KindTerms.StateMachine) {
-                return Messages.branchReported();
-            }
-            if (refused.code() == ErrorCode.NOT_FOUND || refused.code() == ErrorCode.MODE_CONFLICT) {
-                return unknownTransaction(report.type());
-            }
-            return Messages.failure(report.type(),
-                    refused.code() == ErrorCode.INVALID ? ExceptionCode.UNKNOWN_BRANCH : ExceptionCode.REPORT_FAILED,
-                    refused.message());
-        });
     }
 
     /** The client holds the database lock of the rows, so what it has read is valid once their holder has committed. */

@@ -38,7 +38,7 @@ final class GlobalRequests {
     /** The Go client truncates its start time to seconds. */
     private static final long GO_CLOCK_MILLIS = 1_000;
     private static final int MAX_LABEL_CHARS = 256;
-    private static final CallPolicy POLICY = new CallPolicy(15_000, 500, 30_000, 1_000, 0);
+    static final CallPolicy POLICY = new CallPolicy(15_000, 500, 30_000, 1_000, 0);
 
     private final boolean isSequential;
     private final InstantSource clock;
@@ -52,10 +52,8 @@ final class GlobalRequests {
         Client client = invocation.client();
         long timeoutMillis = request.timeoutMillis() > 0 ? request.timeoutMillis() : DEFAULT_TIMEOUT_MILLIS;
         boolean isMachine = request.name().startsWith(STATE_MACHINE_PREFIX);
-        Attributes attributes = Attributes.NONE.over(PROTOCOL).withLabel("application", label(client.application()))
-                .withLabel("name", label(request.name()));
         Command begin = new Command.Begin(invocation.newXid(), Mode.TCC, isMachine ? 0 : timeoutMillis, POLICY,
-                SagaOrder.SEQUENTIAL, attributes, List.of())
+                SagaOrder.SEQUENTIAL, attributes(client, request.name()), List.of())
                 .as(isMachine ? MachineRequests.terms(client, timeoutMillis) : new KindTerms.Managed(isSequential));
         return Failures.submit(coordinator, begin).thenApply(reply -> switch (reply.ofTransaction()) {
             case Reply.Done done -> done.transaction().state() == State.TRYING
@@ -64,6 +62,11 @@ final class GlobalRequests {
                             : Failures.of(invocation, "the transaction has already ended");
             case Reply.Refused refused -> Failures.of(invocation, refused.message());
         });
+    }
+
+    static Attributes attributes(Client client, String name) {
+        return Attributes.NONE.over(PROTOCOL).withLabel("application", label(client.application())).withLabel("name",
+                label(name));
     }
 
     private static String label(String text) {

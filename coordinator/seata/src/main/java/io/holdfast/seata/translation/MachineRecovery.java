@@ -1,5 +1,7 @@
 package io.holdfast.seata.translation;
 
+import io.holdfast.api.State;
+import io.holdfast.core.Branch;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.RecoveryDirection;
@@ -29,11 +31,11 @@ public final class MachineRecovery {
     static final String NESTED_BRANCH = Long.toString(STATE_MACHINE);
     private static final Result WRITES_MAY_HAVE_ESCAPED = new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
             "a state machine ran in this transaction, and its client made any later writes outside of it. Undo those,"
-                    + " then retry the transaction to compensate the state machine");
+                    + " then force a retry to compensate the state machine");
 
     private static final Result REPORT_MAY_BE_LOST = new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
             "the state machine may have succeeded without a report. Settle the transaction if seata_state_machine_inst"
-                    + " shows the status SU; otherwise retry it once the state machine has stopped running");
+                    + " shows the status SU; otherwise force a retry once the state machine has stopped running");
 
     private final Function<BranchCall, CompletableFuture<Delivery>> transport;
     private final Coordinator coordinator;
@@ -52,6 +54,18 @@ public final class MachineRecovery {
     /** Whether the call addresses a state machine, and not an ordinary branch. */
     public static boolean handles(Transaction transaction, Call call) {
         return transaction.isPrepared() || call.branchId().equals(NESTED_BRANCH);
+    }
+
+    /** Whether a retry by an operator allows the recovery of a state machine that may be running or have succeeded. */
+    public static boolean isUnreported(Transaction transaction) {
+        return transaction.isPrepared() && transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine
+                && machine.direction() == RecoveryDirection.AFTER_TIMEOUT;
+    }
+
+    /** Whether a retry by an operator allows the rollback of a transaction that has run a state machine. */
+    public static boolean compensatesNested(Transaction transaction) {
+        Branch nested = transaction.hasResources() ? transaction.branch(NESTED_BRANCH) : null;
+        return nested != null && transaction.state() == State.CANCELLING && nested.backward() != Branch.Progress.DONE;
     }
 
     public CompletableFuture<Result> call(Transaction transaction, Call call) {
@@ -112,7 +126,7 @@ public final class MachineRecovery {
                 resourceId,
                 status.getBytes(StandardCharsets.UTF_8),
                 new ResourceClient(resourceId.substring(0, resourceId.lastIndexOf('#')), "", "", 0),
-                BranchCall.Audience.APPLICATION, true, call.timeoutMillis());
+                BranchCall.Audience.APPLICATION, call.timeoutMillis());
     }
 
     /** The result of a callback is the decision: success confirms, and failure cancels. */

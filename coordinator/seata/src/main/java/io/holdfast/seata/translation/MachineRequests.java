@@ -1,6 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.api.TransactionKind;
+import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Callback;
 import io.holdfast.core.Command;
@@ -19,13 +20,10 @@ import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Translates the begin and the reported end of a state machine. Thread-safe: no state. */
 final class MachineRequests {
-
-    private static final Logger LOG = LoggerFactory.getLogger(MachineRequests.class);
 
     private MachineRequests() {
     }
@@ -57,21 +55,35 @@ final class MachineRequests {
         if (command == null) {
             return GlobalRequests.status(coordinator, MessageType.REPORT, xid);
         }
-        return Failures.submit(coordinator, command).thenApply(GlobalRequests::ownTransaction)
-                .thenCompose(transaction -> transaction != null
-                        && transaction.terms().kindTerms() instanceof KindTerms.Managed
-                                ? enlistNested(coordinator, invocation, transaction, command)
-                                : CompletableFuture
-                                        .completedFuture(GlobalRequests.statusOf(MessageType.REPORT, transaction)));
+        return Failures.submit(coordinator, command).thenCompose(reply -> {
+            Transaction transaction = GlobalRequests.ownTransaction(reply);
+            return isHandled(coordinator, invocation, transaction, command).thenCompose(isHandled -> isHandled
+                    ? CompletableFuture.completedFuture(reply)
+                    : Incident.LATE_STATE_MACHINE.record(coordinator, invocation, xid, MachineRecovery.NESTED_BRANCH,
+                            Payload.EMPTY))
+                    .thenApply(recorded -> GlobalRequests.statusOf(MessageType.REPORT, transaction));
+        });
     }
 
-    /** A state machine that starts within another transaction takes its xid. Only this report reveals it. */
-    private static CompletableFuture<byte[]> enlistNested(Coordinator coordinator, Invocation invocation,
-            Transaction outer, Command reported) {
-        byte[] response = GlobalRequests.statusOf(MessageType.REPORT, outer);
-        if (outer.branch(MachineRecovery.NESTED_BRANCH) != null) {
-            return CompletableFuture.completedFuture(response);
+    /** Whether the transaction accounts for the report. An application can also continue or compensate a state machine that has ended. */
+    private static CompletableFuture<Boolean> isHandled(Coordinator coordinator, Invocation invocation,
+            @Nullable Transaction transaction, Command reported) {
+        boolean hasEnded = reported instanceof Command.Resolve;
+        if (transaction == null || transaction.terms().kindTerms() instanceof KindTerms.StateMachine) {
+            return CompletableFuture.completedFuture(hasEnded || transaction != null && transaction.isPrepared());
         }
+        Branch nested = transaction.branch(MachineRecovery.NESTED_BRANCH);
+        if (nested == null) {
+            return enlistNested(coordinator, invocation, transaction, reported)
+                    .thenApply(reply -> reply instanceof Reply.Done || agrees(reported, transaction));
+        }
+        return CompletableFuture.completedFuture(hasEnded || !transaction.state().isFinished()
+                && (nested.forward() == Branch.Progress.OWED || nested.backward() == Branch.Progress.OWED));
+    }
+
+    /** A state machine that starts within another transaction takes its xid. Only its report reveals it. */
+    private static CompletableFuture<Reply> enlistNested(Coordinator coordinator, Invocation invocation,
+            Transaction outer, Command reported) {
         String address = address(invocation.client());
         BranchSpec branch = reported instanceof Command.Recover unfinished
                 ? new BranchSpec(MachineRecovery.NESTED_BRANCH, address, address,
@@ -79,13 +91,10 @@ final class MachineRequests {
                 : new BranchSpec(MachineRecovery.NESTED_BRANCH, "", address, Payload.EMPTY);
         Resource resource = new Resource(ResourceType.SAGA, resourceId(invocation.client()), invocation.origin(),
                 RowLocks.NONE, false);
-        return Failures.submit(coordinator, new Command.Enlist(outer.gid(), branch, resource, 0)).thenApply(reply -> {
-            if (reply instanceof Reply.Refused refused) {
-                LOG.atError().addKeyValue("gid", outer.gid()).addKeyValue("why", refused.message())
-                        .log("a state machine cannot join the transaction that started it; check seata_state_machine_inst");
-                return Failures.unreadable(invocation);
-            }
-            return response;
-        });
+        return Failures.submit(coordinator, new Command.Enlist(outer.gid(), branch, resource, 0));
+    }
+
+    private static boolean agrees(Command reported, Transaction outer) {
+        return reported instanceof Command.Resolve ended && ended.decision() == outer.state().decision();
     }
 }

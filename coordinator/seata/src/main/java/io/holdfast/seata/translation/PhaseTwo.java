@@ -21,6 +21,8 @@ public final class PhaseTwo {
 
     /** By default a client prepares an XA branch within 60 seconds, and keeps its session for another 10. */
     private static final long XA_HIDDEN_MILLIS = 75_000;
+    /** Ends while the commit request still waits, so that its caller learns of a lost branch. */
+    private static final long XA_POOLED_MILLIS = 5_000;
 
     private final Function<BranchCall, CompletableFuture<Delivery>> transport;
     private final TranslationOptions options;
@@ -35,6 +37,9 @@ public final class PhaseTwo {
 
     /** @param transaction one whose branches are resources */
     public CompletableFuture<Result> call(Transaction transaction, Call call) {
+        if (Incident.isBranch(call.branchId())) {
+            return CompletableFuture.completedFuture(Incident.resultOf(call.branchId()));
+        }
         Resource resource = Objects
                 .requireNonNull(Objects.requireNonNull(transaction.branch(call.branchId())).resource());
         // A state machine has compensated the writes itself, so their undo log is only deleted.
@@ -45,12 +50,12 @@ public final class PhaseTwo {
             case XA -> BranchType.XA;
             case SAGA -> BranchType.SAGA_ANNOTATION;
         };
-        // Only the process that prepared an XA branch can be sure to see it.
-        BranchCall.Audience first = type == BranchType.XA || !call.mayBeRepetition()
-                ? BranchCall.Audience.ORIGIN
-                : BranchCall.Audience.APPLICATION;
+        // A rollback in the wrong database would find no undo log, and succeed.
+        boolean isOfHost = resource.canBlock() && !options.accepts(Risk.LOOPBACK_DATABASES)
+                && ResourceIds.isLocal(resource.id());
         BranchCall sent = new BranchCall(isCommit, call.gid(), Long.parseLong(call.branchId()), type, resource.id(),
-                call.body().bytes(), resource.client(), first, call.mayBeRepetition(), call.timeoutMillis());
+                call.body().bytes(), resource.client(),
+                isOfHost ? BranchCall.Audience.HOST : BranchCall.Audience.APPLICATION, call.timeoutMillis());
         return transport.apply(sent).thenApply(delivery -> switch (delivery.status()) {
             case COMMITTED -> isCommit ? new Result.Success(false) : failed(sent, delivery);
             case ROLLBACKED -> isCommit ? failed(sent, delivery) : new Result.Success(false);
@@ -83,19 +88,23 @@ public final class PhaseTwo {
     }
 
     private Result unknownToDatabase(Transaction transaction, Resource resource, Call call, Delivery delivery) {
+        // Even the registering client can use another session of its pool, and that of a frozen process can last for hours.
+        boolean mayBeHidden = ResourceIds.hidesPreparedBranches(resource.id());
         // A timeout can overtake a prepare that is still in progress.
-        boolean isCertain = delivery.isFromOrigin() && (call.operation().isForward() || resource.hasFailed());
-        if (!isCertain && clock.millis() - transaction.decidedWallMillis() < XA_HIDDEN_MILLIS) {
+        boolean hasEndedPhaseOne = delivery.isFromOrigin() && (call.operation().isForward() || resource.hasFailed());
+        long waitMillis = !hasEndedPhaseOne
+                ? XA_HIDDEN_MILLIS
+                : mayBeHidden && !resource.hasFailed() ? XA_POOLED_MILLIS : 0;
+        if (waitMillis > 0 && clock.millis() - transaction.decidedWallMillis() < waitMillis) {
             return new Result.Ongoing("the database does not show the XA branch to this client");
         }
         boolean assumesCompletion = options.accepts(Risk.MISSING_XA_BRANCHES);
-        // The session of a frozen or unreachable process can last for hours.
-        boolean mayBeHidden = !delivery.isFromOrigin() && ResourceIds.hidesPreparedBranches(resource.id());
         if (!call.operation().isForward()) {
             return assumesCompletion || !mayBeHidden || resource.hasFailed()
                     ? new Result.Success(true)
-                    : new Result.Failure(
-                            "the branch has ended, or another database session still holds it; check XA RECOVER");
+                    : new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
+                            "another database session may still hold the XA branch."
+                                    + " If XA RECOVER lists it, end that session; otherwise settle the transaction");
         }
         String hint = mayBeHidden ? ". Another database session may also still hold it; check XA RECOVER" : "";
         if (!call.mayBeRepetition() || resource.hasFailed()) {
@@ -112,7 +121,9 @@ public final class PhaseTwo {
     static Result failed(BranchCall call, Delivery delivery) {
         return switch (delivery.end()) {
             case NO_RECEIVER -> new Result.Unknown(Trouble.NOT_CONNECTED,
-                    "no Seata client with the resource " + call.resourceId() + " is connected");
+                    "no Seata client with the resource " + call.resourceId() + " is connected for the application "
+                            + call.origin().application()
+                            + (call.audience() == BranchCall.Audience.HOST ? " at " + call.origin().host() : ""));
             case TIMEOUT -> new Result.Unknown(Trouble.TIMED_OUT, "the Seata client did not respond in time");
             case CONNECTION_LOST -> new Result.Unknown(Trouble.CONNECTION_LOST, "the Seata client has disconnected");
             case RESPONSE -> new Result.Unknown(Trouble.UNEXPECTED_ANSWER,

@@ -18,6 +18,8 @@ public enum Risk {
     BINARY_KEYS,
     /** Different addresses can lead to one database. */
     UNLISTED_ALIASES,
+    /** A loopback URL can lead to a different database on each host. */
+    LOOPBACK_DATABASES,
     /** A client compensates a state machine on request even if it has succeeded. */
     STATE_MACHINE_TIMEOUTS,
     /** A state machine that ends within another transaction unbinds that transaction from its thread. */

@@ -55,7 +55,7 @@ public final class Translator {
             case Request.OfResource request -> request.type() == MessageType.LOCK_QUERY
                     ? branches.queryLocks(coordinator, invocation, request)
                     : branches.register(coordinator, invocation, request);
-            case Request.BranchReport report -> BranchRequests.report(coordinator, report);
+            case Request.BranchReport report -> BranchReports.report(coordinator, invocation, report);
         };
     }
 }

@@ -57,11 +57,12 @@ class PhaseTwoTest {
             AT,  CANCEL,  ROLLBACK_FAILED_UNRETRYABLE,  true,  false, 0,  Failure
             XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    true,  false, 0,  Ongoing
             XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    false, true,  74, Ongoing
-            XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    false, false, 75, Failure
-            XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    true,  false, 75, Success
+            XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    false, false, 75, Unknown
+            XA,  CANCEL,  ROLLBACK_FAILED_XAER_NOTA,    true,  false, 75, Unknown
             AT,  CANCEL,  ROLLBACK_FAILED_RETRYABLE,    true,  false, 0,  Unknown
-            XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      true,  false, 0,  Failure
-            XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      true,  true,  0,  Failure
+            XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      true,  false, 4,  Ongoing
+            XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      true,  false, 5,  Failure
+            XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      true,  true,  5,  Failure
             XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      false, true,  74, Ongoing
             XA,  CONFIRM, COMMIT_FAILED_XAER_NOTA,      false, false, 75, Failure
             """)
@@ -73,15 +74,16 @@ class PhaseTwoTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"XA, CONFIRM, COMMIT_FAILED_XAER_NOTA, MISSING_XA_BRANCHES, Success",
-            "XA, CANCEL, ROLLBACK_FAILED_XAER_NOTA, MISSING_XA_BRANCHES, Success",
-            "AT, CANCEL, ROLLBACK_FAILED_RETRYABLE, LEGACY_ROLLBACK_RETRIES, Unknown"})
-    void anAmbiguousResponseBlocksUnlessItsRiskIsAccepted(ResourceType type, Decision decision, BranchStatus response,
-            Risk risk, String whenAccepted) {
+    @CsvSource({"XA, CONFIRM, COMMIT_FAILED_XAER_NOTA, MISSING_XA_BRANCHES, Failure, Success",
+            "XA, CANCEL, ROLLBACK_FAILED_XAER_NOTA, MISSING_XA_BRANCHES, Unknown, Success",
+            "AT, CANCEL, ROLLBACK_FAILED_RETRYABLE, LEGACY_ROLLBACK_RETRIES, Failure, Unknown"})
+    void anAmbiguousResponseNeedsAnOperatorUnlessItsRiskIsAccepted(ResourceType type, Decision decision,
+            BranchStatus response,
+            Risk risk, String byDefault, String whenAccepted) {
         Transaction transaction = decided(type, "jdbc:mariadb://db/shop", decision);
         Delivery delivery = new Delivery(Delivery.End.RESPONSE, response, false, 105, "");
 
-        assertThat(call(transaction, decision, delivery, true, 75)).isEqualTo("Failure");
+        assertThat(call(transaction, decision, delivery, true, 75)).isEqualTo(byDefault);
         assertThat(call(transaction, decision, delivery, true, 75, risk)).isEqualTo(whenAccepted);
     }
 

@@ -9,10 +9,10 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
 import io.holdfast.core.Command.OperatorAction;
 import io.holdfast.core.KindTerms;
-import io.holdfast.core.RecoveryDirection;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.PayloadsAtEnd;
 import io.holdfast.engine.operations.Decisions;
+import io.holdfast.seata.translation.MachineRecovery;
 import io.holdfast.server.api.Notice.Type;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +50,7 @@ public final class Consequences {
 
     /** Why the command must be forced; empty if it need not be. */
     Optional<String> refusal(OperatorAction action, Transaction transaction) {
-        if (action != OperatorAction.CANCEL) {
+        if (action != OperatorAction.CANCEL && !(action == OperatorAction.RETRY && transaction.hasResources())) {
             return Optional.empty();
         }
         List<String> risks = of(action, transaction).stream()
@@ -59,8 +59,9 @@ public final class Consequences {
         return risks.isEmpty()
                 ? Optional.empty()
                 : Optional.of(String.join(" ", risks)
-                        + " To accept this and repair the data yourself, cancel this transaction"
-                        + " alone with --force (REST: \"force\": true)");
+                        + " To accept this and repair the data yourself, "
+                        + (action == OperatorAction.CANCEL ? "cancel" : "retry")
+                        + " this transaction alone with --force (REST: \"force\": true)");
     }
 
     /** The work that stays in effect or undone, although the transaction was cancelled or settled. */
@@ -97,13 +98,15 @@ public final class Consequences {
         blocked(transaction, transaction.state() == State.CONFIRMING
                 ? Type.RETRIES_BLOCKED_COMMIT
                 : Type.RETRIES_BLOCKED_ROLLBACK, notices);
+        notices.addIf(MachineRecovery.isUnreported(transaction), Type.EARLY_RECOVERY);
+        notices.addIf(MachineRecovery.compensatesNested(transaction), Type.ESCAPED_WRITES);
         if (transaction.isPaused()) {
             notices.add(Type.STAYS_PAUSED);
         } else if (OwedCall.urls(transaction).findAny().isEmpty()) {
             notices.addIf(!transaction.isBlocked(), Type.NOTHING_TO_CALL);
         } else if (transaction.isPrepared()
-                && transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine) {
-            notices.add(machine.direction() == RecoveryDirection.AFTER_TIMEOUT ? Type.EARLY_RECOVERY : Type.CALLS_NOW);
+                && transaction.terms().kindTerms() instanceof KindTerms.StateMachine) {
+            notices.addIf(!MachineRecovery.isUnreported(transaction), Type.CALLS_NOW);
         } else if (transaction.isPrepared()) {
             notices.add(transaction.kind() == TransactionKind.WORKFLOW ? Type.RUNS_AGAIN : Type.EARLY_CALLBACK);
         } else {

@@ -14,6 +14,7 @@ import io.holdfast.server.access.Session;
 import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.participant.AddressGuard;
 import io.holdfast.server.participant.AddressRejected;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -95,18 +96,22 @@ public final class NativeApi {
                         : operations.find(coordinator, gid).thenApply(TransactionView::transaction));
     }
 
-    /** Executes and logs {@link NativeOperations#operate}. An unsafe cancel is refused unless it is forced. */
+    /** Executes and logs {@link NativeOperations#operate}. An unsafe command is refused unless it is forced. */
     public CompletableFuture<Reply.Done> operate(Coordinator coordinator, String gid, OperatorCommand command,
             String confirmGid, boolean force) {
         boolean cancels = command.action() == OperatorAction.CANCEL;
-        if (force && !cancels) {
-            throw ApiProblem.field("force", "given", "only with the action cancel");
+        boolean mayBeUnsafe = cancels || command.action() == OperatorAction.RETRY;
+        if (force && !mayBeUnsafe) {
+            throw ApiProblem.field("force", "given", "only with the actions cancel and retry");
         }
-        if (!cancels || force) {
+        if (!mayBeUnsafe || force) {
             return execute(coordinator, gid, command, confirmGid);
         }
-        return operations.find(coordinator, gid).thenCompose(view -> {
-            consequences.refusal(command.action(), view.transaction()).ifPresent(message -> {
+        CompletableFuture<Optional<Transaction>> current = cancels
+                ? operations.find(coordinator, gid).thenApply(view -> Optional.of(view.transaction()))
+                : coordinator.peek(Bounds.knownGid("gid", gid)).thenApply(Optional::ofNullable);
+        return current.thenCompose(found -> {
+            found.flatMap(transaction -> consequences.refusal(command.action(), transaction)).ifPresent(message -> {
                 throw new ApiProblem(ErrorCode.WRONG_STATE, message, null, null);
             });
             return execute(coordinator, gid, command, confirmGid);

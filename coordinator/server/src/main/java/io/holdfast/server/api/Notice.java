@@ -93,7 +93,7 @@ public record Notice(Type type, List<String> subjects) {
                 "Other work that may have committed relies on this transaction, for example as its "
                         + "refund. That work is not reversed, and may never start it again"),
         SKIPPED_UNSAFE(Severity.WARNING,
-                "These transactions are skipped, because cancelling them can leave data inconsistent. "
+                "These transactions are skipped, because the command can leave data inconsistent. "
                         + "Review each one separately"),
 
         // Settle, and the work that remains afterwards
@@ -166,7 +166,10 @@ public record Notice(Type type, List<String> subjects) {
                         + "transaction again. Blocked branches"),
         STAYS_BLOCKED(Severity.INFO,
                 "These branches stay blocked until an operator retries or settles the transaction"),
-        EARLY_RECOVERY(Severity.WARNING,
+        ESCAPED_WRITES(Severity.UNSAFE,
+                "The state machine is compensated and the rollback completes. Writes that followed the state machine "
+                        + "were outside the transaction, so undo them first"),
+        EARLY_RECOVERY(Severity.UNSAFE,
                 "The application is told to recover the state machine now, even before its timeout. This can "
                         + "compensate a state machine that is still running or has succeeded"),
         KEEPS_LOCKS(Severity.WARNING,
@@ -188,8 +191,8 @@ public record Notice(Type type, List<String> subjects) {
                 "The writes of these AT branches are in effect if undo_log has their images, which are deleted "
                         + "after seven days. To reverse them, restore the before images, newest branch first"),
         WRITES_LOST(Severity.WARNING,
-                "The database did not have these prepared XA branches. Check their writes, and apply those that "
-                        + "are missing"),
+                "The database did not show these prepared XA branches. If it still lists them, retry instead. "
+                        + "Otherwise check their writes, and apply those that are missing"),
 
         // Limits of a search
         ERRORS_NOT_RETAINED(Severity.INFO,

@@ -95,26 +95,17 @@ final class ResourceDiagnosis {
 
     /** What an operator has to do about a blocked branch, without a full stop. */
     String repair() {
-        if (isXaRollbackBlocked()) {
-            return "an operator must roll back the XA branch if the database lists it, and settle the transaction";
-        }
         return transaction.state() == State.CONFIRMING
-                ? "an operator must check the database, apply any lost writes and settle the transaction"
+                ? "an operator must retry if the database still lists the prepared branch, and otherwise apply any lost"
+                        + " writes and settle the transaction"
                 : "an operator must restore the rows and retry, or repair them and settle the transaction";
-    }
-
-    private boolean isXaRollbackBlocked() {
-        return transaction.state() == State.CANCELLING
-                && blocked().filter(branch -> resourceOf(branch).type() == ResourceType.XA).isPresent();
     }
 
     String blockedOutlook() {
         if (transaction.state() == State.CONFIRMING) {
             return "The blocked commit is not retried automatically; the decision is final, so the other branches commit.";
         }
-        return "The blocked rollback is not retried automatically, and its rows "
-                + (isXaRollbackBlocked() ? "may stay" : "stay")
-                + " locked against other transactions.";
+        return "The blocked rollback is not retried automatically, and its rows stay locked against other transactions.";
     }
 
     /** What happens to an undecided state machine without intervention. */
@@ -133,7 +124,7 @@ final class ResourceDiagnosis {
                     case FORWARD -> "continue the state machine";
                     case BACKWARD -> "compensate the state machine";
                 } + ", and retries until it has ended." + (machine.direction() == RecoveryDirection.AFTER_TIMEOUT
-                        ? " By default, an operator must first allow this with a retry."
+                        ? " By default, an operator must first allow this with a forced retry."
                         : "");
     }
 
@@ -141,7 +132,7 @@ final class ResourceDiagnosis {
     boolean holdsNothing(Branch branch) {
         return switch (resourceOf(branch).type()) {
             case AT -> branch.locks().rows().isEmpty();
-            case XA -> isReadOnly(branch) || branch.forward() == Progress.FAILED;
+            case XA -> isReadOnly(branch);
             case TCC, SAGA -> false;
         };
     }

@@ -45,7 +45,7 @@ final class ResourceRepair {
             work = decision == Decision.CONFIRM ? committing(type, progress) : rollingBack(type, progress);
         }
         notices.add(work, branch.branchId());
-        notices.addIf(type == ResourceType.XA && progress != Progress.DONE && progress != Progress.FAILED,
+        notices.addIf(type == ResourceType.XA && progress != Progress.DONE,
                 Type.XA_LOCKS);
     }
 

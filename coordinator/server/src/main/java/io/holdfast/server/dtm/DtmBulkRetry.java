@@ -59,8 +59,8 @@ final class DtmBulkRetry {
     private CompletableFuture<Page> scan(String cursor) {
         return coordinator.list(new ListQuery(UNFINISHED, null, "", 0, 0, cursor, PAGE_SIZE)).thenComposeAsync(page -> {
             for (int i = 0; i < page.transactions().size(); i++) {
-                // A retry would also repeat a blocked branch, whose data an operator has to repair first.
-                if (!page.transactions().get(i).isBlocked()) {
+                // A retry would also repeat a blocked branch or recover a state machine, which an operator has to check first.
+                if (!page.transactions().get(i).hasResources()) {
                     consider(page.transactions().get(i).gid(), page.calls().get(i));
                 }
             }

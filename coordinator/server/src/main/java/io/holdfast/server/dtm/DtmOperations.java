@@ -19,16 +19,19 @@ final class DtmOperations {
     static final String ACTOR = "dtm-http";
 
     CompletableFuture<DtmResult> forceStop(DtmRequest request) throws DtmProblem {
-        return operate(request, OperatorAction.SETTLE, "forceStop on the dtm wire");
+        return operate(request, DtmIds.gid(request.body()), OperatorAction.SETTLE, "forceStop on the dtm wire");
     }
 
     CompletableFuture<DtmResult> resetNextCronTime(DtmRequest request) throws DtmProblem {
-        return operate(request, OperatorAction.RETRY, "resetNextCronTime on the dtm wire");
+        String gid = DtmIds.gid(request.body());
+        // This protocol cannot confirm a retry that compensates a state machine.
+        return request.coordinator().peek(gid).thenCompose(found -> found != null && found.hasResources()
+                ? CompletableFuture.completedFuture(new DtmResult.Refused(ErrorCode.WRONG_STATE,
+                        "this is a Seata transaction; use holdfast tx retry", null))
+                : operate(request, gid, OperatorAction.RETRY, "resetNextCronTime on the dtm wire"));
     }
 
-    private CompletableFuture<DtmResult> operate(DtmRequest request, OperatorAction action,
-            String reason) throws DtmProblem {
-        String gid = DtmIds.gid(request.body());
+    private CompletableFuture<DtmResult> operate(DtmRequest request, String gid, OperatorAction action, String reason) {
         Command.Operate order = new Command.Operate(gid, action, ACTOR, reason);
         return request.coordinator().submit(order)
                 .thenApply(reply -> switch (reply.ofTransaction()) {

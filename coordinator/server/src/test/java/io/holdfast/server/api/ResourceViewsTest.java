@@ -88,9 +88,9 @@ class ResourceViewsTest {
         assertThat(json.path("whyStuck").asText()).contains("XA commit of branch 1", "apply any lost writes");
         assertThat(json.path("ifNothingIsDone").asText()).doesNotContain("stay locked");
         assertThat(json.at("/branches/1/stateText").asText()).startsWith("read-only");
-        assertThat(json.path("held")).isEmpty();
+        assertThat(json.path("held")).hasSize(1);
         assertThat(types(json, "/consequences/retry")).containsExactly("retries_blocked_commit");
-        assertThat(types(json, "/consequences/settle")).contains("writes_lost").doesNotContain("xa_locks", "applied");
+        assertThat(types(json, "/consequences/settle")).contains("writes_lost", "xa_locks").doesNotContain("applied");
     }
 
     @Test

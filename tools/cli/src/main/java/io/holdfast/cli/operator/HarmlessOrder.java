@@ -1,6 +1,7 @@
 package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import java.io.PrintWriter;
@@ -59,9 +60,23 @@ abstract class HarmlessOrder extends OrderCommand {
             super(prompt);
         }
 
+        boolean isForced() {
+            return false;
+        }
+
+        @Override
+        void complete(ObjectNode order, String confirmedGid) {
+            if (isForced()) {
+                order.put("force", true);
+            }
+        }
+
         @Override
         void check() {
             super.check();
+            if (isForced() && !isAboutOne()) {
+                throw usage("--force applies to one transaction; specify its GID");
+            }
             if (waitSeconds < 0 || waitSeconds > MAX_SECONDS) {
                 throw usage("--wait=" + waitSeconds + " is out of range; allowed: 0 to " + MAX_SECONDS);
             }

@@ -1,7 +1,6 @@
 package io.holdfast.cli.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -29,9 +28,6 @@ final class TxCancelCommand extends HarmlessOrder.Calling {
     @Override
     void check() {
         super.check();
-        if (force && !isAboutOne()) {
-            throw usage("--force applies to one transaction; specify its GID");
-        }
         String why = reason();
         if (why == null || why.isBlank()) {
             throw usage("cancel requires --reason for the audit trail");
@@ -39,10 +35,8 @@ final class TxCancelCommand extends HarmlessOrder.Calling {
     }
 
     @Override
-    void complete(ObjectNode order, String confirmedGid) {
-        if (force) {
-            order.put("force", true);
-        }
+    boolean isForced() {
+        return force;
     }
 
     @Override

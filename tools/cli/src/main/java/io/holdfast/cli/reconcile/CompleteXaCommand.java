@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast tx complete-xa}. It takes no decision as an argument, so it cannot contradict the coordinator. */
 @Command(name = "complete-xa", mixinStandardHelpOptions = true, description = {
-        "Commits or rolls back an XA branch that a finished transaction has left prepared.",
+        "Commits or rolls back an XA branch that a finished transaction has left prepared. Not for Seata's branches.",
         "Applies the recorded decision, and refuses unless it provably belongs to the branch. 'holdfast doctor --fence' finds such branches."})
 public final class CompleteXaCommand implements Callable<Integer> {
 

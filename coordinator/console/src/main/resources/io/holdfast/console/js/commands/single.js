@@ -63,7 +63,9 @@ export const confirmCommand = (action, latest, onApplied) => openDialog(({ close
       ${noticeList(effects())}
       ${reasonField(settling || action === 'cancel')}
       ${isUnsafe() ? html`
-        <label><input type="checkbox" name="force" required>${t('Cancel anyway. I will repair the data myself.')}</label>` : nothing}
+        <label><input type="checkbox" name="force" required>${action === 'retry'
+          ? t('Retry anyway. I have checked the data.')
+          : t('Cancel anyway. I will repair the data myself.')}</label>` : nothing}
       ${settling ? html`
         <label>${rich('Type {0} to confirm', html`<strong class="key">${text(name)}</strong>`)}
           <input name="again" required autocomplete="off" spellcheck="false">

@@ -111,6 +111,7 @@ export const CHINESE = {
   'Cancel {0}?': '取消 {0}？',
   'Cancel transaction': '取消事务',
   'Settle {0} by hand?': '人工结束 {0}？',
+  'Retry anyway. I have checked the data.': '仍要重试，我已检查数据。',
   'Cancel anyway. I will repair the data myself.': '仍要取消，我会自行修复数据。',
   'All of them have finished, but not all were confirmed.': '已全部结束，但并非全部确认成功。',
   'All of them were confirmed.': '已全部确认。',
@@ -513,8 +514,8 @@ export const CHINESE = {
   'Registered': '已注册',
   'waiting for its turn': '等待其他分支先完成',
   'blocked': '受阻',
-  '{0} is blocked, because its writes may be lost. Check the database, apply any lost writes and settle.':
-    '{0}受阻，其写入可能已丢失。请检查数据库，补上丢失的写入，然后人工结束事务。',
+  '{0} is blocked, because its writes may be lost. Retry if it is still prepared; otherwise apply them and settle.':
+    '{0}受阻，其写入可能已丢失。若分支仍处于预备状态，请重试；否则补上丢失的写入，然后人工结束事务。',
   '{0} is blocked by a write outside the transaction. Restore the rows and retry, or repair them and settle.':
     '{0}因事务之外的写入而受阻。请恢复这些行后重试，或修复数据后人工结束事务。',
   '{0} is repeated, because the database does not show the XA branch to this client yet.':

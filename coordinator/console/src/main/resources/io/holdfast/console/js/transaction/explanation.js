@@ -29,7 +29,7 @@ function resourceCause(transaction, branch, { type, id }) {
   const subject = rich('The call "{0}" of branch {1} at {2}', name, text(branch.branchId), text(id));
   if (transaction.blocked) {
     return transaction.state === 'CONFIRMING'
-      ? rich('{0} is blocked, because its writes may be lost. Check the database, apply any lost writes and settle.', subject)
+      ? rich('{0} is blocked, because its writes may be lost. Retry if it is still prepared; otherwise apply them and settle.', subject)
       : rich('{0} is blocked by a write outside the transaction. Restore the rows and retry, or repair them and settle.', subject);
   }
   return branch.callStatus === 'ongoing'

@@ -82,7 +82,13 @@ enum Dialect {
             String[] statements = new String(schema.readAllBytes(), StandardCharsets.UTF_8).replace("BYTES", bytesType)
                     .replace("MOMENT", momentType).strip().split(";");
             for (String name : List.of("orders", "billing")) {
-                new Database(name, url.replace(PLACEHOLDER, name)).execute(statements);
+                Database database = new Database(name, url.replace(PLACEHOLDER, name));
+                database.execute(statements);
+                if (this == MARIADB) {
+                    // Clients sort states by their start time, which MySQL's driver truncates to seconds on MariaDB.
+                    database.execute("create trigger precise_start before insert on seata_state_inst"
+                            + " for each row set new.gmt_started = now(6)");
+                }
             }
         }
     }

@@ -40,12 +40,26 @@ final class Requests {
         return body(9, xid, "");
     }
 
+    static byte[] report(String xid, int status) {
+        return body(17, xid, "", (byte) status);
+    }
+
     static byte[] status(String xid) {
         return body(15, xid, "");
     }
 
     static byte[] branch(String xid, byte type, String resource, String lockKey) {
         return body(11, xid, type, resource, new LongText(lockKey), new LongText(""));
+    }
+
+    static byte[] context(Received.Call call, String context) {
+        return body(13, call.xid(), call.branchId(), (byte) 1, "", new LongText(context), AT);
+    }
+
+    /** The response that asks for a retry. */
+    static byte[] failed(Received.Call call) {
+        return body(call.isCommit() ? 4 : 6, (byte) 1, (byte) 0, call.xid(), call.branchId(),
+                (byte) (call.isCommit() ? 6 : 9));
     }
 
     /** The successful response to a phase 2 call. */

@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Phase 2 across silent clients, reconnects and a graceful stop. */
 @Tag("nightly")
@@ -111,6 +116,57 @@ class SeataConnectionsIT {
 
             assertThat(launcher.response(commit).status()).isEqualTo(Received.COMMITTED);
             assertThat(stopped).succeedsWithin(Eventually.TIMEOUT);
+        }
+    }
+
+    @Test
+    void retriesStayWithTheInstanceThatRegisteredTheBranch() throws Exception {
+        try (RawClient origin = RawClient.java(server, "pair");
+                RawClient _ = RawClient.java(server, "pair").offer("stock")) {
+            for (int i = 0; i < 8; i++) {
+                int commit = origin.send(Requests.commit(origin.begin(Requests.TCC, "stock", "")));
+                Received.Call first = origin.nextCall();
+                origin.write(RawClient.frame(RawClient.RESPONSE, first.frameId(), Requests.failed(first)));
+                origin.complete(origin.nextCall());
+
+                assertThat(origin.response(commit).status()).isEqualTo(Received.COMMITTED);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jdbc:postgresql://db.invalid/bank, shop, 127.0.0.1",
+            "jdbc:mysql://localhost/till, billing, 127.0.0.2"})
+    void rollbackSkipsAClientWhoseUrlMayLeadToOtherTables(String url, String application, String host)
+            throws Exception {
+        String xid;
+        try (RawClient crashed = RawClient.java(server, "billing")) {
+            xid = crashed.begin(Requests.AT, url, "account:1");
+        }
+        try (RawClient other = new RawClient(server, InetAddress.getByName(host))) {
+            other.register(RawClient.REQUEST, "2.6.0", application).offer(url).send(Requests.rollback(xid));
+
+            eventually(Duration.ofSeconds(25), () -> assertThat(server.get("transactions/" + xid).toString())
+                    .contains("is connected for the application billing"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void contextThatMissesTheCancelIsKeptForAnOperator(boolean hasEnded) throws Exception {
+        try (RawClient client = RawClient.java(server, "late" + hasEnded)) {
+            int rollback = client.send(Requests.rollback(client.begin(Requests.TCC, "stock", "")));
+            Received.Call cancel = client.nextCall();
+            if (hasEnded) {
+                client.complete(cancel);
+                client.response(rollback);
+            }
+
+            client.call(Requests.context(cancel, "reservation 7"));
+
+            String incident = "transactions/" + cancel.xid() + ":late:" + cancel.branchId();
+            eventually(() -> assertThat(server.get(incident).toString()).contains("its reservation may remain"));
+            assertThat(server.get(incident + "/branches/LATE_CONTEXT/payload").toString()).contains("reservation 7");
         }
     }
 }

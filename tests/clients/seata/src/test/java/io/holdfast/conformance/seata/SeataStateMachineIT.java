@@ -122,7 +122,7 @@ class SeataStateMachineIT {
                     .contains("may have succeeded without a report"));
 
             try (RawClient client = RawClient.java(server, "unheard").offer("unheard#default_tx_group")) {
-                assertThat(server.post("transactions/" + xid + "/operator/retry", Map.of())).isEqualTo(200);
+                forceRetry(server, xid);
                 assertThat(client.nextCall().isCommit()).isFalse();
             }
         }
@@ -153,10 +153,34 @@ class SeataStateMachineIT {
 
             String xid = withMachine(nesting, "compensating", trip);
             assertThat(nesting.rollback(xid)).isEqualTo("RollbackRetrying");
-            assertThat(deployment.server.post("transactions/" + xid + "/operator/retry", Map.of())).isEqualTo(200);
+            forceRetry(deployment.server, xid);
             eventually(() -> assertThat(nesting.status(xid)).isEqualTo("Rollbacked"));
             assertThat(trip.effects()).contains("release car", "release hotel", "release flight");
         }
+    }
+
+    @Test
+    void reportThatItsEndedTransactionCannotHandleIsKeptForAnOperator() throws Exception {
+        try (RawClient client = RawClient.java(deployment.server, "belated")) {
+            String succeeded = client.call(Requests.beginStateMachine(300_000)).xid();
+            client.call(Requests.report(succeeded, Received.COMMITTED));
+            client.call(Requests.report(succeeded, Received.ROLLBACK_RETRYING));
+            String outer = client.begin();
+            client.call(Requests.rollback(outer));
+            client.call(Requests.report(outer, Received.COMMITTED));
+
+            for (String xid : List.of(succeeded, outer)) {
+                eventually(() -> assertThat(deployment.server.get("transactions/" + xid + ":late:-1").toString())
+                        .contains("can no longer handle"));
+            }
+        }
+    }
+
+    private static void forceRetry(Server server, String xid) throws Exception {
+        String retry = "transactions/" + xid + "/operator/retry";
+        assertThat(server.post("../dtmsvr/resetNextCronTime", Map.of("gid", xid))).isEqualTo(409);
+        assertThat(server.post(retry, Map.of())).isEqualTo(409);
+        assertThat(server.post(retry, Map.of("force", true))).isEqualTo(200);
     }
 
     private static String withMachine(Application application, String machine, Order order) {

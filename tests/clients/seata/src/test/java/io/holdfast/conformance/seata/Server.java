@@ -127,7 +127,7 @@ final class Server implements Endpoint, AutoCloseable {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + apiPort + "/api/v1/" + path))
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + apiPort + "/api/v1/" + path).normalize())
                 .timeout(Eventually.TIMEOUT);
     }
 

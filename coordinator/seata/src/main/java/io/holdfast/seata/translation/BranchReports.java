@@ -1,0 +1,68 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Operation;
+import io.holdfast.core.Branch;
+import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.Reply;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.seata.codec.ExceptionCode;
+import io.holdfast.seata.codec.Messages;
+import io.holdfast.seata.codec.Request;
+import io.holdfast.seata.session.Invocation;
+import java.util.concurrent.CompletableFuture;
+
+/** Translates what resource managers report about phase 1. Thread-safe: no state. */
+final class BranchReports {
+
+    private BranchReports() {
+    }
+
+    static CompletableFuture<byte[]> report(Coordinator coordinator, Invocation invocation,
+            Request.BranchReport report) {
+        Command.PhaseOne outcome = switch (report.status()) {
+            case PHASE_ONE_FAILED, PHASE_ONE_TIMEOUT, PHASE_ONE_PREPARE_FAILED -> Command.PhaseOne.FAILED;
+            case PHASE_ONE_READ_ONLY -> Command.PhaseOne.READ_ONLY;
+            default -> Command.PhaseOne.UNCHANGED;
+        };
+        Command.Report command = new Command.Report(report.xid(), Long.toString(report.branchId()), outcome,
+                BranchRequests.payload(report.data()));
+        return Failures.submit(coordinator, command).thenCompose(reply -> hasMissedPhaseTwo(command, reply)
+                ? Incident.LATE_CONTEXT
+                        .record(coordinator, invocation, report.xid(), command.branchId(), command.payload())
+                        .thenApply(recorded -> response(report, reply))
+                : CompletableFuture.completedFuture(response(report, reply)));
+    }
+
+    /** A call with the previous context may be in progress, and the client's fence would ignore another one. */
+    private static boolean hasMissedPhaseTwo(Command.Report report, Reply reply) {
+        Transaction transaction = GlobalRequests.ownTransaction(reply);
+        if (transaction == null || report.payload().sizeBytes() == 0) {
+            return false;
+        }
+        Branch branch = transaction.branch(report.branchId());
+        if (branch == null) {
+            return false;
+        }
+        Operation operation = transaction.state().operation();
+        return !(reply instanceof Reply.Done done)
+                || done.changed() && operation != null && branch.progress(operation) != Branch.Progress.IDLE;
+    }
+
+    private static byte[] response(Request.BranchReport report, Reply reply) {
+        Transaction transaction = GlobalRequests.ownTransaction(reply);
+        // The states of a state machine are not stored as branches.
+        if (!(reply instanceof Reply.Refused refused)
+                || transaction != null && transaction.terms().kindTerms() instanceof KindTerms.StateMachine) {
+            return Messages.branchReported();
+        }
+        if (refused.code() == ErrorCode.NOT_FOUND || refused.code() == ErrorCode.MODE_CONFLICT) {
+            return BranchRequests.unknownTransaction(report.type());
+        }
+        return Messages.failure(report.type(),
+                refused.code() == ErrorCode.INVALID ? ExceptionCode.UNKNOWN_BRANCH : ExceptionCode.REPORT_FAILED,
+                refused.message());
+    }
+}

@@ -1,0 +1,66 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.Mode;
+import io.holdfast.core.BranchSpec;
+import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.Payload;
+import io.holdfast.core.Reply;
+import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceType;
+import io.holdfast.core.SagaOrder;
+import io.holdfast.core.lock.RowLocks;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.Participants.Result;
+import io.holdfast.engine.Participants.Trouble;
+import io.holdfast.engine.operations.Bounds;
+import io.holdfast.seata.session.Invocation;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A report that has arrived too late to take effect. Its transaction may have ended, so a transaction of its own records it. The only call of
+ * that one always fails, which keeps it flagged until an operator settles it.
+ */
+enum Incident {
+    LATE_CONTEXT(
+            "phase 2 may have missed the latest context of an action, so its reservation may remain. The payload is"
+                    + " that context. Check the business data, then settle this transaction"),
+    LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
+            + " seata_state_machine_inst, continue or compensate it, then settle this transaction");
+
+    private static final Logger LOG = LoggerFactory.getLogger(Incident.class);
+    private static final long DEADLINE_MILLIS = 60_000;
+
+    private final String advice;
+
+    Incident(String advice) {
+        this.advice = advice;
+    }
+
+    /** The ids of other branches are numbers. */
+    static boolean isBranch(String branchId) {
+        return Character.isLetter(branchId.charAt(0));
+    }
+
+    static Result resultOf(String branchId) {
+        return new Result.Unknown(Trouble.UNEXPECTED_ANSWER, valueOf(branchId).advice);
+    }
+
+    /** Records it once for each branch. */
+    CompletableFuture<Reply> record(Coordinator coordinator, Invocation invocation, String xid, String branchId,
+            Payload evidence) {
+        String gid = Bounds.knownGid("xid", xid + ":late:" + branchId);
+        LOG.atError().addKeyValue("gid", gid).log(advice);
+        String address = Addresses.of(ResourceType.TCC, "", name());
+        Command begin = new Command.Begin(gid, Mode.TCC, DEADLINE_MILLIS, GlobalRequests.POLICY, SagaOrder.SEQUENTIAL,
+                GlobalRequests.attributes(invocation.client(), name()), List.of()).as(new KindTerms.Managed(true));
+        Command enlist = new Command.Enlist(gid, new BranchSpec(name(), address, address, evidence),
+                new Resource(ResourceType.TCC, xid, invocation.origin(), RowLocks.NONE, false), 0);
+        return Failures.submit(coordinator, begin).thenCompose(begun -> Failures.submit(coordinator, enlist))
+                .thenCompose(enlisted -> Failures.submit(coordinator, new Command.Conclude(gid, Decision.CANCEL)));
+    }
+}
