@@ -79,8 +79,16 @@ public sealed interface KindTerms {
     /**
      * A Saga that runs and compensates in its owner. It can change its direction, so it is undecided until it has ended. The callback recovers
      * it, and its owner is the resource id of the application.
+     *
+     * @param timeoutMillis as requested at the begin. A reported failure shortens only the delay of the callback
      */
-    record StateMachine(Callback callback, RecoveryDirection direction) implements Owned, OfResources {
+    record StateMachine(Callback callback, RecoveryDirection direction,
+            long timeoutMillis) implements Owned, OfResources {
+
+        public StateMachine(Callback callback, RecoveryDirection direction) {
+            this(callback, direction, callback.afterMillis());
+        }
+
         @Override
         public TransactionKind kind() {
             return TransactionKind.SAGA;

@@ -193,7 +193,7 @@ final class ResourceCommands {
         Callback callback = machine.callback();
         draft.terms = draft.terms.with(new KindTerms.StateMachine(
                 new Callback(callback.url(), draft.terms.policy().retryBaseMillis(), callback.owner()),
-                recover.direction()));
+                recover.direction(), machine.timeoutMillis()));
         draft.progress();
         ledger.commit(live, draft);
         ledger.changes.rebound(live);

@@ -155,6 +155,7 @@ final class StateHash {
             put(workflow.resumed() ? 1 : 0);
         } else if (terms instanceof KindTerms.StateMachine machine) {
             put(machine.direction());
+            put(machine.timeoutMillis());
         } else if (terms instanceof KindTerms.Managed managed) {
             put(managed.isSequential() ? 1 : 0);
             put(managed.hasExpired() ? 1 : 0);

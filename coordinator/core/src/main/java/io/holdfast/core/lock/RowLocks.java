@@ -11,6 +11,9 @@ public final class RowLocks {
 
     public static final RowLocks NONE = new RowLocks("", List.of(), List.of());
 
+    /** Rows that are held under this name conflict with those of every database that has it as an alias. */
+    public static final String ANY_DATABASE = "*";
+
     /** The row, its key and its entry in the {@link LockTable}. */
     private static final int BYTES_PER_ROW = 200;
 
@@ -39,6 +42,11 @@ public final class RowLocks {
 
     public String database() {
         return database;
+    }
+
+    /** The database that the client has named. */
+    public String displayName() {
+        return database.equals(ANY_DATABASE) && !aliases.isEmpty() ? aliases.getFirst() : database;
     }
 
     public List<String> aliases() {

@@ -45,8 +45,12 @@ final class KindCodec {
         return (switch (terms) {
             case KindTerms.Plain plain -> to;
             case KindTerms.Managed managed -> to.setManaged(ResourceCodec.encode(managed));
-            case KindTerms.StateMachine machine ->
+            case KindTerms.StateMachine machine -> {
                 to.setCallback(encode(machine.callback())).setDirection(ResourceCodec.encode(machine.direction()));
+                yield machine.timeoutMillis() == machine.callback().afterMillis()
+                        ? to
+                        : to.setTimeoutMillis(machine.timeoutMillis());
+            }
             case KindTerms.PreparedTcc tcc -> to.setCallback(encode(tcc.callback()));
             case KindTerms.Message message ->
                 to.setCallback(encode(message.callback())).setDelayMillis(message.delayMillis())
@@ -71,7 +75,8 @@ final class KindCodec {
             case MESSAGE ->
                 new KindTerms.Message(callback, from.getDelayMillis(), from.getFingerprint(), from.getDueWallMillis());
             case WORKFLOW -> new KindTerms.Workflow(callback, from.getResult(), from.getResumed());
-            case SAGA -> new KindTerms.StateMachine(callback, ResourceCodec.direction(from.getDirection()));
+            case SAGA -> new KindTerms.StateMachine(callback, ResourceCodec.direction(from.getDirection()),
+                    from.hasTimeoutMillis() ? from.getTimeoutMillis() : callback.afterMillis());
             case XA -> throw CommandDecoder.unknown("prepared kind");
         };
     }

@@ -28,7 +28,8 @@ record RandomKinds(Random random, Supplier<String> texts) {
             case 1 -> new KindTerms.PreparedTcc(callback());
             case 2 -> new KindTerms.Message(callback(), millis(), random.nextLong(), millis());
             case 3 -> new KindTerms.Workflow(callback(), texts.get());
-            case 4 -> new KindTerms.StateMachine(callback(), pick(RecoveryDirection.values()));
+            case 4 ->
+                new KindTerms.StateMachine(callback(), pick(RecoveryDirection.values()), callback().afterMillis());
             case 5 -> new KindTerms.Managed(random.nextBoolean(), random.nextBoolean(), some(() -> new LockRequest(
                     millis(), millis(), new BranchSpec(texts.get(), texts.get(), texts.get(), Payload.EMPTY),
                     resource())));

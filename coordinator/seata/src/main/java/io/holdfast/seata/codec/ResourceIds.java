@@ -17,7 +17,6 @@ public final class ResourceIds {
     private static final Pattern GO_TCP = Pattern.compile("(?:\\*\\*\\*@)?(?:tcp[46]?\\(([^()]*)\\))?/([^?]*).*");
     private static final Pattern URL = Pattern
             .compile("(?:jdbc:)?(mysql|mariadb|postgres(?:ql)?)(?::\\w+)?://(?:\\*\\*\\*@)?([^/?]*)/([^?]*)(.*)");
-    private static final Pattern ADDRESSED = Pattern.compile("(?:[^/]*//)?[^/]+/([^/;]*).*");
     private static final Pattern SCHEMA = Pattern.compile("[?&]currentschema=(?!public(?:&|$))([^&]+)");
     private static final Pattern LOOPBACK = Pattern
             .compile("(?i)\\blocalhost\\b|\\b127\\.\\d+\\.\\d+\\.\\d+|\\[::1]|unix\\(|^jdbc:(?:h2:(?!tcp)|sqlite:)");
@@ -73,12 +72,6 @@ public final class ResourceIds {
         }
         Matcher go = GO_TCP.matcher(id);
         return go.matches() ? server(Objects.requireNonNullElse(go.group(1), ""), 3306) + "/" + go.group(2) : id;
-    }
-
-    /** A result of {@link #database} without its server and schema. The name stays whole if its form is unknown. */
-    public static String withoutAddress(String database) {
-        Matcher name = ADDRESSED.matcher(database);
-        return name.matches() ? "*/" + name.group(1) : database;
     }
 
     private static String server(String address, int defaultPort) {

@@ -31,7 +31,7 @@ final class BranchReports {
                 BranchRequests.payload(report.data()));
         return Failures.submit(coordinator, command).thenCompose(reply -> hasMissedPhaseTwo(command, reply)
                 ? Incident.LATE_CONTEXT
-                        .record(coordinator, invocation, report.xid(), command.branchId(), command.payload())
+                        .record(coordinator, invocation.origin(), report.xid(), command.branchId(), command.payload())
                         .thenApply(recorded -> response(report, reply))
                 : CompletableFuture.completedFuture(response(report, reply)));
     }

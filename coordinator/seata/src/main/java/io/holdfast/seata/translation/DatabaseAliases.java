@@ -3,6 +3,7 @@ package io.holdfast.seata.translation;
 import io.holdfast.core.lock.Row;
 import io.holdfast.core.lock.RowLocks;
 import io.holdfast.seata.codec.ResourceIds;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,13 +48,12 @@ public record DatabaseAliases(Map<String, List<String>> others) {
     /**
      * A row conflicts under every name, so held locks stay effective when the configuration changes.
      *
-     * @param isComplete whether all aliases are listed. Otherwise, databases of the same name share their locks at any address
+     * @param isComplete whether all aliases are listed. Otherwise, all databases share their locks
      */
     RowLocks locks(String storedId, List<Row> rows, boolean isComplete) {
         String name = nameOf(storedId);
-        String held = isComplete ? name : ResourceIds.withoutAddress(name);
-        return new RowLocks(held, Stream.concat(Stream.of(name), others.getOrDefault(name, List.of()).stream())
-                .flatMap(each -> Stream.of(each, ResourceIds.withoutAddress(each))).distinct()
-                .filter(each -> !each.equals(held)).toList(), rows);
+        List<String> aliases = new ArrayList<>(others.getOrDefault(name, List.of()));
+        aliases.addFirst(isComplete ? RowLocks.ANY_DATABASE : name);
+        return new RowLocks(isComplete ? name : RowLocks.ANY_DATABASE, aliases, rows);
     }
 }

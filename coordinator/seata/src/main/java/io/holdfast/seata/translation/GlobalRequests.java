@@ -8,6 +8,7 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.CallPolicy;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
+import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.SagaOrder;
@@ -36,15 +37,17 @@ final class GlobalRequests {
     /** Applications read their own writes after a commit. */
     private static final long PHASE_TWO_WAIT_MILLIS = 10_000;
     /** The Go client truncates its start time to seconds. */
-    private static final long GO_CLOCK_MILLIS = 1_000;
+    private static final long CLOCK_LEAD_MILLIS = 1_000;
+    /** A Java client starts its clock before the begin. By default it waits 10 seconds for a connection and 30 for a response. */
+    private static final long SLOWEST_BEGIN_MILLIS = 40_000;
     private static final int MAX_LABEL_CHARS = 256;
     static final CallPolicy POLICY = new CallPolicy(15_000, 500, 30_000, 1_000, 0);
 
-    private final boolean isSequential;
+    private final TranslationOptions options;
     private final InstantSource clock;
 
-    GlobalRequests(boolean isSequential, InstantSource clock) {
-        this.isSequential = isSequential;
+    GlobalRequests(TranslationOptions options, InstantSource clock) {
+        this.options = options;
         this.clock = clock;
     }
 
@@ -53,8 +56,10 @@ final class GlobalRequests {
         long timeoutMillis = request.timeoutMillis() > 0 ? request.timeoutMillis() : DEFAULT_TIMEOUT_MILLIS;
         boolean isMachine = request.name().startsWith(STATE_MACHINE_PREFIX);
         Command begin = new Command.Begin(invocation.newXid(), Mode.TCC, isMachine ? 0 : timeoutMillis, POLICY,
-                SagaOrder.SEQUENTIAL, attributes(client, request.name()), List.of())
-                .as(isMachine ? MachineRequests.terms(client, timeoutMillis) : new KindTerms.Managed(isSequential));
+                SagaOrder.SEQUENTIAL, attributes(client.application(), request.name()), List.of())
+                .as(isMachine
+                        ? MachineRequests.terms(client, timeoutMillis)
+                        : new KindTerms.Managed(options.isSequential()));
         return Failures.submit(coordinator, begin).thenApply(reply -> switch (reply.ofTransaction()) {
             case Reply.Done done -> done.transaction().state() == State.TRYING
                     && done.transaction().branches().isEmpty()
@@ -64,8 +69,8 @@ final class GlobalRequests {
         });
     }
 
-    static Attributes attributes(Client client, String name) {
-        return Attributes.NONE.over(PROTOCOL).withLabel("application", label(client.application())).withLabel("name",
+    static Attributes attributes(String application, String name) {
+        return Attributes.NONE.over(PROTOCOL).withLabel("application", label(application)).withLabel("name",
                 label(name));
     }
 
@@ -78,7 +83,7 @@ final class GlobalRequests {
 
     /** An unknown xid fails too: another coordinator may have begun it, and will roll it back. */
     CompletableFuture<byte[]> commit(Coordinator coordinator, Invocation invocation, String xid) {
-        return Failures.submit(coordinator, new Command.Conclude(xid, Decision.CONFIRM)).thenCompose(reply -> {
+        return conclude(coordinator, xid, Decision.CONFIRM).thenCompose(reply -> {
             Transaction transaction = ownTransaction(reply);
             if (transaction == null || !Statuses.isCommitted(transaction)) {
                 return CompletableFuture.completedFuture(Failures.unreadable(invocation));
@@ -87,6 +92,23 @@ final class GlobalRequests {
                     .thenApply(status -> status == GlobalStatus.COMMIT_FAILED
                             ? Failures.unreadable(invocation)
                             : Messages.status(MessageType.COMMIT, status));
+        });
+    }
+
+    /** A launcher that decides after the timeout was still working when the compensations began. */
+    private CompletableFuture<Reply> conclude(Coordinator coordinator, String xid, Decision decision) {
+        return Failures.submit(coordinator, new Command.Conclude(xid, decision)).thenCompose(reply -> {
+            Transaction transaction = ownTransaction(reply);
+            if (transaction == null || !Statuses.hasExpired(transaction)
+                    || options.accepts(Risk.UNFENCED_COMPENSATIONS)) {
+                return CompletableFuture.completedFuture(reply);
+            }
+            return CompletableFuture.allOf(transaction.branches().stream()
+                    .filter(branch -> typeOf(branch) == ResourceType.SAGA
+                            && !branch.branchId().equals(MachineRecovery.NESTED_BRANCH))
+                    .map(branch -> Incident.UNFENCED_COMPENSATION.record(coordinator,
+                            Objects.requireNonNull(branch.resource()).client(), xid, branch.branchId(), Payload.EMPTY))
+                    .toArray(CompletableFuture<?>[]::new)).thenApply(recorded -> reply);
         });
     }
 
@@ -117,24 +139,37 @@ final class GlobalRequests {
     }
 
     CompletableFuture<byte[]> rollback(Coordinator coordinator, Invocation invocation, String xid) {
-        return Failures.submit(coordinator, new Command.Conclude(xid, Decision.CANCEL)).thenCompose(reply -> {
+        return conclude(coordinator, xid, Decision.CANCEL).thenCompose(reply -> {
             Transaction transaction = ownTransaction(reply);
+            boolean mustFail = mayReplaceCommit(invocation.client(), transaction);
             if (transaction == null) {
-                return CompletableFuture.completedFuture(Messages.status(MessageType.ROLLBACK, GlobalStatus.FINISHED));
+                return CompletableFuture.completedFuture(mustFail
+                        ? Failures.unreadable(invocation)
+                        : Messages.status(MessageType.ROLLBACK, GlobalStatus.FINISHED));
             }
+            // A client repeats a failed request at once, so only the first one waits.
             if (transaction.state().isUndecided() || Statuses.isCommitted(transaction)
-                    || replacesCommit(invocation.client(), transaction)) {
+                    || mustFail && !(reply instanceof Reply.Done done && done.changed())) {
                 return CompletableFuture.completedFuture(Failures.unreadable(invocation));
             }
             return Awaiting.until(coordinator, transaction, now -> now.state().isFinished() || now.isBlocked(),
-                    PHASE_TWO_WAIT_MILLIS).thenApply(now -> Messages.status(MessageType.ROLLBACK, Statuses.of(now)));
+                    PHASE_TWO_WAIT_MILLIS).thenApply(
+                            now -> mustFail
+                                    ? Failures.unreadable(invocation)
+                                    : Messages.status(MessageType.ROLLBACK, Statuses.of(now)));
         });
     }
 
-    /** After its own timeout, the Go client sends a rollback instead of the commit, and reports success if it gets any response. */
-    private boolean replacesCommit(Client client, Transaction transaction) {
-        long ageMillis = clock.millis() - transaction.terms().createdWallMillis();
-        return !client.isJava() && ageMillis + GO_CLOCK_MILLIS >= transaction.terms().deadlineMillis();
+    /** After their own timeout, these clients send a rollback instead of the commit, and report success on any response. */
+    private boolean mayReplaceCommit(Client client, @Nullable Transaction transaction) {
+        if (client.isJava() && client.version() != Client.VERSION_1_6) {
+            return false;
+        }
+        long leadMillis = client.isJava() && !options.accepts(Risk.LEGACY_TIMEOUTS)
+                ? SLOWEST_BEGIN_MILLIS
+                : CLOCK_LEAD_MILLIS;
+        return transaction == null || clock.millis() - transaction.terms().createdWallMillis()
+                + leadMillis >= transaction.terms().deadlineMillis();
     }
 
     static CompletableFuture<byte[]> status(Coordinator coordinator, MessageType type, String xid) {

@@ -1,6 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.api.Decision;
+import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
@@ -8,6 +9,7 @@ import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceClient;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.lock.RowLocks;
@@ -22,15 +24,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A report that has arrived too late to take effect. Its transaction may have ended, so a transaction of its own records it. The only call of
+ * A late message that may have left wrong data. Its transaction may have ended, so a transaction of its own records it. The only call of
  * that one always fails, which keeps it flagged until an operator settles it.
  */
-enum Incident {
+public enum Incident {
+    LATE_CANCEL(
+            "the cleanup of tcc_fence_log may have made this Cancel an empty rollback, so its reservation may remain."
+                    + " The payload is its context. Check the business data, then settle this transaction"),
+    UNFENCED_COMPENSATION("a compensation may have run twice, or before the end of its action. Check the business data,"
+            + " then settle this transaction"),
     LATE_CONTEXT(
             "phase 2 may have missed the latest context of an action, so its reservation may remain. The payload is"
                     + " that context. Check the business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
             + " seata_state_machine_inst, continue or compensate it, then settle this transaction");
+
+    /** Stores an incident once for each branch. The future fails unless it is stored. */
+    @FunctionalInterface
+    public interface Recorder {
+        CompletableFuture<?> record(Incident incident, String xid, String branchId, ResourceClient client,
+                Payload evidence);
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(Incident.class);
     private static final long DEADLINE_MILLIS = 60_000;
@@ -50,17 +64,31 @@ enum Incident {
         return new Result.Unknown(Trouble.UNEXPECTED_ANSWER, valueOf(branchId).advice);
     }
 
-    /** Records it once for each branch. */
-    CompletableFuture<Reply> record(Coordinator coordinator, Invocation invocation, String xid, String branchId,
+    public static Recorder recorder(Coordinator coordinator) {
+        return (incident, xid, branchId, client, evidence) -> incident.record(coordinator, client, xid, branchId,
+                evidence);
+    }
+
+    /** See {@link Recorder}. */
+    CompletableFuture<Reply> record(Coordinator coordinator, ResourceClient client, String xid, String branchId,
             Payload evidence) {
         String gid = Bounds.knownGid("xid", xid + ":late:" + branchId);
         LOG.atError().addKeyValue("gid", gid).log(advice);
         String address = Addresses.of(ResourceType.TCC, "", name());
         Command begin = new Command.Begin(gid, Mode.TCC, DEADLINE_MILLIS, GlobalRequests.POLICY, SagaOrder.SEQUENTIAL,
-                GlobalRequests.attributes(invocation.client(), name()), List.of()).as(new KindTerms.Managed(true));
+                GlobalRequests.attributes(client.application(), name()), List.of()).as(new KindTerms.Managed(true));
         Command enlist = new Command.Enlist(gid, new BranchSpec(name(), address, address, evidence),
-                new Resource(ResourceType.TCC, xid, invocation.origin(), RowLocks.NONE, false), 0);
-        return Failures.submit(coordinator, begin).thenCompose(begun -> Failures.submit(coordinator, enlist))
-                .thenCompose(enlisted -> Failures.submit(coordinator, new Command.Conclude(gid, Decision.CANCEL)));
+                new Resource(ResourceType.TCC, xid, client, RowLocks.NONE, false), 0);
+        return submit(coordinator, begin).thenCompose(begun -> submit(coordinator, enlist))
+                .thenCompose(enlisted -> submit(coordinator, new Command.Conclude(gid, Decision.CANCEL)));
+    }
+
+    private static CompletableFuture<Reply> submit(Coordinator coordinator, Command command) {
+        return Failures.submit(coordinator, command).thenApply(reply -> {
+            if (reply instanceof Reply.Refused refused && refused.code() == ErrorCode.OVERLOADED) {
+                throw new Coordinator.EngineUnavailable(refused.message());
+            }
+            return reply;
+        });
     }
 }

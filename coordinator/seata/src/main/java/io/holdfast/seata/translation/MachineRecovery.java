@@ -17,7 +17,9 @@ import io.holdfast.seata.codec.FieldReader;
 import io.holdfast.seata.session.BranchCall;
 import io.holdfast.seata.session.Delivery;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -34,17 +36,20 @@ public final class MachineRecovery {
                     + " then force a retry to compensate the state machine");
 
     private static final Result REPORT_MAY_BE_LOST = new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
-            "the state machine may have succeeded without a report. Settle the transaction if seata_state_machine_inst"
-                    + " shows the status SU; otherwise force a retry once the state machine has stopped running");
+            "the state machine may have succeeded without a report, or begun to compensate. Check seata_state_machine_inst"
+                    + " and seata_state_inst before you force a retry or settle the transaction");
 
     private final Function<BranchCall, CompletableFuture<Delivery>> transport;
     private final Coordinator coordinator;
     private final TranslationOptions options;
+    private final InstantSource clock;
     private final LongFunction<CompletableFuture<Boolean>> isUninterruptedSince;
 
     /** @param isUninterruptedSince whether every node has accepted requests since a time */
     public MachineRecovery(Function<BranchCall, CompletableFuture<Delivery>> transport, Coordinator coordinator,
-            TranslationOptions options, LongFunction<CompletableFuture<Boolean>> isUninterruptedSince) {
+            TranslationOptions options, LongFunction<CompletableFuture<Boolean>> isUninterruptedSince,
+            InstantSource clock) {
+        this.clock = clock;
         this.options = options;
         this.transport = transport;
         this.coordinator = coordinator;
@@ -56,10 +61,14 @@ public final class MachineRecovery {
         return transaction.isPrepared() || call.branchId().equals(NESTED_BRANCH);
     }
 
-    /** Whether a retry by an operator allows the recovery of a state machine that may be running or have succeeded. */
+    /** Whether a retry by an operator allows the recovery of a state machine whose state may have changed without a report. */
     public static boolean isUnreported(Transaction transaction) {
-        return transaction.isPrepared() && transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine
-                && machine.direction() == RecoveryDirection.AFTER_TIMEOUT;
+        if (transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine) {
+            return transaction.isPrepared() && machine.direction() != RecoveryDirection.BACKWARD;
+        }
+        Branch nested = transaction.hasResources() ? transaction.branch(NESTED_BRANCH) : null;
+        return nested != null && transaction.state() == State.CONFIRMING && !nested.forwardUrl().isEmpty()
+                && nested.forward() != Branch.Progress.DONE;
     }
 
     /** Whether a retry by an operator allows the rollback of a transaction that has run a state machine. */
@@ -79,20 +88,29 @@ public final class MachineRecovery {
 
     /** A client reports the end of a state machine only once, and compensates it on request even if it has succeeded. */
     private CompletableFuture<Boolean> mayRecover(Transaction transaction, KindTerms.StateMachine machine) {
-        if (machine.direction() != RecoveryDirection.AFTER_TIMEOUT) {
+        boolean isAccepted = options.accepts(Risk.STATE_MACHINE_TIMEOUTS);
+        boolean isForward = machine.direction() == RecoveryDirection.FORWARD;
+        if (machine.direction() == RecoveryDirection.BACKWARD || isForward && isAccepted) {
             return CompletableFuture.completedFuture(true);
         }
-        CompletableFuture<Boolean> isRetried = isRetriedByOperator(transaction);
-        return options.accepts(Risk.STATE_MACHINE_TIMEOUTS)
-                ? isUninterruptedSince.apply(transaction.terms().createdWallMillis()).thenCombine(isRetried,
-                        Boolean::logicalOr)
-                : isRetried;
+        long begin = transaction.terms().createdWallMillis();
+        return lastRetryByOperator(transaction).thenCompose(retry -> {
+            // Until its timeout, a client refuses to continue a state machine that has crashed while compensating.
+            boolean isInTime = !isForward || clock.millis() - retry.orElse(begin) < machine.timeoutMillis() / 2;
+            return isInTime && retry.isEmpty() && (isForward || isAccepted)
+                    ? isUninterruptedSince.apply(begin)
+                    : CompletableFuture.completedFuture(isInTime && retry.isPresent());
+        });
     }
 
     /** The dispatcher's copy of the transaction lacks later commands of operators. */
-    private CompletableFuture<Boolean> isRetriedByOperator(Transaction transaction) {
-        return coordinator.peek(transaction.gid()).thenApply(now -> now != null && now.audit().stream()
-                .anyMatch(line -> line.action() == Command.OperatorAction.RETRY && line.stateBefore() == now.state()));
+    private CompletableFuture<OptionalLong> lastRetryByOperator(Transaction transaction) {
+        return coordinator.peek(transaction.gid()).thenApply(now -> now == null
+                ? OptionalLong.empty()
+                : now.audit().stream()
+                        .filter(line -> line.action() == Command.OperatorAction.RETRY
+                                && line.stateBefore() == now.state())
+                        .mapToLong(Transaction.Audit::wallMillis).max());
     }
 
     /** A commit lets the state machine finish in its own direction, and a rollback compensates it. */
@@ -104,9 +122,9 @@ public final class MachineRecovery {
                         ? new FieldReader(call.body().bytes()).constant(RecoveryDirection.values())
                         : RecoveryDirection.BACKWARD);
         BranchStatus completed = sent.isCommit() ? BranchStatus.COMMITTED : BranchStatus.ROLLBACKED;
-        return isRetriedByOperator(transaction).thenCompose(isRetried -> {
-            if (!isCommit && !isRetried && !options.accepts(Risk.NESTED_STATE_MACHINES)) {
-                return CompletableFuture.completedFuture(WRITES_MAY_HAVE_ESCAPED);
+        return lastRetryByOperator(transaction).thenCompose(retry -> {
+            if (retry.isEmpty() && !options.accepts(Risk.NESTED_STATE_MACHINES)) {
+                return CompletableFuture.completedFuture(isCommit ? REPORT_MAY_BE_LOST : WRITES_MAY_HAVE_ESCAPED);
             }
             return transport.apply(sent).thenApply(
                     delivery -> delivery.status() == completed

@@ -59,7 +59,8 @@ final class MachineRequests {
             Transaction transaction = GlobalRequests.ownTransaction(reply);
             return isHandled(coordinator, invocation, transaction, command).thenCompose(isHandled -> isHandled
                     ? CompletableFuture.completedFuture(reply)
-                    : Incident.LATE_STATE_MACHINE.record(coordinator, invocation, xid, MachineRecovery.NESTED_BRANCH,
+                    : Incident.LATE_STATE_MACHINE.record(coordinator, invocation.origin(), xid,
+                            MachineRecovery.NESTED_BRANCH,
                             Payload.EMPTY))
                     .thenApply(recorded -> GlobalRequests.statusOf(MessageType.REPORT, transaction));
         });

@@ -2,6 +2,7 @@ package io.holdfast.seata.translation;
 
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
@@ -11,10 +12,12 @@ import io.holdfast.seata.codec.ResourceIds;
 import io.holdfast.seata.session.BranchCall;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Delivery;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Translates the calls of the dispatcher to {@link BranchCall}s, and their responses to results. Thread-safe. */
 public final class PhaseTwo {
@@ -23,13 +26,18 @@ public final class PhaseTwo {
     private static final long XA_HIDDEN_MILLIS = 75_000;
     /** Ends while the commit request still waits, so that its caller learns of a lost branch. */
     private static final long XA_POOLED_MILLIS = 5_000;
+    /** The shortest supported clean period of a TCC fence. The default is one day. */
+    private static final long FENCE_CLEAN_MILLIS = 3_600_000;
+    private static final String USES_FENCE = "\"useTCCFence\":true";
 
     private final Function<BranchCall, CompletableFuture<Delivery>> transport;
     private final TranslationOptions options;
     private final InstantSource clock;
+    private final Incident.Recorder incidents;
 
     public PhaseTwo(Function<BranchCall, CompletableFuture<Delivery>> transport, TranslationOptions options,
-            InstantSource clock) {
+            InstantSource clock, Incident.Recorder incidents) {
+        this.incidents = incidents;
         this.options = options;
         this.transport = transport;
         this.clock = clock;
@@ -56,7 +64,7 @@ public final class PhaseTwo {
         BranchCall sent = new BranchCall(isCommit, call.gid(), Long.parseLong(call.branchId()), type, resource.id(),
                 call.body().bytes(), resource.client(),
                 isOfHost ? BranchCall.Audience.HOST : BranchCall.Audience.APPLICATION, call.timeoutMillis());
-        return transport.apply(sent).thenApply(delivery -> switch (delivery.status()) {
+        CompletableFuture<Result> outcome = transport.apply(sent).thenApply(delivery -> switch (delivery.status()) {
             case COMMITTED -> isCommit ? new Result.Success(false) : failed(sent, delivery);
             case ROLLBACKED -> isCommit ? failed(sent, delivery) : new Result.Success(false);
             case ROLLBACK_FAILED_UNRETRYABLE, COMMIT_FAILED_UNRETRYABLE -> unretryable(sent, delivery);
@@ -70,6 +78,35 @@ public final class PhaseTwo {
                     : failed(sent, delivery);
             default -> failed(sent, delivery);
         });
+        return isCommit ? outcome : outcome.thenCompose(result -> {
+            Incident incident = result instanceof Result.Success
+                    ? doubtAboutRollback(transaction, resource, call)
+                    : null;
+            return incident == null
+                    ? CompletableFuture.completedFuture(result)
+                    : incidents.record(incident, call.gid(), call.branchId(), resource.client(), call.body())
+                            .thenApply(recorded -> result);
+        });
+    }
+
+    private @Nullable Incident doubtAboutRollback(Transaction transaction, Resource resource, Call call) {
+        return switch (resource.type()) {
+            case SAGA -> call.mayBeRepetition() && !options.accepts(Risk.UNFENCED_COMPENSATIONS)
+                    ? Incident.UNFENCED_COMPENSATION
+                    : null;
+            case TCC -> mayHaveLostFence(transaction, call) && !options.accepts(Risk.FENCE_CLEANUP)
+                    ? Incident.LATE_CANCEL
+                    : null;
+            case AT, XA -> null;
+        };
+    }
+
+    /** A client deletes all fence rows of an xid once any of its branches has been complete for the clean period. */
+    private boolean mayHaveLostFence(Transaction transaction, Call call) {
+        return clock.millis() - transaction.decidedWallMillis() >= FENCE_CLEAN_MILLIS
+                && new String(call.body().bytes(), StandardCharsets.UTF_8).contains(USES_FENCE)
+                && transaction.branches().stream().map(branch -> Objects.requireNonNull(branch.resource()).type())
+                        .filter(type -> type == ResourceType.TCC).count() > 1;
     }
 
     private boolean mayBeForeignWrite(BranchCall call, Delivery delivery) {
@@ -100,11 +137,12 @@ public final class PhaseTwo {
         }
         boolean assumesCompletion = options.accepts(Risk.MISSING_XA_BRANCHES);
         if (!call.operation().isForward()) {
-            return assumesCompletion || !mayBeHidden || resource.hasFailed()
+            // On any database, a prepare can wait for a lock without limit.
+            return assumesCompletion || resource.hasFailed()
                     ? new Result.Success(true)
                     : new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
                             "another database session may still hold the XA branch."
-                                    + " If XA RECOVER lists it, end that session; otherwise settle the transaction");
+                                    + " End that session, or settle the transaction if there is none");
         }
         String hint = mayBeHidden ? ". Another database session may also still hold it; check XA RECOVER" : "";
         if (!call.mayBeRepetition() || resource.hasFailed()) {

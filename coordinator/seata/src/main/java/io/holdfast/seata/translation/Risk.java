@@ -12,15 +12,21 @@ public enum Risk {
     LEGACY_XA,
     /** Clients before 1.6 report a foreign write like a transient failure. */
     LEGACY_ROLLBACK_RETRIES,
+    /** After its own timeout, a client 1.6 sends a rollback instead of the commit, and returns normally. */
+    LEGACY_TIMEOUTS,
+    /** The cleanup of a TCC fence deletes all rows of a transaction, including those that still await their Cancel. */
+    FENCE_CLEANUP,
+    /** Clients have no fence for an annotated Saga action, so its compensation can overtake it or run twice. */
+    UNFENCED_COMPENSATIONS,
     /** An XA branch that the database does not show can be completed, lost, or attached to another session. */
     MISSING_XA_BRANCHES,
     /** Clients before 2.6 send the identity hash of a binary primary key instead of its value. */
     BINARY_KEYS,
-    /** Different addresses can lead to one database. */
+    /** Different addresses can lead to one database, and a statement can name another database than its URL. */
     UNLISTED_ALIASES,
     /** A loopback URL can lead to a different database on each host. */
     LOOPBACK_DATABASES,
-    /** A client compensates a state machine on request even if it has succeeded. */
+    /** On request, a client compensates a state machine that has succeeded, and continues one that is partly compensated. */
     STATE_MACHINE_TIMEOUTS,
     /** A state machine that ends within another transaction unbinds that transaction from its thread. */
     NESTED_STATE_MACHINES;

@@ -13,8 +13,7 @@ final class Statuses {
     }
 
     static GlobalStatus of(Transaction transaction) {
-        boolean hasExpired = transaction.terms().kindTerms() instanceof KindTerms.Managed managed
-                && managed.hasExpired();
+        boolean hasExpired = hasExpired(transaction);
         boolean isRetrying = transaction.branches().stream().anyMatch(branch -> !branch.lastError().isEmpty());
         return switch (transaction.state()) {
             case TRYING, RUNNING -> ofUndecided(transaction);
@@ -26,6 +25,10 @@ final class Statuses {
             case CANCELLED -> hasExpired ? GlobalStatus.TIMEOUT_ROLLBACKED : GlobalStatus.ROLLBACKED;
             case SETTLED_BY_HAND -> isCommitted(transaction) ? GlobalStatus.COMMITTED : GlobalStatus.ROLLBACK_FAILED;
         };
+    }
+
+    static boolean hasExpired(Transaction transaction) {
+        return transaction.terms().kindTerms() instanceof KindTerms.Managed managed && managed.hasExpired();
     }
 
     private static GlobalStatus ofUndecided(Transaction transaction) {

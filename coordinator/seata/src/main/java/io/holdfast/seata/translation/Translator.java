@@ -27,7 +27,7 @@ public final class Translator {
     public Translator(Function<String, Coordinator> coordinators, TranslationOptions options,
             Supplier<String> otherCoordinator, InstantSource clock, MeterRegistry registry) {
         this.coordinators = coordinators;
-        this.global = new GlobalRequests(options.isSequential(), clock);
+        this.global = new GlobalRequests(options, clock);
         this.branches = new BranchRequests(options, otherCoordinator, registry);
     }
 

@@ -32,9 +32,9 @@ class LockKeysTest {
     void aliasesConflictInBothDirections() {
         DatabaseAliases aliases = DatabaseAliases
                 .parse(List.of("jdbc:mysql://db/shop?x=1  app:s3cret@tcp(proxy:6033)/shop"));
-        assertThat(aliases.locks("jdbc:mariadb://db/shop", List.of(), true).aliases()).containsExactly("*/shop",
+        assertThat(aliases.locks("jdbc:mariadb://db/shop", List.of(), true).aliases()).containsExactly("*",
                 "proxy:6033/shop");
-        assertThat(aliases.locks("***@tcp(proxy:6033)/shop", List.of(), true).aliases()).containsExactly("*/shop",
+        assertThat(aliases.locks("***@tcp(proxy:6033)/shop", List.of(), true).aliases()).containsExactly("*",
                 "db:3306/shop");
         assertThatThrownBy(() -> DatabaseAliases.parse(List.of("app:s3cret@tcp(db)/shop")))
                 .hasMessageContaining("separated by spaces").hasMessageNotContaining("s3cret");
@@ -50,7 +50,8 @@ class LockKeysTest {
     @CsvSource({"jdbc:mysql://10.0.0.7/shop", "'jdbc:mysql:loadbalance://a,b/shop'", "jdbc:p6spy:mysql://db/shop",
             "jdbc:postgresql://db/shop?currentSchema=acme", "jdbc:oracle:thin:@//db:1521/shop"})
     void addressesSeparateLocksOnlyIfAllAliasesAreListed(String id) {
-        assertThat(DatabaseAliases.NONE.locks(id, List.of(), false).database()).isEqualTo("*/shop");
+        assertThat(DatabaseAliases.NONE.locks(id, List.of(), false).database()).isEqualTo("*");
+        assertThat(DatabaseAliases.NONE.locks(id, List.of(), false).displayName()).contains("/shop");
         assertThat(DatabaseAliases.NONE.locks(id, List.of(), true).database()).doesNotContain("*");
     }
 }

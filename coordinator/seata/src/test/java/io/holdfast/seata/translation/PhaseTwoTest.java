@@ -23,27 +23,31 @@ import io.holdfast.engine.Participants;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.seata.codec.BranchStatus;
 import io.holdfast.seata.session.Delivery;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PhaseTwoTest {
 
+    private final List<Incident> incidents = new ArrayList<>();
+    private String context = "";
+
     private static Transaction decided(ResourceType type, String resourceId, Decision decision) {
         Core core = new Core();
         core.step(new Entry(1, 0, 0, List.of(new Command.Activate(Core.VERSION),
                 new Command.Begin("x", Mode.TCC, 1, CallPolicy.NATIVE, SagaOrder.SEQUENTIAL, Attributes.NONE, List.of())
                         .as(new KindTerms.Managed(false)),
-                new Command.Enlist("x", new BranchSpec("7", "seata:x", "seata:x", Payload.EMPTY),
-                        new Resource(type, resourceId, new ResourceClient("shop", "", "host", 1), RowLocks.NONE, false),
-                        0),
-                new Command.Conclude("x", decision))));
+                enlist("7", type, resourceId), enlist("8", type, resourceId), new Command.Conclude("x", decision))));
         return Objects.requireNonNull(core.find("x"));
     }
 
@@ -88,22 +92,47 @@ class PhaseTwoTest {
     }
 
     @Test
-    void anyClientCanTellThatPostgresqlHasNothingToRollBack() {
+    void aPrepareOnPostgresqlMayStillBeInProgress() {
         assertThat(call(decided(ResourceType.XA, "jdbc:postgresql://db/shop", Decision.CANCEL), Decision.CANCEL,
                 new Delivery(Delivery.End.RESPONSE, BranchStatus.ROLLBACK_FAILED_XAER_NOTA, false, 206, ""), true, 75))
-                .isEqualTo("Success");
+                .isEqualTo("Unknown");
     }
 
-    private static String call(Transaction transaction, Decision decision, Delivery delivery, boolean isRepetition,
+    @ParameterizedTest
+    @CsvSource({"TCC, true, false, 3600, LATE_CANCEL", "TCC, true, true, 3599,", "TCC, false, false, 3600,",
+            "SAGA, false, true, 0, UNFENCED_COMPENSATION", "SAGA, false, false, 3600,"})
+    void aDoubtfulRollbackCompletesWithAnIncident(ResourceType type, boolean isFenced, boolean isRepetition,
+            long seconds,
+            @Nullable Incident expected) {
+        context = "{\"actionContext\":{\"useTCCFence\":" + isFenced + "}}";
+        Transaction transaction = decided(type, "stock", Decision.CANCEL);
+        Delivery delivery = new Delivery(Delivery.End.RESPONSE, BranchStatus.ROLLBACKED, true, 206, "");
+
+        call(transaction, Decision.CANCEL, delivery, isRepetition, seconds, Risk.FENCE_CLEANUP,
+                Risk.UNFENCED_COMPENSATIONS);
+        assertThat(incidents).isEmpty();
+
+        assertThat(call(transaction, Decision.CANCEL, delivery, isRepetition, seconds)).isEqualTo("Success");
+        assertThat(incidents).isEqualTo(Stream.ofNullable(expected).toList());
+    }
+
+    private String call(Transaction transaction, Decision decision, Delivery delivery, boolean isRepetition,
             long seconds, Risk... accepted) {
         PhaseTwo phaseTwo = new PhaseTwo(call -> CompletableFuture.completedFuture(delivery),
                 new TranslationOptions(DatabaseAliases.NONE, 0, true, Set.of(accepted)),
-                InstantSource.fixed(Instant.ofEpochSecond(seconds)));
+                InstantSource.fixed(Instant.ofEpochSecond(seconds)), (incident, xid, branchId, client,
+                        evidence) -> CompletableFuture.completedFuture(incidents.add(incident)));
         Result result = phaseTwo.call(transaction,
                 new Participants.Call("x", Mode.TCC, "7",
                         decision == Decision.CONFIRM ? Operation.CONFIRM : Operation.CANCEL,
-                        "seata:x", Payload.EMPTY, List.of(), 1, "", "seata", "1.1", isRepetition))
+                        "seata:x", BranchRequests.payload(context.getBytes(StandardCharsets.UTF_8)), List.of(), 1, "",
+                        "seata", "1.1", isRepetition))
                 .join();
         return result.getClass().getSimpleName();
+    }
+
+    private static Command enlist(String branchId, ResourceType type, String resourceId) {
+        return new Command.Enlist("x", new BranchSpec(branchId, "seata:x", "seata:x", Payload.EMPTY),
+                new Resource(type, resourceId, new ResourceClient("shop", "", "host", 1), RowLocks.NONE, false), 0);
     }
 }

@@ -65,7 +65,7 @@ public record LockListing(List<Lock> locks, List<Waiter> waiting, boolean comple
         for (Branch branch : holder.branches()) {
             Iterator<Row> rows = filter.rows(branch.locks()).iterator();
             while (locks.size() < most && rows.hasNext()) {
-                RowId row = new RowId(branch.locks().database(), rows.next());
+                RowId row = new RowId(branch.locks().displayName(), rows.next());
                 if (listed.add(row)) {
                     locks.add(new Lock(row, holder, branch));
                 }

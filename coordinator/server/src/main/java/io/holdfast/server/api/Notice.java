@@ -171,7 +171,7 @@ public record Notice(Type type, List<String> subjects) {
                         + "were outside the transaction, so undo them first"),
         EARLY_RECOVERY(Severity.UNSAFE,
                 "The application is told to recover the state machine now, even before its timeout. This can "
-                        + "compensate a state machine that is still running or has succeeded"),
+                        + "compensate a state machine that is still running or has succeeded, or continue one that is partly compensated"),
         KEEPS_LOCKS(Severity.WARNING,
                 "Pausing releases no row locks, and suspends the rollback that would release them. Other "
                         + "transactions cannot write the locked rows"),

@@ -113,19 +113,20 @@ final class ResourceDiagnosis {
         if (transaction.isPaused()) {
             return "The state machine is not recovered until an operator resumes the transaction, but it can still run and end.";
         }
+        if (Objects.requireNonNull(machine).direction() == RecoveryDirection.AFTER_TIMEOUT) {
+            return "The state machine can still report its end. By default, its timeout only flags the transaction, and an"
+                    + " operator must check it and force a retry.";
+        }
         String when = callback == null
                 ? "when the timeout expires"
                 : callback.nextAttemptInMillis() == 0
                         ? "now"
                         : "in " + Durations.describe(callback.nextAttemptInMillis());
         return "The coordinator asks the application " + when + " to "
-                + switch (Objects.requireNonNull(machine).direction()) {
-                    case AFTER_TIMEOUT -> "continue or compensate the state machine, as its recovery strategy says";
-                    case FORWARD -> "continue the state machine";
-                    case BACKWARD -> "compensate the state machine";
-                } + ", and retries until it has ended." + (machine.direction() == RecoveryDirection.AFTER_TIMEOUT
-                        ? " By default, an operator must first allow this with a forced retry."
-                        : "");
+                + (machine.direction() == RecoveryDirection.BACKWARD
+                        ? "compensate the state machine, and retries until it has ended."
+                        : "continue the state machine. By default, an operator must force this after half its timeout or"
+                                + " the failure of a node.");
     }
 
     /** Whether the branch is known to have no lock or reservation. */
@@ -156,6 +157,9 @@ final class ResourceDiagnosis {
     private String doneText(Branch branch, Operation operation) {
         if (machine != null) {
             return "undo log released; the coordinator does not undo its writes";
+        }
+        if (operation.isForward() && resourceOf(branch).type() == ResourceType.AT && resourceOf(branch).hasFailed()) {
+            return "its local commit threw an exception in the application, so its writes may be missing";
         }
         return switch (resourceOf(branch).type()) {
             case AT, XA -> operation.isForward() ? "committed" : "rolled back";

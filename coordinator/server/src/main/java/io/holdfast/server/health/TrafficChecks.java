@@ -67,7 +67,7 @@ final class TrafficChecks {
                                     "--reason=abandoned by the caller"));
         } else {
             result.find(target, "Transactions that need attention and wait for this participant: " + count + ".",
-                    "See the error with holdfast tx overview. They may also wait for others. Repair the participant, then retry.",
+                    "See the error with holdfast tx overview. They may also wait for others. Follow its advice, or repair the participant and retry.",
                     ShellCommand.holdfast("tx", "retry", "--target=" + target, "--needs-attention"));
         }
     }

@@ -7,6 +7,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.seata.Cluster;
 import io.holdfast.seata.SeataService;
 import io.holdfast.seata.session.Listener;
+import io.holdfast.seata.translation.Incident;
 import io.holdfast.seata.translation.MachineRecovery;
 import io.holdfast.seata.translation.PhaseTwo;
 import io.holdfast.seata.translation.Risk;
@@ -72,9 +73,9 @@ public final class SeataServer implements AutoCloseable {
         service = new SeataService(config.advertised(), cluster, translator, host.participants()::reachable, clock,
                 host.registry());
         host.participants()
-                .start(new PhaseTwo(service::deliver, config.translation(), clock),
+                .start(new PhaseTwo(service::deliver, config.translation(), clock, Incident.recorder(host.engine())),
                         new MachineRecovery(service::deliver, host.engine(), config.translation(),
-                                service::isUninterruptedSince));
+                                service::isUninterruptedSince, clock));
         host.endpoints().start(service);
         listener = new Listener(new InetSocketAddress(server.listenAddress(), config.port()),
                 address -> address.isLoopbackAddress() || server.trusted().contains(address),

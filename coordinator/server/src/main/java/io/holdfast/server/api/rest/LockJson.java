@@ -37,7 +37,7 @@ record LockJson(boolean showsKeys) {
     }
 
     private ObjectNode sample(RowLocks locks) {
-        ObjectNode json = Answers.object().put("database", clip(locks.database())).put("count", locks.rows().size());
+        ObjectNode json = Answers.object().put("database", clip(locks.displayName())).put("count", locks.rows().size());
         ArrayNode rows = json.putArray("rows");
         locks.rows().stream().limit(SAMPLE_ROWS).forEach(row -> putRow(rows.addObject(), row));
         return json;

@@ -21,7 +21,7 @@ final class Deployment {
 
     private Deployment(Dialect dialect) throws Exception {
         this.dialect = dialect;
-        server = Server.launch("seata.acceptedRisks: [legacy-xa, state-machine-timeouts]");
+        server = Server.launch("seata.acceptedRisks: [legacy-xa, state-machine-timeouts, unlisted-aliases]");
         orders = dialect.database("orders");
         billing = dialect.database("billing");
     }

@@ -44,4 +44,16 @@ class SeataCompensationIT {
         eventually(() -> assertThat(trip.effects()).containsExactly("book flight", "book hotel", "release hotel",
                 "release flight"));
     }
+
+    @Test
+    void compensationThatMayHaveOvertakenItsActionIsFlagged() throws Exception {
+        String xid = shop.join(shop.begin(5_000), trip.booking("flight"));
+        eventually(() -> assertThat(shop.status(xid)).isEqualTo("TimeoutRollbacked"));
+        String branchId = deployment.server.get("transactions/" + xid).findPath("branchId").asText();
+
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("Failed to report global commit");
+
+        eventually(() -> assertThat(deployment.server.get("transactions/" + xid + ":late:" + branchId).toString())
+                .contains("before the end of its action"));
+    }
 }

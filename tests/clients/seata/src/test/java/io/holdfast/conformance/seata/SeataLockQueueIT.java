@@ -85,6 +85,7 @@ class SeataLockQueueIT {
     // Weakness 9
     @ParameterizedTest
     @ValueSource(strings = {PROXY, "jdbc:mysql://unlisted.invalid/shop", "jdbc:mariadb://db.invalid/shop",
+            "jdbc:mysql://db.invalid/other",
             "app:secret@tcp(db.invalid:3306)/shop"})
     void namesOfOneDatabaseShareTheirLocks(String otherName) throws Exception {
         client.begin(Requests.AT, DATABASE, row);

@@ -129,6 +129,26 @@ class SeataStateMachineIT {
     }
 
     @Test
+    void machineIsContinuedAutomaticallyOnlyWhileItsClientWouldRefuseACrashedOne() throws Exception {
+        try (Server strict = Server.launch("{}").awaitReady(); RawClient client = RawClient.java(strict, "forward")) {
+            String old = client.call(Requests.beginStateMachine(10_000)).xid();
+            client.call(Requests.report(old, Received.COMMIT_RETRYING));
+            eventually(
+                    () -> assertThat(strict.get("transactions/" + old).toString()).contains("or begun to compensate"));
+
+            client.offer("forward#default_tx_group");
+            String recent = client.call(Requests.beginStateMachine(300_000)).xid();
+            client.call(Requests.report(recent, Received.COMMIT_RETRYING));
+            Received.Call automatic = client.nextCall();
+            assertThat(automatic.xid()).isEqualTo(recent);
+            client.complete(automatic);
+
+            forceRetry(strict, old);
+            assertThat(client.nextCall().xid()).isEqualTo(old);
+        }
+    }
+
+    @Test
     void machineThatSucceedsAfterItsTimeoutIsNotCompensated() throws Exception {
         trip.exceedTimeoutAt("book car");
         try (Server strict = Server.launch("{}");
@@ -148,7 +168,9 @@ class SeataStateMachineIT {
         try (Application nesting = start("nesting", 300_000, false)) {
             Order unfinished = deployment.orders.newOrder();
             unfinished.fail("book car", 1);
-            nesting.commit(withMachine(nesting, "persistent", unfinished));
+            String committed = withMachine(nesting, "persistent", unfinished);
+            assertThat(nesting.commit(committed)).isEqualTo("CommitRetrying");
+            forceRetry(deployment.server, committed);
             eventually(() -> assertThat(unfinished.effects()).containsExactly("book flight", "book hotel", "book car"));
 
             String xid = withMachine(nesting, "compensating", trip);

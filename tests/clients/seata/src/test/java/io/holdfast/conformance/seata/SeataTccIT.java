@@ -90,6 +90,17 @@ class SeataTccIT {
         assertThat(order.effects()).containsExactly("try stock", "cancel stock");
     }
 
+    @Test
+    void annotatedMethodThatExceedsItsTimeoutThrows() throws Exception {
+        order.exceedTimeoutAt("try stock");
+        try (Application slow = deployment.start("tardy", "driver.actions=Stock", "driver.machineTimeoutMillis=5000",
+                "client.tm.defaultGlobalTransactionTimeout=5000")) {
+            assertThatThrownBy(() -> slow.transactional(order.action("stock"))).isInstanceOf(ClientException.class);
+
+            eventually(() -> assertThat(order.effects()).containsExactlyInAnyOrder("try stock", "cancel stock"));
+        }
+    }
+
     // Scenario 5
     @Test
     void failedConfirmIsRepeatedAndNeverCancelled() throws Exception {
