@@ -17,7 +17,6 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.engine.operations.Bounds;
-import io.holdfast.seata.session.Invocation;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
