@@ -32,14 +32,14 @@ public final class Failures {
 
     /**
      * A client returns normally from a commit whatever the response says; only its annotation checks the status, and only since 1.6. So a Java
-     * client gets a response of another type, on which it throws at once. The Go client would panic on that, and gets none.
+     * client gets the response to the opposite decision, on which it throws at once. The Go client would panic on that, and gets none.
      */
     static byte[] unreadable(Invocation invocation) {
         if (!invocation.client().isJava()) {
             return RequestHandler.NO_RESPONSE;
         }
         return invocation.request().type() == MessageType.ROLLBACK
-                ? Messages.branchReported()
+                ? Messages.status(MessageType.COMMIT, GlobalStatus.UNKNOWN)
                 : Messages.status(MessageType.ROLLBACK, GlobalStatus.TIMEOUT_ROLLBACKING);
     }
 

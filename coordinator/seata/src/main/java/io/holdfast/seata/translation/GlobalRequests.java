@@ -95,21 +95,33 @@ final class GlobalRequests {
         });
     }
 
-    /** A launcher that decides after the timeout was still working when the compensations began. */
     private CompletableFuture<Reply> conclude(Coordinator coordinator, String xid, Decision decision) {
         return Failures.submit(coordinator, new Command.Conclude(xid, decision)).thenCompose(reply -> {
             Transaction transaction = ownTransaction(reply);
-            if (transaction == null || !Statuses.hasExpired(transaction)
-                    || options.accepts(Risk.UNFENCED_COMPENSATIONS)) {
-                return CompletableFuture.completedFuture(reply);
+            CompletableFuture<Reply> reviewed = CompletableFuture.completedFuture(reply);
+            if (transaction == null) {
+                return reviewed;
             }
-            return CompletableFuture.allOf(transaction.branches().stream()
-                    .filter(branch -> typeOf(branch) == ResourceType.SAGA
-                            && !branch.branchId().equals(MachineRecovery.NESTED_BRANCH))
-                    .map(branch -> Incident.UNFENCED_COMPENSATION.record(coordinator,
+            for (Branch branch : transaction.branches()) {
+                Incident incident = doubtAboutDecision(transaction, branch);
+                if (incident != null) {
+                    reviewed = reviewed.thenCompose(previous -> incident.record(coordinator,
                             Objects.requireNonNull(branch.resource()).client(), xid, branch.branchId(), Payload.EMPTY))
-                    .toArray(CompletableFuture<?>[]::new)).thenApply(recorded -> reply);
+                            .thenApply(recorded -> reply);
+                }
+            }
+            return reviewed;
         });
+    }
+
+    private @Nullable Incident doubtAboutDecision(Transaction transaction, Branch branch) {
+        if (branch.branchId().equals(MachineRecovery.NESTED_BRANCH)) {
+            return Objects.requireNonNull(branch.resource()).hasFailed() && Statuses.isCommitted(transaction)
+                    && !options.accepts(Risk.NESTED_STATE_MACHINES) ? Incident.FAILED_NESTED_MACHINE : null;
+        }
+        // A launcher that decides after the timeout was still working when the compensations began.
+        return Statuses.hasExpired(transaction) && typeOf(branch) == ResourceType.SAGA
+                && !options.accepts(Risk.UNFENCED_COMPENSATIONS) ? Incident.UNFENCED_COMPENSATION : null;
     }
 
     /** Phase 2 of an AT branch only deletes its undo log. */

@@ -35,6 +35,11 @@ public enum Incident {
     LATE_CONTEXT(
             "phase 2 may have missed the latest context of an action, so its reservation may remain. The payload is"
                     + " that context. Check the business data, then settle this transaction"),
+    UNEXPECTED_RECOVERY(
+            "the recovery of a state machine has not ended as requested, so its status may not match its effects."
+                    + " Once it has ended, check each attempt in seata_state_inst against the business data, then settle this transaction"),
+    FAILED_NESTED_MACHINE("a transaction has committed although its state machine failed or was compensated. Check the"
+            + " business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
             + " seata_state_machine_inst, continue or compensate it, then settle this transaction");
 

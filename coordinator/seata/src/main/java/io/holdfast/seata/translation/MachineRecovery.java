@@ -4,6 +4,7 @@ import io.holdfast.api.State;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
+import io.holdfast.core.Payload;
 import io.holdfast.core.RecoveryDirection;
 import io.holdfast.core.ResourceClient;
 import io.holdfast.core.Transaction;
@@ -31,13 +32,15 @@ public final class MachineRecovery {
     private static final long STATE_MACHINE = -1;
     /** The branch that stands for a state machine within another transaction. Its payload is a {@link RecoveryDirection}. */
     static final String NESTED_BRANCH = Long.toString(STATE_MACHINE);
+    /** Takes the place of the branch id in the incident of a recovery. */
+    static final String RECOVERY = "recovery";
     private static final Result WRITES_MAY_HAVE_ESCAPED = new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
             "a state machine ran in this transaction, and its client made any later writes outside of it. Undo those,"
                     + " then force a retry to compensate the state machine");
 
     private static final Result REPORT_MAY_BE_LOST = new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
             "the state machine may have succeeded without a report, or begun to compensate. Check seata_state_machine_inst"
-                    + " and seata_state_inst before you force a retry or settle the transaction");
+                    + " and seata_state_inst, also for its sub-machines, before you force a retry or settle the transaction");
 
     private final Function<BranchCall, CompletableFuture<Delivery>> transport;
     private final Coordinator coordinator;
@@ -151,7 +154,7 @@ public final class MachineRecovery {
     private CompletableFuture<Result> recover(KindTerms.StateMachine machine, Call call) {
         BranchCall sent = request(call, machine.callback().owner(), machine.direction());
         boolean isForward = sent.isCommit();
-        return transport.apply(sent).thenCompose(delivery -> {
+        return transport.apply(sent).thenCompose(delivery -> review(machine, sent, delivery)).thenCompose(delivery -> {
             if (delivery.status() == (isForward
                     ? BranchStatus.ROLLBACK_FAILED_RETRYABLE
                     : BranchStatus.COMMIT_FAILED_RETRYABLE)) {
@@ -165,5 +168,22 @@ public final class MachineRecovery {
                 default -> PhaseTwo.failed(sent, delivery);
             });
         });
+    }
+
+    /** A client reports a result before it responds. Without that report, it may not have found the state machine. */
+    private CompletableFuture<Delivery> review(KindTerms.StateMachine machine, BranchCall sent, Delivery delivery) {
+        boolean hasResult = switch (delivery.status()) {
+            case COMMITTED, ROLLBACKED, PHASE_ONE_FAILED -> true;
+            case ROLLBACK_FAILED_RETRYABLE -> sent.isCommit();
+            default -> false;
+        };
+        if (!hasResult || machine.direction() == RecoveryDirection.AFTER_TIMEOUT
+                || options.accepts(Risk.UNEXPECTED_RECOVERIES)) {
+            return CompletableFuture.completedFuture(delivery);
+        }
+        return coordinator.peek(sent.xid()).thenCompose(now -> now != null && now.isPrepared()
+                ? Incident.UNEXPECTED_RECOVERY.record(coordinator, sent.origin(), sent.xid(), RECOVERY, Payload.EMPTY)
+                        .thenApply(recorded -> delivery)
+                : CompletableFuture.completedFuture(delivery));
     }
 }

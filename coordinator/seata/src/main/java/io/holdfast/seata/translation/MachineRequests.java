@@ -1,5 +1,6 @@
 package io.holdfast.seata.translation;
 
+import io.holdfast.api.Decision;
 import io.holdfast.api.TransactionKind;
 import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;
@@ -15,17 +16,24 @@ import io.holdfast.core.Transaction;
 import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.seata.codec.FieldWriter;
+import io.holdfast.seata.codec.GlobalStatus;
 import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the begin and the reported end of a state machine. Thread-safe: no state. */
+/** Translates the begin and the reported end of a state machine. Thread-safe. */
 final class MachineRequests {
 
-    private MachineRequests() {
+    private final TranslationOptions options;
+    private final InstantSource clock;
+
+    MachineRequests(TranslationOptions options, InstantSource clock) {
+        this.options = options;
+        this.clock = clock;
     }
 
     static KindTerms terms(Client client, long timeoutMillis) {
@@ -41,7 +49,36 @@ final class MachineRequests {
         return Addresses.of(ResourceType.SAGA, client.application(), resourceId(client));
     }
 
-    static CompletableFuture<byte[]> report(Coordinator coordinator, Invocation invocation, Request.Report report) {
+    CompletableFuture<byte[]> report(Coordinator coordinator, Invocation invocation, Request.Report report) {
+        if (options.accepts(Risk.UNEXPECTED_RECOVERIES)) {
+            return apply(coordinator, invocation, report);
+        }
+        // The incident is stored first, because the report overwrites its evidence.
+        return coordinator.peek(report.xid())
+                .thenCompose(before -> before != null && contradictsRecovery(before, report.status())
+                        ? Incident.UNEXPECTED_RECOVERY
+                                .record(coordinator, invocation.origin(), report.xid(), MachineRecovery.RECOVERY,
+                                        Payload.EMPTY)
+                                .thenCompose(recorded -> apply(coordinator, invocation, report))
+                        : apply(coordinator, invocation, report));
+    }
+
+    private boolean contradictsRecovery(Transaction transaction, GlobalStatus reported) {
+        if (!transaction.isPrepared() || !(transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine)) {
+            return false;
+        }
+        boolean isForward = reported == GlobalStatus.COMMITTED || reported == GlobalStatus.COMMIT_RETRYING;
+        return switch (machine.direction()) {
+            case FORWARD -> !isForward;
+            case BACKWARD -> isForward;
+            // The compensation of a state machine that has run no state ends as a success.
+            case AFTER_TIMEOUT -> reported == GlobalStatus.COMMITTED
+                    && clock.millis() - transaction.terms().createdWallMillis() >= machine.timeoutMillis();
+        };
+    }
+
+    private static CompletableFuture<byte[]> apply(Coordinator coordinator, Invocation invocation,
+            Request.Report report) {
         String xid = report.xid();
         Command command = switch (report.status()) {
             case COMMITTED -> Command.Resolve.confirm(xid, TransactionKind.SAGA, Command.CallChanges.NONE, 0);
@@ -91,7 +128,7 @@ final class MachineRequests {
                         BranchRequests.payload(new FieldWriter().constant(unfinished.direction()).toBytes()))
                 : new BranchSpec(MachineRecovery.NESTED_BRANCH, "", address, Payload.EMPTY);
         Resource resource = new Resource(ResourceType.SAGA, resourceId(invocation.client()), invocation.origin(),
-                RowLocks.NONE, false);
+                RowLocks.NONE, reported instanceof Command.Resolve ended && ended.decision() == Decision.CANCEL);
         return Failures.submit(coordinator, new Command.Enlist(outer.gid(), branch, resource, 0));
     }
 

@@ -28,6 +28,8 @@ public enum Risk {
     LOOPBACK_DATABASES,
     /** On request, a client compensates a state machine that has succeeded, and continues one that is partly compensated. */
     STATE_MACHINE_TIMEOUTS,
+    /** A recovery forgets that an earlier attempt of a state may have taken effect, and takes a missing state machine as complete. */
+    UNEXPECTED_RECOVERIES,
     /** A state machine that ends within another transaction unbinds that transaction from its thread. */
     NESTED_STATE_MACHINES;
 

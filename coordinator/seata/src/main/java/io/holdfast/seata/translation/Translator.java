@@ -19,6 +19,7 @@ public final class Translator {
     private final Function<String, Coordinator> coordinators;
     private final GlobalRequests global;
     private final BranchRequests branches;
+    private final MachineRequests machines;
 
     /**
      * @param coordinators     the coordinator for an application, with its flow rules
@@ -28,6 +29,7 @@ public final class Translator {
             Supplier<String> otherCoordinator, InstantSource clock, MeterRegistry registry) {
         this.coordinators = coordinators;
         this.global = new GlobalRequests(options, clock);
+        this.machines = new MachineRequests(options, clock);
         this.branches = new BranchRequests(options, otherCoordinator, registry);
     }
 
@@ -51,7 +53,7 @@ public final class Translator {
                 case ROLLBACK -> global.rollback(coordinator, invocation, request.xid());
                 default -> GlobalRequests.status(coordinator, request.type(), request.xid());
             };
-            case Request.Report report -> MachineRequests.report(coordinator, invocation, report);
+            case Request.Report report -> machines.report(coordinator, invocation, report);
             case Request.OfResource request -> request.type() == MessageType.LOCK_QUERY
                     ? branches.queryLocks(coordinator, invocation, request)
                     : branches.register(coordinator, invocation, request);

@@ -158,8 +158,8 @@ final class ResourceDiagnosis {
         if (machine != null) {
             return "undo log released; the coordinator does not undo its writes";
         }
-        if (operation.isForward() && resourceOf(branch).type() == ResourceType.AT && resourceOf(branch).hasFailed()) {
-            return "its local commit threw an exception in the application, so its writes may be missing";
+        if (operation.isForward() && resourceOf(branch).type() != ResourceType.XA && resourceOf(branch).hasFailed()) {
+            return "its client reported a failure before the commit, so its writes may be missing";
         }
         return switch (resourceOf(branch).type()) {
             case AT, XA -> operation.isForward() ? "committed" : "rolled back";

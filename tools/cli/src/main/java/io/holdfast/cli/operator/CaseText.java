@@ -133,6 +133,8 @@ final class CaseText {
         if (text("kind").equals(TransactionKind.WORKFLOW.wireName()) && !held.isEmpty()) {
             // Only the client knows whether a step has a second phase.
             line("Executed steps", String.join(", ", held) + " (no commit or rollback recorded)");
+        } else if (text("wire").equals("seata") && isPrepared()) {
+            line("Still reserved", "unknown; see the application's table seata_state_inst");
         } else if (!transaction.has("remainingWork")) {
             line("Still reserved", held.isEmpty() ? "nothing" : String.join(", ", held));
         }
@@ -284,7 +286,9 @@ final class CaseText {
             return "retry the blocked branches, once their data is restored";
         }
         if (text("wire").equals("seata")) {
-            return "retry now, once a Seata client with the resource is connected and working";
+            return isPrepared()
+                    ? "recover the state machine now, after checking its tables; a warning below requires --force"
+                    : "retry now, once a Seata client with the resource is connected and working";
         }
         return isPrepared()
                 ? "retry the callback, once its service is fixed"

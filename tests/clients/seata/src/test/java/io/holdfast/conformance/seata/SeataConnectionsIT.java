@@ -141,7 +141,7 @@ class SeataConnectionsIT {
             throws Exception {
         String xid;
         try (RawClient crashed = RawClient.java(server, "billing")) {
-            xid = crashed.begin(Requests.AT, url, "account:1");
+            xid = crashed.begin(Requests.AT, url, "account:" + Database.newId());
         }
         try (RawClient other = new RawClient(server, InetAddress.getByName(host))) {
             other.register(RawClient.REQUEST, "2.6.0", application).offer(url).send(Requests.rollback(xid));

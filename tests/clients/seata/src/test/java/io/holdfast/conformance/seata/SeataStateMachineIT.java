@@ -59,6 +59,7 @@ class SeataStateMachineIT {
     private void assertEnds(String xid, String status, String... effects) throws Exception {
         eventually(() -> assertThat(agency.status(xid)).isEqualTo(status));
         assertThat(trip.effects()).containsExactly(effects);
+        assertThat(deployment.server.output()).doesNotContain(xid + ":late:");
     }
 
     @Test
@@ -195,6 +196,39 @@ class SeataStateMachineIT {
                 eventually(() -> assertThat(deployment.server.get("transactions/" + xid + ":late:-1").toString())
                         .contains("can no longer handle"));
             }
+        }
+    }
+
+    @Test
+    void recoveryThatDoesNotEndAsRequestedIsFlagged() throws Exception {
+        try (RawClient client = RawClient.java(deployment.server, "wavering")) {
+            String abandoned = client.call(Requests.beginStateMachine(300_000)).xid();
+            client.call(Requests.report(abandoned, Received.COMMIT_RETRYING));
+            client.call(Requests.report(abandoned, Received.FINISHED));
+            String empty = client.call(Requests.beginStateMachine(1)).xid();
+            eventually(() -> assertThat(deployment.server.get("transactions/" + empty).toString())
+                    .contains("no Seata client"));
+            client.call(Requests.report(empty, Received.COMMITTED));
+            String missing = client.offer("wavering#default_tx_group").call(Requests.beginStateMachine(300_000)).xid();
+            client.call(Requests.report(missing, Received.COMMIT_RETRYING));
+            client.complete(client.nextCall());
+
+            for (String xid : List.of(abandoned, empty, missing)) {
+                eventually(() -> assertThat(deployment.server.get("transactions/" + xid + ":late:recovery").toString())
+                        .contains("has not ended as requested"));
+            }
+        }
+    }
+
+    @Test
+    void commitAfterItsMachineWasCompensatedIsFlagged() throws Exception {
+        try (RawClient client = RawClient.java(deployment.server, "heedless")) {
+            String xid = client.begin();
+            client.call(Requests.report(xid, Received.ROLLBACKED));
+            client.call(Requests.commit(xid));
+
+            eventually(() -> assertThat(deployment.server.get("transactions/" + xid + ":late:-1").toString())
+                    .contains("committed although"));
         }
     }
 

@@ -101,6 +101,14 @@ class SeataTccIT {
         }
     }
 
+    @Test
+    void rollbackAfterACommitThrowsWithoutWaitingForATimeout() {
+        String xid = shop.begin(order.action("stock"));
+        shop.commit(xid);
+
+        assertThatThrownBy(() -> shop.rollback(xid)).hasMessageContaining("ClassCastException");
+    }
+
     // Scenario 5
     @Test
     void failedConfirmIsRepeatedAndNeverCancelled() throws Exception {
