@@ -10,6 +10,7 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
+import io.holdfast.core.lock.Row;
 import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.operations.Bounds;
@@ -27,6 +28,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -112,7 +114,9 @@ final class BranchRequests {
             throw new IllegalArgumentException(
                     "AT is suspended, because its locks are not shared with the coordinator at " + other);
         }
-        return options.aliases().locks(storedId, LockKeys.parse(request.lockKey(), options.accepts(Risk.BINARY_KEYS)),
+        List<Row> rows = LockKeys.parse(request.lockKey(), options.accepts(Risk.BINARY_KEYS));
+        return options.aliases().locks(storedId,
+                options.accepts(Risk.ROW_SPELLINGS) ? rows : RowSpellings.withCommonNames(rows),
                 options.accepts(Risk.UNLISTED_ALIASES));
     }
 

@@ -22,6 +22,8 @@ public enum Risk {
     MISSING_XA_BRANCHES,
     /** Clients before 2.6 send the identity hash of a binary primary key instead of its value. */
     BINARY_KEYS,
+    /** The name of a row depends on the driver, the time zone, and whether a statement names its partition. */
+    ROW_SPELLINGS,
     /** Different addresses can lead to one database, and a statement can name another database than its URL. */
     UNLISTED_ALIASES,
     /** A loopback URL can lead to a different database on each host. */

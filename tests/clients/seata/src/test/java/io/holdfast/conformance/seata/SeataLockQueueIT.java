@@ -94,4 +94,12 @@ class SeataLockQueueIT {
                 client.response(request(client.begin(), otherName, row.replace("account", "ACCOUNT") + ";")).failure())
                 .isEqualTo(Received.LOCK_CONFLICT);
     }
+
+    @Test
+    void spellingsOfOneRowShareTheirLock() throws Exception {
+        client.begin(Requests.AT, DATABASE, row + "_2027-01-02T10:00");
+
+        assertThat(client.response(request(client.begin(), DATABASE, row + "_2027-01-02 18:00:00.0")).failure())
+                .isEqualTo(Received.LOCK_CONFLICT);
+    }
 }

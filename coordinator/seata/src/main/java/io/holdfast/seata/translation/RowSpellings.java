@@ -1,0 +1,53 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.core.lock.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Clients name a row as their statement, driver and time zone spell it. This adds a name that they share. Thread-safe: no state. */
+final class RowSpellings {
+
+    private static final Pattern TIMESTAMP = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:(?<minute>\\d\\d)"
+            + "(?::(?<second>\\d\\d)(?:\\.\\d++)?)?(?:Z|[+-]\\d\\d(?::\\d\\d)?)?");
+    /** A driver setting decides whether {@code TINYINT(1)} is a number. */
+    private static final Pattern BOOLEAN = Pattern.compile("(?<![^_])(?:true|false)(?![^_])");
+    private static final Pattern PARTITION = Pattern.compile("[a-z]*+\\d[a-z\\d]*+|default|part|p");
+    private static final int ZONE_STEP_MINUTES = 15;
+
+    private RowSpellings() {
+    }
+
+    /** The given names stay locked, so that a change of the configuration releases nothing. */
+    static List<Row> withCommonNames(List<Row> rows) {
+        List<Row> all = new ArrayList<>(rows);
+        for (Row row : rows) {
+            Row common = new Row(parentOf(row.table()), commonKey(row.key()));
+            if (!common.equals(row)) {
+                all.add(common);
+            }
+        }
+        return all;
+    }
+
+    private static String parentOf(String table) {
+        int end = table.length();
+        for (int at = table.lastIndexOf('_'); at > 0
+                && PARTITION.matcher(table).region(at + 1, end).matches(); at = table.lastIndexOf('_', at - 1)) {
+            end = at;
+        }
+        return table.substring(0, end);
+    }
+
+    private static String commonKey(String key) {
+        return BOOLEAN.matcher(TIMESTAMP.matcher(key).replaceAll(RowSpellings::inAnyZone))
+                .replaceAll(value -> value.group().equals("true") ? "1" : "0");
+    }
+
+    private static String inAnyZone(MatchResult timestamp) {
+        return "(time " + Integer.parseInt(timestamp.group("minute")) % ZONE_STEP_MINUTES + ":"
+                + Objects.requireNonNullElse(timestamp.group("second"), "00") + ")";
+    }
+}
