@@ -8,6 +8,7 @@ import io.holdfast.seata.session.BranchCall;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Connections;
 import io.holdfast.seata.session.Delivery;
+import io.holdfast.seata.session.IdGenerator;
 import io.holdfast.seata.session.Invocation;
 import io.holdfast.seata.session.RequestHandler;
 import io.holdfast.seata.translation.Addresses;

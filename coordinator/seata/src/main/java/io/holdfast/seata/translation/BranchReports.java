@@ -6,21 +6,34 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Reply;
+import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.seata.codec.ExceptionCode;
 import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.Request;
+import io.holdfast.seata.session.IdGenerator;
 import io.holdfast.seata.session.Invocation;
+import java.time.InstantSource;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** Translates what resource managers report about phase 1. Thread-safe: no state. */
+/** Translates what resource managers report about phase 1. Thread-safe. */
 final class BranchReports {
 
-    private BranchReports() {
+    /** The shortest socket timeout of PostgreSQL's driver. */
+    private static final long SOCKET_TIMEOUT_MILLIS = 1_000;
+
+    private final TranslationOptions options;
+    private final InstantSource clock;
+
+    BranchReports(TranslationOptions options, InstantSource clock) {
+        this.options = options;
+        this.clock = clock;
     }
 
-    static CompletableFuture<byte[]> report(Coordinator coordinator, Invocation invocation,
+    CompletableFuture<byte[]> report(Coordinator coordinator, Invocation invocation,
             Request.BranchReport report) {
         Command.PhaseOne outcome = switch (report.status()) {
             case PHASE_ONE_FAILED, PHASE_ONE_TIMEOUT, PHASE_ONE_PREPARE_FAILED -> Command.PhaseOne.FAILED;
@@ -29,11 +42,33 @@ final class BranchReports {
         };
         Command.Report command = new Command.Report(report.xid(), Long.toString(report.branchId()), outcome,
                 BranchRequests.payload(report.data()));
-        return Failures.submit(coordinator, command).thenCompose(reply -> hasMissedPhaseTwo(command, reply)
-                ? Incident.LATE_CONTEXT
-                        .record(coordinator, invocation.origin(), report.xid(), command.branchId(), command.payload())
-                        .thenApply(recorded -> response(report, reply))
-                : CompletableFuture.completedFuture(response(report, reply)));
+        return Failures.submit(coordinator, command).thenCompose(reply -> {
+            Incident incident = hasMissedPhaseTwo(command, reply)
+                    ? Incident.LATE_CONTEXT
+                    : doubtAboutFailure(command, reply);
+            return incident == null
+                    ? CompletableFuture.completedFuture(response(report, reply))
+                    : incident
+                            .record(coordinator, invocation.origin(), report.xid(), command.branchId(),
+                                    command.payload())
+                            .thenApply(recorded -> response(report, reply));
+        });
+    }
+
+    private @Nullable Incident doubtAboutFailure(Command.Report report, Reply reply) {
+        Transaction transaction = GlobalRequests.ownTransaction(reply);
+        Branch branch = transaction == null ? null : transaction.branch(report.branchId());
+        if (transaction == null || branch == null || report.outcome() != Command.PhaseOne.FAILED) {
+            return null;
+        }
+        if (Objects.requireNonNull(branch.resource()).type() != ResourceType.XA) {
+            return Statuses.isCommitted(transaction) ? Incident.ofCommittedFailure(branch, options) : null;
+        }
+        // The database can complete a prepare that its client has stopped waiting for, after the rollback has found nothing.
+        long ageMillis = clock.millis() - IdGenerator.issuedAtMillis(Long.parseLong(report.branchId()));
+        return ageMillis >= SOCKET_TIMEOUT_MILLIS && !options.accepts(Risk.ABANDONED_PREPARES)
+                ? Incident.ABANDONED_PREPARE
+                : null;
     }
 
     /** A call with the previous context may be in progress, and the client's fence would ignore another one. */

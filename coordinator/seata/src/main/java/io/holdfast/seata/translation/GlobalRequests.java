@@ -10,6 +10,7 @@ import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
+import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
@@ -83,45 +84,32 @@ final class GlobalRequests {
 
     /** An unknown xid fails too: another coordinator may have begun it, and will roll it back. */
     CompletableFuture<byte[]> commit(Coordinator coordinator, Invocation invocation, String xid) {
-        return conclude(coordinator, xid, Decision.CONFIRM).thenCompose(reply -> {
+        return Failures.submit(coordinator, new Command.Conclude(xid, Decision.CONFIRM)).thenCompose(reply -> {
             Transaction transaction = ownTransaction(reply);
             if (transaction == null || !Statuses.isCommitted(transaction)) {
                 return CompletableFuture.completedFuture(Failures.unreadable(invocation));
             }
-            return phaseTwoOfCommit(coordinator, transaction)
+            return reviewFailedBranches(coordinator, transaction)
+                    .thenCompose(reviewed -> phaseTwoOfCommit(coordinator, transaction))
                     .thenApply(status -> status == GlobalStatus.COMMIT_FAILED
                             ? Failures.unreadable(invocation)
                             : Messages.status(MessageType.COMMIT, status));
         });
     }
 
-    private CompletableFuture<Reply> conclude(Coordinator coordinator, String xid, Decision decision) {
-        return Failures.submit(coordinator, new Command.Conclude(xid, decision)).thenCompose(reply -> {
-            Transaction transaction = ownTransaction(reply);
-            CompletableFuture<Reply> reviewed = CompletableFuture.completedFuture(reply);
-            if (transaction == null) {
-                return reviewed;
+    /** The application has caught their exceptions, but cannot know what they have written. */
+    private CompletableFuture<?> reviewFailedBranches(Coordinator coordinator, Transaction committed) {
+        CompletableFuture<?> reviewed = CompletableFuture.completedFuture(committed);
+        for (Branch branch : committed.branches()) {
+            Resource resource = Objects.requireNonNull(branch.resource());
+            Incident incident = resource.hasFailed() ? Incident.ofCommittedFailure(branch, options) : null;
+            if (incident != null) {
+                reviewed = reviewed
+                        .thenCompose(previous -> incident.record(coordinator, resource.client(), committed.gid(),
+                                branch.branchId(), Payload.EMPTY));
             }
-            for (Branch branch : transaction.branches()) {
-                Incident incident = doubtAboutDecision(transaction, branch);
-                if (incident != null) {
-                    reviewed = reviewed.thenCompose(previous -> incident.record(coordinator,
-                            Objects.requireNonNull(branch.resource()).client(), xid, branch.branchId(), Payload.EMPTY))
-                            .thenApply(recorded -> reply);
-                }
-            }
-            return reviewed;
-        });
-    }
-
-    private @Nullable Incident doubtAboutDecision(Transaction transaction, Branch branch) {
-        if (branch.branchId().equals(MachineRecovery.NESTED_BRANCH)) {
-            return Objects.requireNonNull(branch.resource()).hasFailed() && Statuses.isCommitted(transaction)
-                    && !options.accepts(Risk.NESTED_STATE_MACHINES) ? Incident.FAILED_NESTED_MACHINE : null;
         }
-        // A launcher that decides after the timeout was still working when the compensations began.
-        return Statuses.hasExpired(transaction) && typeOf(branch) == ResourceType.SAGA
-                && !options.accepts(Risk.UNFENCED_COMPENSATIONS) ? Incident.UNFENCED_COMPENSATION : null;
+        return reviewed;
     }
 
     /** Phase 2 of an AT branch only deletes its undo log. */
@@ -151,7 +139,7 @@ final class GlobalRequests {
     }
 
     CompletableFuture<byte[]> rollback(Coordinator coordinator, Invocation invocation, String xid) {
-        return conclude(coordinator, xid, Decision.CANCEL).thenCompose(reply -> {
+        return Failures.submit(coordinator, new Command.Conclude(xid, Decision.CANCEL)).thenCompose(reply -> {
             Transaction transaction = ownTransaction(reply);
             boolean mustFail = mayReplaceCommit(invocation.client(), transaction);
             if (transaction == null) {

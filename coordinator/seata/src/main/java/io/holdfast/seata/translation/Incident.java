@@ -3,6 +3,7 @@ package io.holdfast.seata.translation;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
+import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
@@ -18,26 +19,34 @@ import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.engine.operations.Bounds;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A late message that may have left wrong data. Its transaction may have ended, so a transaction of its own records it. The only call of
+ * An event that may have left wrong data. Its transaction may have ended, so a transaction of its own records it. The only call of
  * that one always fails, which keeps it flagged until an operator settles it.
  */
 public enum Incident {
     LATE_CANCEL(
             "the cleanup of tcc_fence_log may have made this Cancel an empty rollback, so its reservation may remain."
                     + " The payload is its context. Check the business data, then settle this transaction"),
+    ABANDONED_PREPARE(
+            "an XA branch may have failed with a socket timeout, and its prepare can still complete. Once no prepare"
+                    + " is waiting in the database, roll the branch back there if it is listed, then settle this transaction"),
     UNFENCED_COMPENSATION("a compensation may have run twice, or before the end of its action. Check the business data,"
             + " then settle this transaction"),
     LATE_CONTEXT(
             "phase 2 may have missed the latest context of an action, so its reservation may remain. The payload is"
                     + " that context. Check the business data, then settle this transaction"),
     UNEXPECTED_RECOVERY(
-            "the recovery of a state machine has not ended as requested, so its status may not match its effects."
+            "the recovery of a state machine was forced or has not ended as requested, so its status may not match its effects."
                     + " Once it has ended, check each attempt in seata_state_inst against the business data, then settle this transaction"),
+    FAILED_AT_BRANCH(
+            "a transaction has committed although the local commit of an AT branch threw an exception. Its writes may"
+                    + " be missing, or in effect twice after a retry. Check the business data, then settle this transaction"),
     FAILED_NESTED_MACHINE("a transaction has committed although its state machine failed or was compensated. Check the"
             + " business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
@@ -57,6 +66,15 @@ public enum Incident {
 
     Incident(String advice) {
         this.advice = advice;
+    }
+
+    /** For a failed branch of a committed transaction; null if it needs none. */
+    static @Nullable Incident ofCommittedFailure(Branch branch, TranslationOptions options) {
+        if (branch.branchId().equals(MachineRecovery.NESTED_BRANCH)) {
+            return options.accepts(Risk.NESTED_STATE_MACHINES) ? null : FAILED_NESTED_MACHINE;
+        }
+        return Objects.requireNonNull(branch.resource()).type() == ResourceType.AT
+                && !options.accepts(Risk.FAILED_AT_BRANCHES) ? FAILED_AT_BRANCH : null;
     }
 
     /** The ids of other branches are numbers. */

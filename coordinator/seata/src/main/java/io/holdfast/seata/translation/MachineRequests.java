@@ -55,7 +55,7 @@ final class MachineRequests {
         }
         // The incident is stored first, because the report overwrites its evidence.
         return coordinator.peek(report.xid())
-                .thenCompose(before -> before != null && contradictsRecovery(before, report.status())
+                .thenCompose(before -> before != null && isDoubtfulRecovery(before, report.status())
                         ? Incident.UNEXPECTED_RECOVERY
                                 .record(coordinator, invocation.origin(), report.xid(), MachineRecovery.RECOVERY,
                                         Payload.EMPTY)
@@ -63,9 +63,14 @@ final class MachineRequests {
                         : apply(coordinator, invocation, report));
     }
 
-    private boolean contradictsRecovery(Transaction transaction, GlobalStatus reported) {
+    private boolean isDoubtfulRecovery(Transaction transaction, GlobalStatus reported) {
         if (!transaction.isPrepared() || !(transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine)) {
             return false;
+        }
+        // After a crash, a client can continue with the variables of an earlier run.
+        if (reported == GlobalStatus.COMMITTED
+                && transaction.audit().stream().anyMatch(line -> line.action() == Command.OperatorAction.RETRY)) {
+            return true;
         }
         boolean isForward = reported == GlobalStatus.COMMITTED || reported == GlobalStatus.COMMIT_RETRYING;
         return switch (machine.direction()) {

@@ -1,6 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.api.TransactionKind;
+import io.holdfast.core.Command;
 import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
@@ -91,14 +92,21 @@ public final class PhaseTwo {
 
     private @Nullable Incident doubtAboutRollback(Transaction transaction, Resource resource, Call call) {
         return switch (resource.type()) {
-            case SAGA -> call.mayBeRepetition() && !options.accepts(Risk.UNFENCED_COMPENSATIONS)
-                    ? Incident.UNFENCED_COMPENSATION
-                    : null;
+            case SAGA -> (call.mayBeRepetition() || mayHaveRunningAction(transaction))
+                    && !options.accepts(Risk.UNFENCED_COMPENSATIONS)
+                            ? Incident.UNFENCED_COMPENSATION
+                            : null;
             case TCC -> mayHaveLostFence(transaction, call) && !options.accepts(Risk.FENCE_CLEANUP)
                     ? Incident.LATE_CANCEL
                     : null;
             case AT, XA -> null;
         };
+    }
+
+    /** Only the launcher waits for its actions before it decides. */
+    private static boolean mayHaveRunningAction(Transaction transaction) {
+        return Statuses.hasExpired(transaction)
+                || transaction.audit().stream().anyMatch(line -> line.action() == Command.OperatorAction.CANCEL);
     }
 
     /** A client deletes all fence rows of an xid once any of its branches has been complete for the clean period. */

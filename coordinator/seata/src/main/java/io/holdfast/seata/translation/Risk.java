@@ -20,6 +20,10 @@ public enum Risk {
     UNFENCED_COMPENSATIONS,
     /** An XA branch that the database does not show can be completed, lost, or attached to another session. */
     MISSING_XA_BRANCHES,
+    /** A client reports a socket timeout during the prepare of an XA branch like a local rollback. */
+    ABANDONED_PREPARES,
+    /** The local commit of an AT branch can throw an exception although it has taken effect. */
+    FAILED_AT_BRANCHES,
     /** Clients before 2.6 send the identity hash of a binary primary key instead of its value. */
     BINARY_KEYS,
     /** The name of a row depends on the driver, the time zone, and whether a statement names its partition. */

@@ -19,6 +19,7 @@ public final class Translator {
     private final Function<String, Coordinator> coordinators;
     private final GlobalRequests global;
     private final BranchRequests branches;
+    private final BranchReports reports;
     private final MachineRequests machines;
 
     /**
@@ -30,6 +31,7 @@ public final class Translator {
         this.coordinators = coordinators;
         this.global = new GlobalRequests(options, clock);
         this.machines = new MachineRequests(options, clock);
+        this.reports = new BranchReports(options, clock);
         this.branches = new BranchRequests(options, otherCoordinator, registry);
     }
 
@@ -57,7 +59,7 @@ public final class Translator {
             case Request.OfResource request -> request.type() == MessageType.LOCK_QUERY
                     ? branches.queryLocks(coordinator, invocation, request)
                     : branches.register(coordinator, invocation, request);
-            case Request.BranchReport report -> BranchReports.report(coordinator, invocation, report);
+            case Request.BranchReport report -> reports.report(coordinator, invocation, report);
         };
     }
 }

@@ -121,4 +121,17 @@ class SeataAtIT {
 
         assertThat(account.balance()).isEqualTo(100);
     }
+
+    @Test
+    void commitAfterACaughtFailureOfALocalCommitIsFlagged() throws Exception {
+        String xid = shop.begin();
+        assertThatThrownBy(() -> shop.join(xid, Step.of("atUnacknowledged", deployment.orders, account.update(5))))
+                .hasMessageContaining("acknowledgement");
+        String branchId = deployment.server.get("transactions/" + xid).findPath("branchId").asText();
+
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+
+        eventually(() -> assertThat(deployment.server.get("transactions/" + xid + ":late:" + branchId).toString())
+                .contains("in effect twice"));
+    }
 }

@@ -146,6 +146,9 @@ class SeataStateMachineIT {
 
             forceRetry(strict, old);
             assertThat(client.nextCall().xid()).isEqualTo(old);
+            client.call(Requests.report(old, Received.COMMITTED));
+            eventually(() -> assertThat(strict.get("transactions/" + old + ":late:recovery").toString())
+                    .contains("was forced"));
         }
     }
 

@@ -118,6 +118,18 @@ class SeataXaIT {
         eventually(() -> assertEndedWith(100, 130));
     }
 
+    @Test
+    void slowFailureThatMayHaveAbandonedItsPrepareIsFlagged() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        String xid = bank
+                .begin(Step.of("xaRolledBack", deployment.orders, "do $$ begin perform pg_sleep(1.1); end $$"));
+        String branchId = deployment.server.get("transactions/" + xid).findPath("branchId").asText();
+        bank.rollback(xid);
+
+        eventually(() -> assertThat(deployment.server.get("transactions/" + xid + ":late:" + branchId).toString())
+                .contains("its prepare can still complete"));
+    }
+
     private String resourceOfFirstBranch(String xid) throws Exception {
         return deployment.server.get("transactions/" + xid).findPath("resource").path("id").asText();
     }
