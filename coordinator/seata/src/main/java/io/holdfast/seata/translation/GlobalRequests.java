@@ -86,8 +86,12 @@ final class GlobalRequests {
     CompletableFuture<byte[]> commit(Coordinator coordinator, Invocation invocation, String xid) {
         return Failures.submit(coordinator, new Command.Conclude(xid, Decision.CONFIRM)).thenCompose(reply -> {
             Transaction transaction = ownTransaction(reply);
-            if (transaction == null || !Statuses.isCommitted(transaction)) {
+            if (transaction == null) {
                 return CompletableFuture.completedFuture(Failures.unreadable(invocation));
+            }
+            if (!Statuses.isCommitted(transaction)) {
+                return reviewFailedBranches(coordinator, transaction)
+                        .thenApply(reviewed -> Failures.unreadable(invocation));
             }
             return reviewFailedBranches(coordinator, transaction)
                     .thenCompose(reviewed -> phaseTwoOfCommit(coordinator, transaction))
@@ -98,14 +102,14 @@ final class GlobalRequests {
     }
 
     /** The application has caught their exceptions, but cannot know what they have written. */
-    private CompletableFuture<?> reviewFailedBranches(Coordinator coordinator, Transaction committed) {
-        CompletableFuture<?> reviewed = CompletableFuture.completedFuture(committed);
-        for (Branch branch : committed.branches()) {
+    private CompletableFuture<?> reviewFailedBranches(Coordinator coordinator, Transaction transaction) {
+        CompletableFuture<?> reviewed = CompletableFuture.completedFuture(transaction);
+        for (Branch branch : transaction.branches()) {
             Resource resource = Objects.requireNonNull(branch.resource());
-            Incident incident = resource.hasFailed() ? Incident.ofCommittedFailure(branch, options) : null;
+            Incident incident = resource.hasFailed() ? Incident.ofIgnoredFailure(transaction, branch, options) : null;
             if (incident != null) {
                 reviewed = reviewed
-                        .thenCompose(previous -> incident.record(coordinator, resource.client(), committed.gid(),
+                        .thenCompose(previous -> incident.record(coordinator, resource.client(), transaction.gid(),
                                 branch.branchId(), Payload.EMPTY));
             }
         }

@@ -13,6 +13,7 @@ import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceClient;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.SagaOrder;
+import io.holdfast.core.Transaction;
 import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Result;
@@ -34,16 +35,15 @@ public enum Incident {
             "the cleanup of tcc_fence_log may have made this Cancel an empty rollback, so its reservation may remain."
                     + " The payload is its context. Check the business data, then settle this transaction"),
     ABANDONED_PREPARE(
-            "an XA branch may have failed with a socket timeout, and its prepare can still complete. Once no prepare"
+            "an XA branch may have lost its connection, and its prepare can still complete. Once no prepare"
                     + " is waiting in the database, roll the branch back there if it is listed, then settle this transaction"),
     UNFENCED_COMPENSATION("a compensation may have run twice, or before the end of its action. Check the business data,"
             + " then settle this transaction"),
     LATE_CONTEXT(
             "phase 2 may have missed the latest context of an action, so its reservation may remain. The payload is"
                     + " that context. Check the business data, then settle this transaction"),
-    UNEXPECTED_RECOVERY(
-            "the recovery of a state machine was forced or has not ended as requested, so its status may not match its effects."
-                    + " Once it has ended, check each attempt in seata_state_inst against the business data, then settle this transaction"),
+    RECOVERED_MACHINE("a state machine has ended after a recovery, which can skip states or use outdated variables."
+            + " Check each attempt in seata_state_inst against the business data, then settle this transaction"),
     FAILED_AT_BRANCH(
             "a transaction has committed although the local commit of an AT branch threw an exception. Its writes may"
                     + " be missing, or in effect twice after a retry. Check the business data, then settle this transaction"),
@@ -68,13 +68,16 @@ public enum Incident {
         this.advice = advice;
     }
 
-    /** For a failed branch of a committed transaction; null if it needs none. */
-    static @Nullable Incident ofCommittedFailure(Branch branch, TranslationOptions options) {
-        if (branch.branchId().equals(MachineRecovery.NESTED_BRANCH)) {
-            return options.accepts(Risk.NESTED_STATE_MACHINES) ? null : FAILED_NESTED_MACHINE;
-        }
-        return Objects.requireNonNull(branch.resource()).type() == ResourceType.AT
-                && !options.accepts(Risk.FAILED_AT_BRANCHES) ? FAILED_AT_BRANCH : null;
+    /** For a failed branch whose launcher has asked to commit; null if it needs none. */
+    static @Nullable Incident ofIgnoredFailure(Transaction transaction, Branch branch, TranslationOptions options) {
+        boolean isCommitted = Statuses.isCommitted(transaction);
+        return switch (Objects.requireNonNull(branch.resource()).type()) {
+            case AT -> isCommitted && !options.accepts(Risk.FAILED_AT_BRANCHES) ? FAILED_AT_BRANCH : null;
+            case SAGA -> isCommitted && !options.accepts(Risk.NESTED_STATE_MACHINES) ? FAILED_NESTED_MACHINE : null;
+            // Spring only logs the failure of a prepare.
+            case XA -> !isCommitted && !options.accepts(Risk.ABANDONED_PREPARES) ? ABANDONED_PREPARE : null;
+            case TCC -> null;
+        };
     }
 
     /** The ids of other branches are numbers. */

@@ -129,7 +129,7 @@ public final class MachineRecovery {
             if (retry.isEmpty() && !options.accepts(Risk.NESTED_STATE_MACHINES)) {
                 return CompletableFuture.completedFuture(isCommit ? REPORT_MAY_BE_LOST : WRITES_MAY_HAVE_ESCAPED);
             }
-            return transport.apply(sent).thenApply(
+            return transport.apply(sent).thenCompose(delivery -> review(sent, delivery)).thenApply(
                     delivery -> delivery.status() == completed
                             ? new Result.Success(false)
                             : PhaseTwo.failed(sent, delivery));
@@ -154,7 +154,7 @@ public final class MachineRecovery {
     private CompletableFuture<Result> recover(KindTerms.StateMachine machine, Call call) {
         BranchCall sent = request(call, machine.callback().owner(), machine.direction());
         boolean isForward = sent.isCommit();
-        return transport.apply(sent).thenCompose(delivery -> review(machine, sent, delivery)).thenCompose(delivery -> {
+        return transport.apply(sent).thenCompose(delivery -> review(sent, delivery)).thenCompose(delivery -> {
             if (delivery.status() == (isForward
                     ? BranchStatus.ROLLBACK_FAILED_RETRYABLE
                     : BranchStatus.COMMIT_FAILED_RETRYABLE)) {
@@ -170,20 +170,15 @@ public final class MachineRecovery {
         });
     }
 
-    /** A client reports a result before it responds. Without that report, it may not have found the state machine. */
-    private CompletableFuture<Delivery> review(KindTerms.StateMachine machine, BranchCall sent, Delivery delivery) {
-        boolean hasResult = switch (delivery.status()) {
+    /** The report that precedes this response can be lost, and a client that cannot find the state machine sends none. */
+    private CompletableFuture<Delivery> review(BranchCall sent, Delivery delivery) {
+        boolean hasEnded = switch (delivery.status()) {
             case COMMITTED, ROLLBACKED, PHASE_ONE_FAILED -> true;
-            case ROLLBACK_FAILED_RETRYABLE -> sent.isCommit();
             default -> false;
         };
-        if (!hasResult || machine.direction() == RecoveryDirection.AFTER_TIMEOUT
-                || options.accepts(Risk.UNEXPECTED_RECOVERIES)) {
-            return CompletableFuture.completedFuture(delivery);
-        }
-        return coordinator.peek(sent.xid()).thenCompose(now -> now != null && now.isPrepared()
-                ? Incident.UNEXPECTED_RECOVERY.record(coordinator, sent.origin(), sent.xid(), RECOVERY, Payload.EMPTY)
+        return hasEnded && !options.accepts(Risk.STATE_MACHINE_RECOVERIES)
+                ? Incident.RECOVERED_MACHINE.record(coordinator, sent.origin(), sent.xid(), RECOVERY, Payload.EMPTY)
                         .thenApply(recorded -> delivery)
-                : CompletableFuture.completedFuture(delivery));
+                : CompletableFuture.completedFuture(delivery);
     }
 }

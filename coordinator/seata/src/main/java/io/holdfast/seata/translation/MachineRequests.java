@@ -22,11 +22,15 @@ import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
 import java.time.InstantSource;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the begin and the reported end of a state machine. Thread-safe. */
 final class MachineRequests {
+
+    private static final Set<GlobalStatus> ENDS = Set.of(GlobalStatus.COMMITTED, GlobalStatus.ROLLBACKED,
+            GlobalStatus.FINISHED);
 
     private final TranslationOptions options;
     private final InstantSource clock;
@@ -50,36 +54,26 @@ final class MachineRequests {
     }
 
     CompletableFuture<byte[]> report(Coordinator coordinator, Invocation invocation, Request.Report report) {
-        if (options.accepts(Risk.UNEXPECTED_RECOVERIES)) {
+        if (options.accepts(Risk.STATE_MACHINE_RECOVERIES)) {
             return apply(coordinator, invocation, report);
         }
         // The incident is stored first, because the report overwrites its evidence.
         return coordinator.peek(report.xid())
-                .thenCompose(before -> before != null && isDoubtfulRecovery(before, report.status())
-                        ? Incident.UNEXPECTED_RECOVERY
+                .thenCompose(before -> before != null && endsRecovery(before, report.status())
+                        ? Incident.RECOVERED_MACHINE
                                 .record(coordinator, invocation.origin(), report.xid(), MachineRecovery.RECOVERY,
                                         Payload.EMPTY)
                                 .thenCompose(recorded -> apply(coordinator, invocation, report))
                         : apply(coordinator, invocation, report));
     }
 
-    private boolean isDoubtfulRecovery(Transaction transaction, GlobalStatus reported) {
+    private boolean endsRecovery(Transaction transaction, GlobalStatus reported) {
         if (!transaction.isPrepared() || !(transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine)) {
             return false;
         }
-        // After a crash, a client can continue with the variables of an earlier run.
-        if (reported == GlobalStatus.COMMITTED
-                && transaction.audit().stream().anyMatch(line -> line.action() == Command.OperatorAction.RETRY)) {
-            return true;
-        }
-        boolean isForward = reported == GlobalStatus.COMMITTED || reported == GlobalStatus.COMMIT_RETRYING;
-        return switch (machine.direction()) {
-            case FORWARD -> !isForward;
-            case BACKWARD -> isForward;
-            // The compensation of a state machine that has run no state ends as a success.
-            case AFTER_TIMEOUT -> reported == GlobalStatus.COMMITTED
-                    && clock.millis() - transaction.terms().createdWallMillis() >= machine.timeoutMillis();
-        };
+        return ENDS.contains(reported) && (machine.direction() != RecoveryDirection.AFTER_TIMEOUT
+                || clock.millis() - transaction.terms().createdWallMillis() >= machine.timeoutMillis()
+                || transaction.audit().stream().anyMatch(line -> line.action() == Command.OperatorAction.RETRY));
     }
 
     private static CompletableFuture<byte[]> apply(Coordinator coordinator, Invocation invocation,

@@ -20,7 +20,7 @@ public enum Risk {
     UNFENCED_COMPENSATIONS,
     /** An XA branch that the database does not show can be completed, lost, or attached to another session. */
     MISSING_XA_BRANCHES,
-    /** A client reports a socket timeout during the prepare of an XA branch like a local rollback. */
+    /** A client reports a lost connection during the prepare of an XA branch like a local rollback. */
     ABANDONED_PREPARES,
     /** The local commit of an AT branch can throw an exception although it has taken effect. */
     FAILED_AT_BRANCHES,
@@ -34,8 +34,8 @@ public enum Risk {
     LOOPBACK_DATABASES,
     /** On request, a client compensates a state machine that has succeeded, and continues one that is partly compensated. */
     STATE_MACHINE_TIMEOUTS,
-    /** A recovery forgets that an earlier attempt of a state may have taken effect, and takes a missing state machine as complete. */
-    UNEXPECTED_RECOVERIES,
+    /** The recovery of a state machine can use outdated variables, skip states, and forget the effect of an earlier attempt. */
+    STATE_MACHINE_RECOVERIES,
     /** A state machine that ends within another transaction unbinds that transaction from its thread. */
     NESTED_STATE_MACHINES;
 

@@ -59,12 +59,15 @@ class SeataStateMachineIT {
     private void assertEnds(String xid, String status, String... effects) throws Exception {
         eventually(() -> assertThat(agency.status(xid)).isEqualTo(status));
         assertThat(trip.effects()).containsExactly(effects);
-        assertThat(deployment.server.output()).doesNotContain(xid + ":late:");
+
     }
 
     @Test
     void successfulMachineCommits() throws Exception {
-        assertEnds(agency.runStateMachine("compensating", trip), "Committed", "book flight", "book hotel", "book car");
+        String xid = agency.runStateMachine("compensating", trip);
+
+        assertEnds(xid, "Committed", "book flight", "book hotel", "book car");
+        assertThat(deployment.server.output()).doesNotContain(xid + ":late:");
     }
 
     // Scenario 23
@@ -148,7 +151,7 @@ class SeataStateMachineIT {
             assertThat(client.nextCall().xid()).isEqualTo(old);
             client.call(Requests.report(old, Received.COMMITTED));
             eventually(() -> assertThat(strict.get("transactions/" + old + ":late:recovery").toString())
-                    .contains("was forced"));
+                    .contains("after a recovery"));
         }
     }
 
@@ -203,11 +206,14 @@ class SeataStateMachineIT {
     }
 
     @Test
-    void recoveryThatDoesNotEndAsRequestedIsFlagged() throws Exception {
+    void endAfterARecoveryIsFlagged() throws Exception {
         try (RawClient client = RawClient.java(deployment.server, "wavering")) {
             String abandoned = client.call(Requests.beginStateMachine(300_000)).xid();
             client.call(Requests.report(abandoned, Received.COMMIT_RETRYING));
             client.call(Requests.report(abandoned, Received.FINISHED));
+            String compensated = client.call(Requests.beginStateMachine(300_000)).xid();
+            client.call(Requests.report(compensated, Received.ROLLBACK_RETRYING));
+            client.call(Requests.report(compensated, Received.ROLLBACKED));
             String empty = client.call(Requests.beginStateMachine(1)).xid();
             eventually(() -> assertThat(deployment.server.get("transactions/" + empty).toString())
                     .contains("no Seata client"));
@@ -216,9 +222,9 @@ class SeataStateMachineIT {
             client.call(Requests.report(missing, Received.COMMIT_RETRYING));
             client.complete(client.nextCall());
 
-            for (String xid : List.of(abandoned, empty, missing)) {
+            for (String xid : List.of(abandoned, compensated, empty, missing)) {
                 eventually(() -> assertThat(deployment.server.get("transactions/" + xid + ":late:recovery").toString())
-                        .contains("has not ended as requested"));
+                        .contains("after a recovery"));
             }
         }
     }

@@ -143,6 +143,7 @@ class SeataXaIT {
 
         eventually(() -> assertEndedWith(100, 100));
         eventually(() -> assertThat(bank.status(xid)).isEqualTo("Rollbacked"));
+        eventually(() -> assertThat(deployment.server.output()).contains(xid + ":late:"));
     }
 
     @Test
