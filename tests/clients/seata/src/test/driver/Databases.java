@@ -50,6 +50,14 @@ public final class Databases {
         }
     }
 
+    void batch(String database, String sql) throws SQLException {
+        try (Connection connection = sources.get(database).getConnection();
+                PreparedStatement statement = connection.prepareStatement(sql)) {
+            statement.addBatch();
+            statement.executeBatch();
+        }
+    }
+
     void transaction(String database, String... statements) throws SQLException {
         try (Connection connection = sources.get(database).getConnection()) {
             connection.setAutoCommit(false);

@@ -24,9 +24,6 @@ import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
-import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +37,6 @@ final class BranchRequests {
 
     /** The core ends a wait. This bounds it while the core has no leader. */
     private static final long WAIT_MARGIN_MILLIS = 5_000;
-    private static final byte[] OPEN_TRANSACTION = "\"autoCommit\":false".getBytes(StandardCharsets.UTF_8);
 
     private final TranslationOptions options;
     private final Supplier<String> otherCoordinator;
@@ -84,11 +80,12 @@ final class BranchRequests {
         String address = Addresses.of(type, invocation.client().application(), id);
         BranchSpec branch = new BranchSpec(Long.toString(invocation.newId()), type == ResourceType.SAGA ? "" : address,
                 address, isAt ? Payload.EMPTY : payload(request.data()));
-        int waitMillis = invocation.mayWait() ? options.lockWaitMillis() : 0;
+        ConflictPolicy policy = new ConflictPolicy(invocation, request, options);
+        int waitMillis = isAt ? policy.waitMillis() : 0;
         return Failures.submit(coordinator, new Command.Enlist(request.xid(), branch, resource, waitMillis))
                 .thenCompose(reply -> reply instanceof Reply.Done done
-                        ? afterWait(coordinator, invocation, done.transaction())
-                        : CompletableFuture.completedFuture(refusal(invocation, request, reply)));
+                        ? afterWait(coordinator, invocation, policy, done.transaction())
+                        : CompletableFuture.completedFuture(refusal(policy, request, reply)));
     }
 
     static Payload payload(byte[] data) {
@@ -130,13 +127,14 @@ final class BranchRequests {
                                         + " state machine outside other global transactions"));
     }
 
-    private CompletableFuture<byte[]> afterWait(Coordinator coordinator, Invocation invocation, Transaction accepted) {
+    private CompletableFuture<byte[]> afterWait(Coordinator coordinator, Invocation invocation, ConflictPolicy policy,
+            Transaction accepted) {
         String branchId = Long.toString(invocation.newId());
         if (accepted.lockRequest(branchId) != null) {
             waits.increment();
         }
         return Awaiting.until(coordinator, accepted, now -> now.lockRequest(branchId) == null,
-                options.lockWaitMillis() + WAIT_MARGIN_MILLIS).thenApply(now -> {
+                policy.waitMillis() + WAIT_MARGIN_MILLIS).thenApply(now -> {
                     if (now.state() != State.TRYING) {
                         return notActive(now);
                     }
@@ -144,7 +142,7 @@ final class BranchRequests {
                         return Messages.branchRegistered(invocation.newId());
                     }
                     count(Reply.LockConflict.Cause.BUSY);
-                    return Messages.failure(MessageType.BRANCH_REGISTER, ExceptionCode.LOCK_CONFLICT,
+                    return policy.refusal(Reply.LockConflict.Cause.BUSY,
                             "the wait for a row lock has ended");
                 });
     }
@@ -153,10 +151,10 @@ final class BranchRequests {
         Objects.requireNonNull(conflicts.get(cause)).increment();
     }
 
-    private byte[] refusal(Invocation invocation, Request.OfResource request, Reply reply) {
+    private byte[] refusal(ConflictPolicy policy, Request.OfResource request, Reply reply) {
         if (reply instanceof Reply.LockConflict conflict) {
             count(conflict.cause());
-            return Messages.failure(request.type(), conflictCode(invocation.client(), request, conflict),
+            return policy.refusal(conflict.cause(),
                     "a row is locked by " + conflict.blocker() + switch (conflict.cause()) {
                         case BUSY -> "";
                         case ROLLBACK -> ", which is rolling back";
@@ -176,17 +174,6 @@ final class BranchRequests {
                 refused.message());
     }
 
-    /** A client whose own transaction is open keeps its database locks while it retries. Clients before 1.5 do not say so. */
-    private static ExceptionCode conflictCode(Client client, Request.OfResource request, Reply.LockConflict conflict) {
-        if (conflict.cause() == Reply.LockConflict.Cause.BUSY || !client.isJava() || ByteBufUtil
-                .indexOf(Unpooled.wrappedBuffer(OPEN_TRANSACTION), Unpooled.wrappedBuffer(request.data())) < 0) {
-            return ExceptionCode.LOCK_CONFLICT;
-        }
-        return client.version() >= Client.VERSION_2_0
-                ? ExceptionCode.LOCK_CONFLICT_FAIL_FAST_2
-                : ExceptionCode.LOCK_CONFLICT_FAIL_FAST_1;
-    }
-
     private static byte[] notActive(Transaction transaction) {
         return Messages.failure(MessageType.BRANCH_REGISTER, ExceptionCode.NOT_ACTIVE,
                 "the transaction is no longer active: " + Statuses.of(transaction));
@@ -200,18 +187,22 @@ final class BranchRequests {
     /** The client holds the database lock of the rows, so what it has read is valid once their holder has committed. */
     CompletableFuture<byte[]> queryLocks(Coordinator coordinator, Invocation invocation, Request.OfResource request) {
         RowLocks rows = locks(storedId(invocation, request), request);
+        ConflictPolicy policy = new ConflictPolicy(invocation, request, options);
         return coordinator.lockHolders(request.xid(), rows).thenCompose(holders -> {
-            if (holders.isEmpty() || !invocation.mayWait()) {
+            if (holders.isEmpty() || policy.waitMillis() == 0) {
                 return CompletableFuture.completedFuture(holders);
             }
-            return decisionOf(coordinator, holders.getFirst().gid())
+            return CompletableFuture.allOf(holders.stream().map(holder -> decisionOf(coordinator, holder.gid(), policy))
+                    .toArray(CompletableFuture<?>[]::new))
                     .thenCompose(decided -> coordinator.lockHolders(request.xid(), rows));
-        }).thenApply(holders -> Messages.lockable(holders.isEmpty()));
+        }).thenApply(holders -> holders.isEmpty()
+                ? Messages.lockable(true)
+                : policy.refusal(Reply.LockConflict.Cause.BUSY, "a row is locked by " + holders.getFirst().gid()));
     }
 
-    private CompletableFuture<?> decisionOf(Coordinator coordinator, String gid) {
+    private static CompletableFuture<?> decisionOf(Coordinator coordinator, String gid, ConflictPolicy policy) {
         return coordinator.peek(gid).thenCompose(holder -> holder == null
                 ? CompletableFuture.<Transaction>completedFuture(null)
-                : Awaiting.until(coordinator, holder, now -> now.state() != State.TRYING, options.lockWaitMillis()));
+                : Awaiting.until(coordinator, holder, now -> now.state() != State.TRYING, policy.waitMillis()));
     }
 }

@@ -24,6 +24,8 @@ public enum Risk {
     ABANDONED_PREPARES,
     /** The local commit of an AT branch can throw an exception although it has taken effect. */
     FAILED_AT_BRANCHES,
+    /** After a lock conflict, a client repeats an auto-commit JDBC batch without its statements. */
+    BATCH_RETRIES,
     /** Clients before 2.6 send the identity hash of a binary primary key instead of its value. */
     BINARY_KEYS,
     /** The name of a row depends on the driver, the time zone, and whether a statement names its partition. */

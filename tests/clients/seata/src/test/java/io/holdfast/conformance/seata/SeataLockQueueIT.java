@@ -29,7 +29,8 @@ class SeataLockQueueIT {
     @BeforeAll
     static void start() throws Exception {
         server = Server
-                .launch("seata:\n  lockWaitMillis: 2000\n  resourceAliases:\n  - " + DATABASE + " " + PROXY + "\n")
+                .launch("seata:\n  acceptedRisks: [batch-retries]\n  lockWaitMillis: 2000\n  resourceAliases:\n  - "
+                        + DATABASE + " " + PROXY + "\n")
                 .awaitReady();
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -151,6 +152,21 @@ class SeataRowLocksIT {
         }
 
         eventually(() -> assertThat(shop.lockedBalance(account)).isEqualTo(100 + committed.get()));
+    }
+
+    @Test
+    void batchThatMeetsAConflictFailsInsteadOfBeingRepeatedEmpty() throws Exception {
+        String holder = shop.begin(account.add(1));
+        CompletableFuture<String> batch = CompletableFuture.supplyAsync(
+                () -> shop.transactional(Step.of("atBatch", orders, account.update(10))));
+        eventually(
+                () -> assertThat(batch.isDone() || deployment.server.get("locks").path("waitingRequests").asInt() > 0)
+                        .isTrue());
+
+        shop.rollback(holder);
+
+        assertThatThrownBy(batch::join).hasMessageContaining("batch-retries");
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
     }
 
     // Scenario 21
