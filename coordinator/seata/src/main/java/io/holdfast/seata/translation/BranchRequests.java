@@ -74,6 +74,10 @@ final class BranchRequests {
                     + Risk.LEGACY_XA.key() + " to the server's seata.acceptedRisks");
         }
         boolean isAt = type == ResourceType.AT;
+        if (isAt && invocation.client().isJava() && LockKeys.namesFenceRow(request.lockKey(), request.xid())) {
+            throw new IllegalArgumentException(
+                    "an AT rollback would delete this fence row and skip its Cancel. Do not run a Try under @GlobalLock");
+        }
         String id = storedId(invocation, request);
         Resource resource = new Resource(type, id, invocation.origin(), isAt ? locks(id, request) : RowLocks.NONE,
                 false);

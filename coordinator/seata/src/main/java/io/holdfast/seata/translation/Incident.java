@@ -37,6 +37,8 @@ public enum Incident {
     ABANDONED_PREPARE(
             "an XA branch may have lost its connection, and its prepare can still complete. Once no prepare"
                     + " is waiting in the database, roll the branch back there if it is listed, then settle this transaction"),
+    XA_IN_ACTION("an action may have written through an XA data source, so it may be undone twice or not at all."
+            + " Check the business data, then settle this transaction"),
     UNFENCED_COMPENSATION("a compensation may have run twice, or before the end of its action. Check the business data,"
             + " then settle this transaction"),
     LATE_CONTEXT(

@@ -22,6 +22,7 @@ final class LockKeys {
     private static final Pattern NUMBERS = Pattern.compile("[\\d_-]++");
     /** A byte array: its identity hash, or since 2.6 its elements. */
     private static final Pattern BINARY = Pattern.compile("\\[B@\\p{XDigit}++|\\[-?\\d{1,3}(?:, -?\\d{1,3})*+]");
+    private static final String BRANCH_ID = "\\d{18,19}";
     private static final String ANY_BINARY = "(binary)";
     /** More than a transaction may lock. It bounds the work for an ambiguous text. */
     private static final int MAX_ROWS = 1_000_000;
@@ -74,6 +75,13 @@ final class LockKeys {
             start = end + 1;
         }
         return rows;
+    }
+
+    /** Whether a primary key consists of the xid and a branch id, in either order. */
+    static boolean namesFenceRow(String text, String xid) {
+        return text.contains(xid)
+                && Pattern.compile(Pattern.quote(xid) + "_" + BRANCH_ID + "|" + BRANCH_ID + "_" + Pattern.quote(xid))
+                        .matcher(text).find();
     }
 
     /** A separator that no table name follows is part of a key. */

@@ -1,9 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.api.TransactionKind;
-import io.holdfast.core.Command;
 import io.holdfast.core.Resource;
-import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
@@ -13,12 +11,10 @@ import io.holdfast.seata.codec.ResourceIds;
 import io.holdfast.seata.session.BranchCall;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Delivery;
-import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Translates the calls of the dispatcher to {@link BranchCall}s, and their responses to results. Thread-safe. */
 public final class PhaseTwo {
@@ -27,18 +23,17 @@ public final class PhaseTwo {
     private static final long XA_HIDDEN_MILLIS = 75_000;
     /** Ends while the commit request still waits, so that its caller learns of a lost branch. */
     private static final long XA_POOLED_MILLIS = 5_000;
-    /** The shortest supported clean period of a TCC fence. The default is one day. */
-    private static final long FENCE_CLEAN_MILLIS = 3_600_000;
-    private static final String USES_FENCE = "\"useTCCFence\":true";
 
     private final Function<BranchCall, CompletableFuture<Delivery>> transport;
     private final TranslationOptions options;
     private final InstantSource clock;
     private final Incident.Recorder incidents;
+    private final RollbackReview rollbacks;
 
     public PhaseTwo(Function<BranchCall, CompletableFuture<Delivery>> transport, TranslationOptions options,
             InstantSource clock, Incident.Recorder incidents) {
         this.incidents = incidents;
+        this.rollbacks = new RollbackReview(options, clock);
         this.options = options;
         this.transport = transport;
         this.clock = clock;
@@ -81,40 +76,13 @@ public final class PhaseTwo {
         });
         return isCommit ? outcome : outcome.thenCompose(result -> {
             Incident incident = result instanceof Result.Success
-                    ? doubtAboutRollback(transaction, resource, call)
+                    ? rollbacks.doubt(transaction, resource, call)
                     : null;
             return incident == null
                     ? CompletableFuture.completedFuture(result)
                     : incidents.record(incident, call.gid(), call.branchId(), resource.client(), call.body())
                             .thenApply(recorded -> result);
         });
-    }
-
-    private @Nullable Incident doubtAboutRollback(Transaction transaction, Resource resource, Call call) {
-        return switch (resource.type()) {
-            case SAGA -> (call.mayBeRepetition() || mayHaveRunningAction(transaction))
-                    && !options.accepts(Risk.UNFENCED_COMPENSATIONS)
-                            ? Incident.UNFENCED_COMPENSATION
-                            : null;
-            case TCC -> mayHaveLostFence(transaction, call) && !options.accepts(Risk.FENCE_CLEANUP)
-                    ? Incident.LATE_CANCEL
-                    : null;
-            case AT, XA -> null;
-        };
-    }
-
-    /** Only the launcher waits for its actions before it decides. */
-    private static boolean mayHaveRunningAction(Transaction transaction) {
-        return Statuses.hasExpired(transaction)
-                || transaction.audit().stream().anyMatch(line -> line.action() == Command.OperatorAction.CANCEL);
-    }
-
-    /** A client deletes all fence rows of an xid once any of its branches has been complete for the clean period. */
-    private boolean mayHaveLostFence(Transaction transaction, Call call) {
-        return clock.millis() - transaction.decidedWallMillis() >= FENCE_CLEAN_MILLIS
-                && new String(call.body().bytes(), StandardCharsets.UTF_8).contains(USES_FENCE)
-                && transaction.branches().stream().map(branch -> Objects.requireNonNull(branch.resource()).type())
-                        .filter(type -> type == ResourceType.TCC).count() > 1;
     }
 
     private boolean mayBeForeignWrite(BranchCall call, Delivery delivery) {

@@ -26,6 +26,8 @@ public enum Risk {
     FAILED_AT_BRANCHES,
     /** After a lock conflict, a client repeats an auto-commit JDBC batch without its statements. */
     BATCH_RETRIES,
+    /** An XA data source registers a branch even within an action, which has its own Cancel or compensation. */
+    XA_IN_ACTIONS,
     /** Clients before 2.6 send the identity hash of a binary primary key instead of its value. */
     BINARY_KEYS,
     /** The name of a row depends on the driver, the time zone, and whether a statement names its partition. */

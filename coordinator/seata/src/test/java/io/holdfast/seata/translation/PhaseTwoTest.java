@@ -43,11 +43,15 @@ class PhaseTwoTest {
     private String context = "";
 
     private static Transaction decided(ResourceType type, String resourceId, Decision decision) {
+        return decided(type, type, resourceId, decision);
+    }
+
+    private static Transaction decided(ResourceType type, ResourceType next, String resourceId, Decision decision) {
         Core core = new Core();
         core.step(new Entry(1, 0, 0, List.of(new Command.Activate(Core.VERSION),
                 new Command.Begin("x", Mode.TCC, 1, CallPolicy.NATIVE, SagaOrder.SEQUENTIAL, Attributes.NONE, List.of())
                         .as(new KindTerms.Managed(false)),
-                enlist("7", type, resourceId), enlist("8", type, resourceId), new Command.Conclude("x", decision))));
+                enlist("7", type, resourceId), enlist("8", next, resourceId), new Command.Conclude("x", decision))));
         return Objects.requireNonNull(core.find("x"));
     }
 
@@ -114,6 +118,15 @@ class PhaseTwoTest {
 
         assertThat(call(transaction, Decision.CANCEL, delivery, isRepetition, seconds)).isEqualTo("Success");
         assertThat(incidents).isEqualTo(Stream.ofNullable(expected).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SAGA, 1", "TCC, 1", "XA, 0"})
+    void anXaBranchThatFollowsAnActionMayBePartOfIt(ResourceType type, int expected) {
+        call(decided(type, ResourceType.XA, "stock", Decision.CANCEL), Decision.CANCEL,
+                new Delivery(Delivery.End.RESPONSE, BranchStatus.ROLLBACKED, true, 206, ""), false, 0);
+
+        assertThat(incidents).hasSize(expected).allMatch(incident -> incident == Incident.XA_IN_ACTION);
     }
 
     private String call(Transaction transaction, Decision decision, Delivery delivery, boolean isRepetition,

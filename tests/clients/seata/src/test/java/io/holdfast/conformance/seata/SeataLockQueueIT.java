@@ -103,4 +103,14 @@ class SeataLockQueueIT {
         assertThat(client.response(request(client.begin(), DATABASE, row + "_2027-01-02 18:00:00.0")).failure())
                 .isEqualTo(Received.LOCK_CONFLICT);
     }
+
+    @Test
+    void fenceRowCannotBePartOfAnAtBranch() throws Exception {
+        String xid = client.begin();
+
+        for (String key : new String[]{xid + "_132457842198617409", "132457842198617409_" + xid}) {
+            assertThat(client.response(request(xid, DATABASE, "tcc_fence_log:" + key)).isSuccess()).isFalse();
+        }
+        assertThat(client.response(request(xid, DATABASE, "audit:" + xid + "_1")).isSuccess()).isTrue();
+    }
 }

@@ -1,0 +1,67 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.core.Command;
+import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceType;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.Participants.Call;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the successful Cancels and compensations that may still have left wrong data. Thread-safe. */
+final class RollbackReview {
+
+    /** The shortest supported clean period of a TCC fence. The default is one day. */
+    private static final long FENCE_CLEAN_MILLIS = 3_600_000;
+    private static final String USES_FENCE = "\"useTCCFence\":true";
+
+    private final TranslationOptions options;
+    private final InstantSource clock;
+
+    RollbackReview(TranslationOptions options, InstantSource clock) {
+        this.options = options;
+        this.clock = clock;
+    }
+
+    @Nullable
+    Incident doubt(Transaction transaction, Resource resource, Call call) {
+        boolean isAction = resource.type() == ResourceType.TCC || resource.type() == ResourceType.SAGA;
+        if (isAction && !options.accepts(Risk.XA_IN_ACTIONS) && mayHaveWrittenThroughXa(transaction, resource, call)) {
+            return Incident.XA_IN_ACTION;
+        }
+        return switch (resource.type()) {
+            case SAGA -> (call.mayBeRepetition() || mayHaveRunningAction(transaction))
+                    && !options.accepts(Risk.UNFENCED_COMPENSATIONS)
+                            ? Incident.UNFENCED_COMPENSATION
+                            : null;
+            case TCC -> mayHaveLostFence(transaction, call) && !options.accepts(Risk.FENCE_CLEANUP)
+                    ? Incident.LATE_CANCEL
+                    : null;
+            case AT, XA -> null;
+        };
+    }
+
+    /** Only the launcher waits for its actions before it decides. */
+    private static boolean mayHaveRunningAction(Transaction transaction) {
+        return Statuses.hasExpired(transaction)
+                || transaction.audit().stream().anyMatch(line -> line.action() == Command.OperatorAction.CANCEL);
+    }
+
+    /** A client deletes all fence rows of an xid once any of its branches has been complete for the clean period. */
+    private boolean mayHaveLostFence(Transaction transaction, Call call) {
+        return clock.millis() - transaction.decidedWallMillis() >= FENCE_CLEAN_MILLIS
+                && new String(call.body().bytes(), StandardCharsets.UTF_8).contains(USES_FENCE)
+                && transaction.branches().stream().map(branch -> Objects.requireNonNull(branch.resource()).type())
+                        .filter(type -> type == ResourceType.TCC).count() > 1;
+    }
+
+    /** Such a branch would be the next one of the same application. */
+    private static boolean mayHaveWrittenThroughXa(Transaction transaction, Resource action, Call call) {
+        return transaction.branches().stream().dropWhile(branch -> !branch.branchId().equals(call.branchId())).skip(1)
+                .map(branch -> Objects.requireNonNull(branch.resource()))
+                .filter(later -> later.client().application().equals(action.client().application())).limit(1)
+                .anyMatch(next -> next.type() == ResourceType.XA);
+    }
+}
