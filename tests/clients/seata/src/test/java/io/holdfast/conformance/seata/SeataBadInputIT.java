@@ -67,7 +67,7 @@ class SeataBadInputIT {
     @Test
     void halfAFrameWaitsForItsRest() throws Exception {
         byte[] frame = RawClient.frame(RawClient.REQUEST, 7, Requests.begin());
-        try (RawClient slow = new RawClient(server); RawClient other = new RawClient(server)) {
+        try (RawClient slow = RawClient.java(server, "slow"); RawClient other = new RawClient(server)) {
             for (byte each : frame) {
                 slow.write(each);
                 assertThat(other.call(Requests.status(bystander)).status()).isEqualTo(Received.BEGIN);
