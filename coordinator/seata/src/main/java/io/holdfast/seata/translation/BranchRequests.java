@@ -67,11 +67,8 @@ final class BranchRequests {
         if (type == null) {
             return registerState(coordinator, invocation, request.xid());
         }
-        if (type == ResourceType.XA && invocation.client().isJava()
-                && invocation.client().version() < Client.VERSION_1_5
-                && !options.accepts(Risk.LEGACY_XA)) {
-            throw new IllegalArgumentException("XA clients before 1.5 can report wrong results. Upgrade, or add "
-                    + Risk.LEGACY_XA.key() + " to the server's seata.acceptedRisks");
+        if (type == ResourceType.XA && invocation.client().isJava()) {
+            requireSafeXa(invocation.client());
         }
         boolean isAt = type == ResourceType.AT;
         if (isAt && invocation.client().isJava() && LockKeys.namesFenceRow(request.lockKey(), request.xid())) {
@@ -90,6 +87,16 @@ final class BranchRequests {
                 .thenCompose(reply -> reply instanceof Reply.Done done
                         ? afterWait(coordinator, invocation, policy, done.transaction())
                         : CompletableFuture.completedFuture(refusal(policy, request, reply)));
+    }
+
+    private void requireSafeXa(Client client) {
+        Risk risk = client.version() < Client.VERSION_1_5
+                ? Risk.LEGACY_XA
+                : client.version() > Client.VERSION_2_3 ? Risk.XA_PREPARE_ON_CLOSE : null;
+        if (risk != null && !options.accepts(risk)) {
+            throw new IllegalArgumentException("XA is unsafe with this client. Use 1.5 to 2.3, or add " + risk.key()
+                    + " to the server's seata.acceptedRisks");
+        }
     }
 
     static Payload payload(byte[] data) {

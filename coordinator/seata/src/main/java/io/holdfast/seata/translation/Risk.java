@@ -10,6 +10,8 @@ public enum Risk {
     GO_CLIENTS,
     /** Clients before 1.5 report an XA branch that they cannot find as completed. */
     LEGACY_XA,
+    /** Recent clients prepare when the connection is closed. A decision before that can commit half a branch, or leave it in the pool. */
+    XA_PREPARE_ON_CLOSE,
     /** Clients before 1.6 report a foreign write like a transient failure. */
     LEGACY_ROLLBACK_RETRIES,
     /** After its own timeout, a client 1.6 sends a rollback instead of the commit, and returns normally. */

@@ -147,12 +147,14 @@ class SeataXaIT {
     }
 
     @Test
-    void clientThatHidesMissingBranchesIsRefusedByDefault() throws Exception {
-        assumeFalse(ClientVersion.SELECTED.isAtLeast("1.5"));
+    void unsafeClientIsRefusedByDefault() throws Exception {
+        boolean isRecent = ClientVersion.SELECTED.isAtLeast("2.4");
+        assumeFalse(ClientVersion.SELECTED.isAtLeast("1.5") && !isRecent);
         try (Server strict = Server.launch("{}");
-                Application old = new Application(ClientVersion.SELECTED, "old", dialect, List.of(strict),
+                Application unsafe = new Application(ClientVersion.SELECTED, "unsafe", dialect, List.of(strict),
                         "driver.mode=xa")) {
-            assertThatThrownBy(() -> old.transactional(payer.addWithXa(-30))).hasMessageContaining("legacy-xa");
+            assertThatThrownBy(() -> unsafe.transactional(payer.addWithXa(-30)))
+                    .hasMessageContaining(isRecent ? "xa-prepare-on-close" : "legacy-xa");
         }
         assertEndedWith(100, 100);
     }

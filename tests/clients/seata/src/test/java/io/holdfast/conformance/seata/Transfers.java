@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Continuous AT transfers between two databases. Each writer has its own accounts, and rolls back every fourth transfer. */
 final class Transfers implements AutoCloseable {
 
-    /** The failures of a request that was lost with its node. Client 1.4 dereferences the missing response. */
-    private static final String LOST_REQUEST = "(?is).*(timeout|timed out|channel|connect|response\" is null).*";
+    /** The failures of a request that was lost with its node, or that meets the locks of one. Client 1.4 dereferences the missing response. */
+    private static final String LOST_REQUEST = "(?is).*(timeout|timed out|channel|connect|LockKeyConflict|response\" is null).*";
     /** A transfer whose launcher has given up ends only by its timeout of 60 seconds. */
     private static final Duration SETTLING = Duration.ofSeconds(120);
 
