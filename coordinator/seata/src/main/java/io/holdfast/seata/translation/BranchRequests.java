@@ -68,7 +68,7 @@ final class BranchRequests {
             return registerState(coordinator, invocation, request.xid());
         }
         if (type == ResourceType.XA && invocation.client().isJava()) {
-            requireSafeXa(invocation.client());
+            requireAcceptedXa(invocation.client());
         }
         boolean isAt = type == ResourceType.AT;
         if (isAt && invocation.client().isJava() && LockKeys.namesFenceRow(request.lockKey(), request.xid())) {
@@ -89,13 +89,13 @@ final class BranchRequests {
                         : CompletableFuture.completedFuture(refusal(policy, request, reply)));
     }
 
-    private void requireSafeXa(Client client) {
-        Risk risk = client.version() < Client.VERSION_1_5
+    private void requireAcceptedXa(Client client) {
+        Risk risk = client.version() < Client.VERSION_2_3
                 ? Risk.LEGACY_XA
-                : client.version() > Client.VERSION_2_3 ? Risk.XA_PREPARE_ON_CLOSE : null;
-        if (risk != null && !options.accepts(risk)) {
-            throw new IllegalArgumentException("XA is unsafe with this client. Use 1.5 to 2.3, or add " + risk.key()
-                    + " to the server's seata.acceptedRisks");
+                : client.version() > Client.VERSION_2_3 ? Risk.XA_PREPARE_ON_CLOSE : Risk.XA_DRIVERS;
+        if (!options.accepts(risk)) {
+            throw new IllegalArgumentException("XA can lose writes with this client. See the risk " + risk.key()
+                    + " of the server's seata.acceptedRisks");
         }
     }
 

@@ -8,7 +8,9 @@ import java.util.stream.Stream;
 public enum Risk {
     /** seata-go reports some failures as success. */
     GO_CLIENTS,
-    /** Clients before 1.5 report an XA branch that they cannot find as completed. */
+    /** After a failed prepare, some drivers leave a pooled connection without auto-commit, where it loses later writes. */
+    XA_DRIVERS,
+    /** Clients before 2.3 leave a running XA branch in the pool after its rollback. Before 1.5, they report a missing one as completed. */
     LEGACY_XA,
     /** Recent clients prepare when the connection is closed. A decision before that can commit half a branch, or leave it in the pool. */
     XA_PREPARE_ON_CLOSE,

@@ -46,7 +46,7 @@ final class LockChecks {
 
     private static String advice(Transaction holder) {
         if (holder.isBlocked()) {
-            return "Restore the rows to their after image in undo_log and retry, or repair them and settle.";
+            return "Restore the rows to their after image in undo_log and retry, or repair them, delete the undo log and retry.";
         }
         if (holder.isPaused()) {
             return "It is paused. Resume it when the reason no longer applies.";

@@ -98,4 +98,21 @@ class SeataAccessIT {
             eventually(() -> assertThat(limited.call(Requests.begin()).isSuccess()).isTrue());
         }
     }
+
+    @Test
+    void xaNeedsTheRiskOfItsClientVersion() throws Exception {
+        try (Server accepting = Server.launch("seata.acceptedRisks: [xa-drivers]").awaitReady()) {
+            assertThat(admitsXa(server, "2.3.0")).isFalse();
+            assertThat(admitsXa(accepting, "2.3.0")).isTrue();
+            assertThat(admitsXa(accepting, "2.2.0")).isFalse();
+            assertThat(admitsXa(accepting, "2.4.0")).isFalse();
+        }
+    }
+
+    private static boolean admitsXa(Server target, String version) throws Exception {
+        try (RawClient client = new RawClient(target).register(RawClient.REQUEST, version, "bank")) {
+            return client.call(Requests.branch(client.begin(), Requests.XA, "jdbc:postgresql://db.invalid/bank", ""))
+                    .isSuccess();
+        }
+    }
 }

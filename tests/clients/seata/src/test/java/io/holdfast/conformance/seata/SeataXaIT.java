@@ -3,7 +3,6 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
@@ -149,7 +148,7 @@ class SeataXaIT {
     @Test
     void unsafeClientIsRefusedByDefault() throws Exception {
         boolean isRecent = ClientVersion.SELECTED.isAtLeast("2.4");
-        assumeFalse(ClientVersion.SELECTED.isAtLeast("1.5") && !isRecent);
+
         try (Server strict = Server.launch("{}");
                 Application unsafe = new Application(ClientVersion.SELECTED, "unsafe", dialect, List.of(strict),
                         "driver.mode=xa")) {
