@@ -79,7 +79,7 @@ class SeataConfigTest {
             port: 8091, predecessors: ['127.0.0.1:8091']                          | other servers
             port: 8091, predecessors: [old]                                       | seata.predecessors
             port: 8091, resourceAliases: ['jdbc:mysql://db/shop']                 | seata.resourceAliases
-            port: 8091, acceptedRisks: [all]                                      | allowed: go-clients, legacy-xa
+            port: 8091, acceptedRisks: [all]                                      | allowed: go-clients, xa-drivers
             port: 8091, lockWaitMillis: 5001                                      | seata.lockWaitMillis
             port: 8091, registry: 'redis://10.0.0.9:6379'                         | seata.registry
             """)
