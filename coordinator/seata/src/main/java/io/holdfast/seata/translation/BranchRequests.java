@@ -20,7 +20,6 @@ import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.codec.ResourceIds;
-import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -41,11 +40,13 @@ final class BranchRequests {
     private final TranslationOptions options;
     private final Supplier<String> otherCoordinator;
     private final Map<Reply.LockConflict.Cause, Counter> conflicts = new EnumMap<>(Reply.LockConflict.Cause.class);
+    private final XaAdmission admission;
     private final Counter waits;
 
     /** @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none */
     BranchRequests(TranslationOptions options, Supplier<String> otherCoordinator, MeterRegistry registry) {
         this.options = options;
+        this.admission = new XaAdmission(options);
         this.otherCoordinator = otherCoordinator;
         for (Reply.LockConflict.Cause cause : Reply.LockConflict.Cause.values()) {
             conflicts.put(cause, Counter.builder("holdfast.seata.lock.conflicts")
@@ -67,9 +68,6 @@ final class BranchRequests {
         if (type == null) {
             return registerState(coordinator, invocation, request.xid());
         }
-        if (type == ResourceType.XA && invocation.client().isJava()) {
-            requireAcceptedXa(invocation.client());
-        }
         boolean isAt = type == ResourceType.AT;
         if (isAt && invocation.client().isJava() && LockKeys.namesFenceRow(request.lockKey(), request.xid())) {
             throw new IllegalArgumentException(
@@ -83,20 +81,12 @@ final class BranchRequests {
                 address, isAt ? Payload.EMPTY : payload(request.data()));
         ConflictPolicy policy = new ConflictPolicy(invocation, request, options);
         int waitMillis = isAt ? policy.waitMillis() : 0;
-        return Failures.submit(coordinator, new Command.Enlist(request.xid(), branch, resource, waitMillis))
+        return admission
+                .enlist(coordinator, invocation.client(),
+                        new Command.Enlist(request.xid(), branch, resource, waitMillis))
                 .thenCompose(reply -> reply instanceof Reply.Done done
                         ? afterWait(coordinator, invocation, policy, done.transaction())
                         : CompletableFuture.completedFuture(refusal(policy, request, reply)));
-    }
-
-    private void requireAcceptedXa(Client client) {
-        Risk risk = client.version() < Client.VERSION_2_3
-                ? Risk.LEGACY_XA
-                : client.version() > Client.VERSION_2_3 ? Risk.XA_PREPARE_ON_CLOSE : Risk.XA_DRIVERS;
-        if (!options.accepts(risk)) {
-            throw new IllegalArgumentException("XA can lose writes with this client. See the risk " + risk.key()
-                    + " of the server's seata.acceptedRisks");
-        }
     }
 
     static Payload payload(byte[] data) {

@@ -56,4 +56,18 @@ public record DatabaseAliases(Map<String, List<String>> others) {
         aliases.addFirst(isComplete ? RowLocks.ANY_DATABASE : name);
         return new RowLocks(isComplete ? name : RowLocks.ANY_DATABASE, aliases, rows);
     }
+
+    /** @param isComplete whether all aliases are listed. Otherwise, only the database name counts, without host and schema */
+    boolean mayBeSame(String storedId, String otherStoredId, boolean isComplete) {
+        String name = nameOf(storedId);
+        String other = nameOf(otherStoredId);
+        return name.equals(other) || others.getOrDefault(name, List.of()).contains(other)
+                || !isComplete && catalogOf(name).equals(catalogOf(other));
+    }
+
+    /** Empty for the URLs of other drivers, which therefore all count as one database. */
+    private static String catalogOf(String name) {
+        String[] parts = name.split("/", -1);
+        return name.startsWith("jdbc:") || parts.length < 2 ? "" : parts[1];
+    }
 }

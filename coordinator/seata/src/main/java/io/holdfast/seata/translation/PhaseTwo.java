@@ -118,7 +118,8 @@ public final class PhaseTwo {
                     ? new Result.Success(true)
                     : new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
                             "another database session may still hold the XA branch."
-                                    + " End that session, or settle the transaction if there is none");
+                                    + " If it is in a connection pool, writes of other requests are uncommitted too."
+                                    + " Restart that instance, and verify its recent writes before you settle");
         }
         String hint = mayBeHidden ? ". Another database session may also still hold it; check XA RECOVER" : "";
         if (!call.mayBeRepetition() || resource.hasFailed()) {

@@ -14,6 +14,8 @@ public enum Risk {
     LEGACY_XA,
     /** Recent clients prepare when the connection is closed. A decision before that can commit half a branch, or leave it in the pool. */
     XA_PREPARE_ON_CLOSE,
+    /** The other branches of a transaction cannot see the writes of an XA branch. */
+    XA_VISIBILITY,
     /** Clients before 1.6 report a foreign write like a transient failure. */
     LEGACY_ROLLBACK_RETRIES,
     /** After its own timeout, a client 1.6 sends a rollback instead of the commit, and returns normally. */

@@ -129,6 +129,17 @@ class SeataXaIT {
                 .contains("its prepare can still complete"));
     }
 
+    @Test
+    void secondBranchThatCannotSeeTheFirstIsRefused() throws Exception {
+        Account neighbor = deployment.orders.newAccount();
+
+        assertThatThrownBy(() -> bank.transactional(payer.addWithXa(-30), neighbor.addWithXa(30)))
+                .hasMessageContaining("xa-visibility");
+
+        eventually(() -> assertEndedWith(100, 100));
+        assertThat(neighbor.balance()).isEqualTo(100);
+    }
+
     private String resourceOfFirstBranch(String xid) throws Exception {
         return deployment.server.get("transactions/" + xid).findPath("resource").path("id").asText();
     }

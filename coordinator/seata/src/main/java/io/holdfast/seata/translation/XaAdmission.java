@@ -1,0 +1,100 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.core.Branch;
+import io.holdfast.core.Command;
+import io.holdfast.core.Payload;
+import io.holdfast.core.Reply;
+import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceType;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.seata.session.Client;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Refuses the XA branches of unsafe clients, and branches that may depend on the writes of an XA branch. Each XA branch is a separate database
+ * transaction, so the rest of its global transaction cannot see them. Thread-safe.
+ */
+final class XaAdmission {
+
+    private final TranslationOptions options;
+    private final boolean guardsVisibility;
+
+    XaAdmission(TranslationOptions options) {
+        this.options = options;
+        this.guardsVisibility = !options.accepts(Risk.XA_VISIBILITY)
+                && Stream.of(Risk.LEGACY_XA, Risk.XA_DRIVERS, Risk.XA_PREPARE_ON_CLOSE).anyMatch(options::accepts);
+    }
+
+    /** Submits the command. A refusal by a guard is an {@link IllegalArgumentException}. */
+    CompletableFuture<Reply> enlist(Coordinator coordinator, Client client, Command.Enlist enlist) {
+        if (enlist.resource().type() == ResourceType.XA) {
+            requireAccepted(client);
+            return enlistXa(coordinator, enlist);
+        }
+        if (!guardsVisibility) {
+            return Failures.submit(coordinator, enlist);
+        }
+        return coordinator.peek(enlist.gid())
+                .thenCompose(known -> known != null && known.hasResources() && conflicts(known, enlist)
+                        ? refusal()
+                        : Failures.submit(coordinator, enlist));
+    }
+
+    private void requireAccepted(Client client) {
+        Risk risk = !client.isJava() || client.version() < Client.VERSION_2_3
+                ? Risk.LEGACY_XA
+                : client.version() > Client.VERSION_2_3 ? Risk.XA_PREPARE_ON_CLOSE : Risk.XA_DRIVERS;
+        if (!options.accepts(risk)) {
+            throw new IllegalArgumentException("XA can lose writes with this client. See the risk " + risk.key()
+                    + " of the server's seata.acceptedRisks");
+        }
+    }
+
+    /** The log orders concurrent registrations. A refused branch never starts, so it is withdrawn as read-only. */
+    private CompletableFuture<Reply> enlistXa(Coordinator coordinator, Command.Enlist enlist) {
+        String branchId = enlist.branch().branchId();
+        return Failures.submit(coordinator, enlist).thenCompose(reply -> {
+            if (reply instanceof Reply.Done done && (isWithdrawn(done.transaction(), branchId)
+                    || guardsVisibility && conflicts(done.transaction(), enlist))) {
+                Command withdraw = new Command.Report(enlist.gid(), branchId, Command.PhaseOne.READ_ONLY,
+                        Payload.EMPTY);
+                return Failures.submit(coordinator, withdraw).thenCompose(withdrawn -> refusal());
+            }
+            return CompletableFuture.completedFuture(reply);
+        });
+    }
+
+    /** A previous leader with another configuration may have refused the same request. */
+    private static boolean isWithdrawn(Transaction transaction, String branchId) {
+        Branch branch = transaction.branch(branchId);
+        return branch != null && branch.forwardUrl().isEmpty();
+    }
+
+    private boolean conflicts(Transaction transaction, Command.Enlist enlist) {
+        return transaction.branches().stream()
+                .takeWhile(branch -> !branch.branchId().equals(enlist.branch().branchId()))
+                .anyMatch(branch -> conflicts(Objects.requireNonNull(branch.resource()), enlist.resource()));
+    }
+
+    /** An action does not name its database, and runs again in phase 2. */
+    private boolean conflicts(Resource earlier, Resource added) {
+        if (earlier.type() != ResourceType.XA && added.type() != ResourceType.XA) {
+            return false;
+        }
+        return isAction(earlier) || isAction(added)
+                || options.aliases().mayBeSame(earlier.id(), added.id(), options.accepts(Risk.UNLISTED_ALIASES));
+    }
+
+    private static boolean isAction(Resource resource) {
+        return resource.type() == ResourceType.TCC || resource.type() == ResourceType.SAGA;
+    }
+
+    private static CompletableFuture<Reply> refusal() {
+        return CompletableFuture.failedFuture(new IllegalArgumentException(
+                "XA allows one branch per database, and no TCC or Saga action. See the server's risk "
+                        + Risk.XA_VISIBILITY.key()));
+    }
+}

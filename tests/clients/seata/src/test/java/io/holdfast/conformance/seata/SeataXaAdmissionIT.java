@@ -1,0 +1,88 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Requests.AT;
+import static io.holdfast.conformance.seata.Requests.TCC;
+import static io.holdfast.conformance.seata.Requests.XA;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The branches that may share a transaction with an XA branch. */
+@Tag("nightly")
+class SeataXaAdmissionIT {
+
+    private static final String BANK = "jdbc:postgresql://db.invalid/bank";
+    private static final String SHOP = "jdbc:postgresql://db.invalid/shop";
+    private static final String OTHER_HOST = "jdbc:postgresql://other.invalid/bank";
+    private static final String ALIAS = "jdbc:postgresql://proxy.invalid/pool";
+
+    private static Server server;
+
+    @BeforeAll
+    static void start() throws Exception {
+        server = Server.launch(
+                "seata.acceptedRisks: [xa-prepare-on-close]\nseata.resourceAliases: ['" + BANK + " " + ALIAS + "']")
+                .awaitReady();
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    private static boolean admits(Server target, byte firstType, String first, byte type, String resource)
+            throws Exception {
+        try (RawClient client = RawClient.java(target, "bank")) {
+            return client.call(Requests.branch(client.begin(firstType, first, ""), type, resource, "")).isSuccess();
+        }
+    }
+
+    @Test
+    void databaseHasOneBranchUnderAnyOfItsNames() throws Exception {
+        for (String name : List.of(BANK, OTHER_HOST, ALIAS, BANK + "?currentSchema=loans")) {
+            assertThat(admits(server, XA, BANK, XA, name)).as(name).isFalse();
+        }
+        assertThat(admits(server, XA, BANK, AT, BANK)).isFalse();
+        assertThat(admits(server, XA, BANK, XA, SHOP)).isTrue();
+        assertThat(admits(server, XA, BANK, AT, SHOP)).isTrue();
+    }
+
+    @Test
+    void actionIsRefusedInEitherOrder() throws Exception {
+        assertThat(admits(server, XA, BANK, TCC, "pay")).isFalse();
+        assertThat(admits(server, TCC, "pay", XA, BANK)).isFalse();
+        assertThat(admits(server, TCC, "pay", AT, BANK)).isTrue();
+    }
+
+    @Test
+    void oneOfTwoConcurrentBranchesIsAdmittedAndCalled() throws Exception {
+        try (RawClient client = RawClient.java(server, "concurrent").offer(BANK)) {
+            String xid = client.begin();
+            int first = client.send(Requests.branch(xid, XA, BANK, ""));
+            int second = client.send(Requests.branch(xid, XA, BANK, ""));
+            assertThat(client.response(first).isSuccess()).isNotEqualTo(client.response(second).isSuccess());
+
+            int rollback = client.send(Requests.rollback(xid));
+            client.complete(client.nextCall());
+
+            assertThat(client.response(rollback).status()).isEqualTo(Received.ROLLBACKED);
+        }
+    }
+
+    @Test
+    void acceptedRisksRelaxTheGuard() throws Exception {
+        try (Server sharded = Server.launch("seata.acceptedRisks: [xa-prepare-on-close, unlisted-aliases]")
+                .awaitReady();
+                Server unguarded = Server.launch("seata.acceptedRisks: [xa-prepare-on-close, xa-visibility]")
+                        .awaitReady()) {
+            assertThat(admits(sharded, XA, BANK, XA, OTHER_HOST)).isTrue();
+            assertThat(admits(sharded, XA, BANK, XA, BANK)).isFalse();
+            assertThat(admits(unguarded, XA, BANK, XA, BANK)).isTrue();
+            assertThat(admits(unguarded, TCC, "pay", XA, BANK)).isTrue();
+        }
+    }
+}
