@@ -21,7 +21,9 @@ import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.engine.operations.Bounds;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,6 +82,18 @@ public enum Incident {
             case XA -> !isCommitted && !options.accepts(Risk.ABANDONED_PREPARES) ? ABANDONED_PREPARE : null;
             case TCC -> null;
         };
+    }
+
+    /** The incident that the transaction records; empty for any other transaction. */
+    public static Optional<Incident> of(Transaction transaction) {
+        return transaction.hasResources()
+                ? Stream.of(values()).filter(incident -> transaction.branch(incident.name()) != null).findFirst()
+                : Optional.empty();
+    }
+
+    /** What may have happened, and what an operator has to do. */
+    public String advice() {
+        return advice;
     }
 
     /** The ids of other branches are numbers. */

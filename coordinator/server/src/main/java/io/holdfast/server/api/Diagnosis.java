@@ -12,6 +12,7 @@ import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.dispatch.Address;
+import io.holdfast.seata.translation.Incident;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -243,6 +244,10 @@ public final class Diagnosis {
     }
 
     private String waitsFor(PendingCall call) {
+        Incident incident = Incident.of(transaction).orElse(null);
+        if (incident != null) {
+            return "An operator must review this incident: " + oneLine(incident.advice());
+        }
         Branch branch = transaction.branches().get(call.branchIndex());
         Operation operation = Objects.requireNonNull(transaction.state().operation());
         if (resources != null) {
@@ -284,6 +289,9 @@ public final class Diagnosis {
     public String ifNothingIsDone() {
         if (transaction.state().isFinished()) {
             return "No further calls are made.";
+        }
+        if (resources != null && resources.isIncident()) {
+            return "Nothing is repaired, and the incident stays open until an operator settles it.";
         }
         if (transaction.isPrepared()) {
             return resources == null ? kind.preparedOutlook(callback()) : resources.machineOutlook(callback());

@@ -11,6 +11,7 @@ import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.PendingCall;
+import io.holdfast.seata.translation.Incident;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +21,16 @@ final class ResourceDiagnosis {
 
     private final Transaction transaction;
     private final KindTerms.@Nullable StateMachine machine;
+    private final boolean isIncident;
 
     ResourceDiagnosis(Transaction transaction) {
         this.transaction = transaction;
+        this.isIncident = Incident.of(transaction).isPresent();
         this.machine = transaction.terms().kindTerms() instanceof KindTerms.StateMachine terms ? terms : null;
+    }
+
+    boolean isIncident() {
+        return isIncident;
     }
 
     /** The first branch that waits for an operator. */
@@ -35,6 +42,10 @@ final class ResourceDiagnosis {
 
     /** Empty if the text of the mode applies. */
     Optional<String> stateText(int branchesDone) {
+        if (isIncident() && !transaction.state().isFinished()) {
+            return Optional.of("an incident of " + resourceOf(transaction.branches().getFirst()).id()
+                    + ", which has its own outcome");
+        }
         if (machine != null) {
             return machineText(machine.direction());
         }
@@ -140,8 +151,11 @@ final class ResourceDiagnosis {
 
     /** Empty for a pending call, which {@link Diagnosis} describes with its attempts. */
     Optional<String> branchText(Branch branch) {
+        if (isIncident) {
+            return Optional.of("records the incident; no client is called");
+        }
         if (isReadOnly(branch)) {
-            return Optional.of("read-only; nothing to complete");
+            return Optional.of("read-only or refused; nothing to complete");
         }
         Operation operation = branch.backward() == Progress.IDLE ? Operation.CONFIRM : Operation.CANCEL;
         return switch (branch.progress(operation)) {

@@ -8,6 +8,7 @@ import io.holdfast.core.KindTerms;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.operations.Decisions;
+import io.holdfast.seata.translation.Incident;
 import io.holdfast.server.api.Notice.Type;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,10 @@ final class ResourceRepair {
     }
 
     static void describe(Transaction transaction, Notices notices) {
+        if (Incident.of(transaction).isPresent()) {
+            notices.add(Type.OUTCOME_UNKNOWN, transaction.branches().getFirst().branchId());
+            return;
+        }
         Decision decision = Decisions.of(transaction);
         if (transaction.terms().kindTerms() instanceof KindTerms.StateMachine) {
             notices.addIf(decision == null, Type.NEVER_RECOVERED);

@@ -5,6 +5,7 @@ import static io.holdfast.server.testing.SeataCommands.FOREIGN_WRITE;
 import static io.holdfast.server.testing.SeataCommands.at;
 import static io.holdfast.server.testing.SeataCommands.begin;
 import static io.holdfast.server.testing.SeataCommands.beginMachine;
+import static io.holdfast.server.testing.SeataCommands.incident;
 import static io.holdfast.server.testing.SeataCommands.xa;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +27,7 @@ import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.rpc.v1.CoordinatorGrpc;
 import io.holdfast.rpc.v1.GetRequest;
+import io.holdfast.seata.translation.Incident;
 import io.holdfast.server.testing.TestServer;
 import java.net.URI;
 import java.util.List;
@@ -103,6 +105,18 @@ class ResourceViewsTest {
         assertThat(json.path("ifNothingIsDone").asText()).startsWith("AT rollback is called again");
         assertThat(server.get("/api/v1/transactions?target=" + json.path("target").asText()).json()
                 .findValuesAsText("gid")).containsExactly("g");
+    }
+
+    @Test
+    void incidentIsNotDescribedAsARollback() {
+        knows(apply(begin("g"), incident("g", Incident.FAILED_AT_BRANCH), ROLL_BACK), NO_CLIENT);
+        JsonNode json = show();
+
+        assertThat(json.path("stateText").asText()).startsWith("an incident of");
+        assertThat(json.path("whyStuck").asText()).contains("a transaction has committed").doesNotContain("Cancel");
+        assertThat(json.path("ifNothingIsDone").asText()).startsWith("Nothing is repaired");
+        assertThat(types(json, "/consequences/settle")).contains("outcome_unknown")
+                .doesNotContain("check_then_reverse");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.holdfast.core.SagaOrder;
 import io.holdfast.core.lock.Row;
 import io.holdfast.core.lock.RowLocks;
 import io.holdfast.seata.translation.Addresses;
+import io.holdfast.seata.translation.Incident;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -55,6 +56,10 @@ public final class SeataCommands {
 
     public static Command xa(String gid, String branchId) {
         return enlist(gid, branchId, ResourceType.XA, RowLocks.NONE);
+    }
+
+    public static Command incident(String gid, Incident incident) {
+        return enlist(gid, incident.name(), ResourceType.TCC, RowLocks.NONE);
     }
 
     private static Command enlist(String gid, String branchId, ResourceType type, RowLocks locks) {
