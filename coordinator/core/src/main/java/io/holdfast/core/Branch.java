@@ -114,6 +114,11 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
         return resource == null ? RowLocks.NONE : resource.locks();
     }
 
+    /** Whether it records a resource that was not allowed to start. It is never called, and its transaction cannot commit. */
+    public boolean isRefused() {
+        return resource != null && resource.hasFailed() && forwardUrl().isEmpty() && backwardUrl().isEmpty();
+    }
+
     /** See {@link Resource#canBlock}. */
     public boolean canBlock() {
         return resource != null && resource.canBlock();

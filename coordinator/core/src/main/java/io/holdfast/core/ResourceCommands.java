@@ -161,11 +161,14 @@ final class ResourceCommands {
             return CallerCommands.decidedBefore(live.now, conclude.decision());
         }
         Draft draft = ledger.draft(live);
-        Branch lost = failedXaBranch(live.now);
+        Branch lost = lostBranch(live.now);
         if (conclude.decision() == Decision.CANCEL) {
             CallerCommands.cancel(draft, "");
         } else if (lost != null) {
-            CallerCommands.cancel(draft, "XA branch " + lost.branchId() + " has failed");
+            CallerCommands.cancel(draft,
+                    lost.isRefused()
+                            ? "branch " + lost.branchId() + " was refused"
+                            : "XA branch " + lost.branchId() + " has failed");
         } else {
             draft.apply(Event.CONFIRM_DECIDED, "");
         }
@@ -173,11 +176,11 @@ final class ResourceCommands {
         return new Reply.Done(live.now, true);
     }
 
-    /** Its prepare runs when the connection is closed, and Spring only logs a failure there. */
-    private static @Nullable Branch failedXaBranch(Transaction transaction) {
+    /** Spring only logs an exception in a transaction listener, or when it closes a connection, which prepares an XA branch. */
+    private static @Nullable Branch lostBranch(Transaction transaction) {
         for (Branch branch : transaction.branches()) {
             Resource resource = Objects.requireNonNull(branch.resource());
-            if (resource.type() == ResourceType.XA && resource.hasFailed()) {
+            if (branch.isRefused() || resource.type() == ResourceType.XA && resource.hasFailed()) {
                 return branch;
             }
         }

@@ -653,7 +653,7 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
         return new EngineFigures.Storage(core.sequence(), logAgent.waiting(), logAgent.logFreeBytes(),
                 logAgent.logReservedBytes(), coreAgent.bytesSinceSnapshot(), storeAgent.freeBytes(),
                 options.snapshots().minFreeBytes(), storeAgent.snapshots(), storeAgent.expired(),
-                storeAgent.expiryAgeMillis(), core.bootNumber() >= Replay.BOOTS_SKIPPED);
+                storeAgent.expiryAgeMillis(), core.bootNumber() / Replay.BOOTS_SKIPPED);
     }
 
     /** The core, for the simulator and tests, which poll the agents on their own thread. */

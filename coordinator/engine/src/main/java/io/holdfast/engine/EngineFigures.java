@@ -40,11 +40,16 @@ public record EngineFigures(Transactions transactions, Storage storage, Calls ca
      * @param snapshots          since this process started
      * @param expired            finished transactions that retention has removed, since this process started
      * @param expiryAgeMillis    since retention last had nothing left to remove
-     * @param restored           whether the data descends from a restored backup
+     * @param restores           the number of restored backups from which the data descends
      */
     public record Storage(long sequence, int waiting, long logFreeBytes, long logReservedBytes, long bytesSinceSnapshot,
             long storeFreeBytes, long storeReservedBytes, long snapshots, long expired, long expiryAgeMillis,
-            boolean restored) {}
+            long restores) {
+
+        public boolean restored() {
+            return restores > 0;
+        }
+    }
 
     /**
      * @param inFlight         calls to participants under way

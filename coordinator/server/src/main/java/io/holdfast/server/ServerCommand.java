@@ -307,7 +307,7 @@ public final class ServerCommand implements Callable<Integer> {
         SeataConfig seata = settings.seata();
         return seata == null
                 ? null
-                : new SeataServer(settings, seata, new SeataServer.Host(running.coordinator(),
+                : new SeataServer(settings, seata, new SeataServer.Host(running.coordinator(), running::figures,
                         caller -> tracing.forRequest(server.coordinatorOf(caller), TraceContext.NONE),
                         running.cluster(), resources, server.seataRelay(), metrics.registry()));
     }

@@ -48,6 +48,11 @@ public final class ResourceIds {
 
     /** Whether other sessions may be unable to complete a prepared XA branch while its own session lives. */
     public static boolean hidesPreparedBranches(String storedId) {
+        return isMysql(storedId);
+    }
+
+    /** Includes MariaDB. */
+    public static boolean isMysql(String storedId) {
         return MYSQL.matcher(storedId).lookingAt() || isDataSourceName(storedId);
     }
 

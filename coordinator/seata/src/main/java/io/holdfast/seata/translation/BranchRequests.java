@@ -36,6 +36,8 @@ final class BranchRequests {
 
     /** The core ends a wait. This bounds it while the core has no leader. */
     private static final long WAIT_MARGIN_MILLIS = 5_000;
+    /** The real id may contain a password. Since the ids differ, the core also refuses a repetition of the request. */
+    private static final String REFUSED_RESOURCE = "(refused)";
 
     private final TranslationOptions options;
     private final Supplier<String> otherCoordinator;
@@ -68,6 +70,24 @@ final class BranchRequests {
         if (type == null) {
             return registerState(coordinator, invocation, request.xid());
         }
+        return CompletableFuture.completedFuture(type)
+                .thenCompose(known -> enlist(coordinator, invocation, request, known))
+                .exceptionallyCompose(failure -> Failures.isRefusal(failure)
+                        ? forbidCommit(coordinator, invocation, request.xid(), type)
+                                .thenCompose(recorded -> CompletableFuture.failedFuture(failure))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** An application does not expect this refusal, and may commit without noticing it. */
+    private static CompletableFuture<Reply> forbidCommit(Coordinator coordinator, Invocation invocation, String xid,
+            ResourceType type) {
+        return Failures.submit(coordinator,
+                new Command.Enlist(xid, new BranchSpec(Long.toString(invocation.newId()), "", "", Payload.EMPTY),
+                        new Resource(type, REFUSED_RESOURCE, invocation.origin(), RowLocks.NONE, true), 0));
+    }
+
+    private CompletableFuture<byte[]> enlist(Coordinator coordinator, Invocation invocation, Request.OfResource request,
+            ResourceType type) {
         boolean isAt = type == ResourceType.AT;
         if (isAt && invocation.client().isJava() && LockKeys.namesFenceRow(request.lockKey(), request.xid())) {
             throw new IllegalArgumentException(

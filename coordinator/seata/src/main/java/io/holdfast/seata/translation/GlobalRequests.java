@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the requests of transaction managers. Thread-safe. */
@@ -34,6 +35,7 @@ final class GlobalRequests {
     /** The value of {@link Attributes#wire}. */
     private static final String PROTOCOL = "seata";
     private static final String STATE_MACHINE_PREFIX = "$Saga_";
+    private static final Pattern XID = Pattern.compile(".+:\\d{1,5}:\\d{1,19}");
     private static final int DEFAULT_TIMEOUT_MILLIS = 60_000;
     /** Applications read their own writes after a commit. */
     private static final long PHASE_TWO_WAIT_MILLIS = 10_000;
@@ -82,9 +84,20 @@ final class GlobalRequests {
         return label.toString();
     }
 
+    /** The caller of a lost transaction assumes that its branches are rolled back. */
+    private static CompletableFuture<Reply> conclude(Coordinator coordinator, Invocation invocation, String xid,
+            Decision decision) {
+        return Failures.submit(coordinator, new Command.Conclude(xid, decision))
+                .thenCompose(reply -> ownTransaction(reply) == null && XID.matcher(xid).matches()
+                        ? Incident.UNKNOWN_TRANSACTION
+                                .record(coordinator, invocation.origin(), xid, "unknown", Payload.EMPTY)
+                                .thenApply(recorded -> reply)
+                        : CompletableFuture.completedFuture(reply));
+    }
+
     /** An unknown xid fails too: another coordinator may have begun it, and will roll it back. */
     CompletableFuture<byte[]> commit(Coordinator coordinator, Invocation invocation, String xid) {
-        return Failures.submit(coordinator, new Command.Conclude(xid, Decision.CONFIRM)).thenCompose(reply -> {
+        return conclude(coordinator, invocation, xid, Decision.CONFIRM).thenCompose(reply -> {
             Transaction transaction = ownTransaction(reply);
             if (transaction == null) {
                 return CompletableFuture.completedFuture(Failures.unreadable(invocation));
@@ -143,7 +156,7 @@ final class GlobalRequests {
     }
 
     CompletableFuture<byte[]> rollback(Coordinator coordinator, Invocation invocation, String xid) {
-        return Failures.submit(coordinator, new Command.Conclude(xid, Decision.CANCEL)).thenCompose(reply -> {
+        return conclude(coordinator, invocation, xid, Decision.CANCEL).thenCompose(reply -> {
             Transaction transaction = ownTransaction(reply);
             boolean mustFail = mayReplaceCommit(invocation.client(), transaction);
             if (transaction == null) {

@@ -37,7 +37,7 @@ public enum Incident {
             "the cleanup of tcc_fence_log may have made this Cancel an empty rollback, so its reservation may remain."
                     + " The payload is its context. Check the business data, then settle this transaction"),
     ABANDONED_PREPARE(
-            "an XA branch may have lost its connection, and its prepare can still complete. Once no prepare"
+            "an XA branch has failed. If it has lost its connection, its prepare can still complete. Once no prepare"
                     + " is waiting in the database, roll the branch back there if it is listed, then settle this transaction"),
     XA_IN_ACTION("an action may have written through an XA data source, so it may be undone twice or not at all."
             + " Check the business data, then settle this transaction"),
@@ -53,6 +53,17 @@ public enum Incident {
                     + " be missing, or in effect twice after a retry. Check the business data, then settle this transaction"),
     FAILED_NESTED_MACHINE("a transaction has committed although its state machine failed or was compensated. Check the"
             + " business data, then settle this transaction"),
+    RESTORED_BACKUP("the server was restored from a backup, which lacks later transactions, row locks and decisions."
+            + " Reconcile the business data as in \"Seata clients\" in docs/operations/backup.md, then settle this"
+            + " transaction to resume Seata's protocol"),
+    UNKNOWN_TRANSACTION(
+            "a client has decided a transaction that is lost, has expired, or belongs to another coordinator, so"
+                    + " none of its branches was called. Look for its xid in undo_log and tcc_fence_log, repair the business"
+                    + " data, then settle this transaction"),
+    XA_FAILOVER(
+            "another session may have completed an XA branch while its own was closing, which MariaDB can acknowledge"
+                    + " without effect. Check the business data, and innodb_trx for transactions without a thread. XA RECOVER"
+                    + " lists such a branch only after a database restart. Complete it, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
             + " seata_state_machine_inst, continue or compensate it, then settle this transaction");
 
@@ -79,7 +90,9 @@ public enum Incident {
             case AT -> isCommitted && !options.accepts(Risk.FAILED_AT_BRANCHES) ? FAILED_AT_BRANCH : null;
             case SAGA -> isCommitted && !options.accepts(Risk.NESTED_STATE_MACHINES) ? FAILED_NESTED_MACHINE : null;
             // Spring only logs the failure of a prepare.
-            case XA -> !isCommitted && !options.accepts(Risk.ABANDONED_PREPARES) ? ABANDONED_PREPARE : null;
+            case XA -> !isCommitted && !branch.isRefused() && !options.accepts(Risk.ABANDONED_PREPARES)
+                    ? ABANDONED_PREPARE
+                    : null;
             case TCC -> null;
         };
     }
@@ -105,6 +118,11 @@ public enum Incident {
         return new Result.Unknown(Trouble.UNEXPECTED_ANSWER, valueOf(branchId).advice);
     }
 
+    /** The gid under which an incident is recorded. */
+    public static String gid(String xid, String branchId) {
+        return Bounds.knownGid("xid", xid + ":late:" + branchId);
+    }
+
     public static Recorder recorder(Coordinator coordinator) {
         return (incident, xid, branchId, client, evidence) -> incident.record(coordinator, client, xid, branchId,
                 evidence);
@@ -113,7 +131,7 @@ public enum Incident {
     /** See {@link Recorder}. */
     CompletableFuture<Reply> record(Coordinator coordinator, ResourceClient client, String xid, String branchId,
             Payload evidence) {
-        String gid = Bounds.knownGid("xid", xid + ":late:" + branchId);
+        String gid = gid(xid, branchId);
         LOG.atError().addKeyValue("gid", gid).log(advice);
         String address = Addresses.of(ResourceType.TCC, "", name());
         Command begin = new Command.Begin(gid, Mode.TCC, DEADLINE_MILLIS, GlobalRequests.POLICY, SagaOrder.SEQUENTIAL,

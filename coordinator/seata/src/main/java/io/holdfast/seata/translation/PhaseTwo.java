@@ -28,12 +28,12 @@ public final class PhaseTwo {
     private final TranslationOptions options;
     private final InstantSource clock;
     private final Incident.Recorder incidents;
-    private final RollbackReview rollbacks;
+    private final CompletionReview review;
 
     public PhaseTwo(Function<BranchCall, CompletableFuture<Delivery>> transport, TranslationOptions options,
             InstantSource clock, Incident.Recorder incidents) {
         this.incidents = incidents;
-        this.rollbacks = new RollbackReview(options, clock);
+        this.review = new CompletionReview(options, clock);
         this.options = options;
         this.transport = transport;
         this.clock = clock;
@@ -60,7 +60,21 @@ public final class PhaseTwo {
         BranchCall sent = new BranchCall(isCommit, call.gid(), Long.parseLong(call.branchId()), type, resource.id(),
                 call.body().bytes(), resource.client(),
                 isOfHost ? BranchCall.Audience.HOST : BranchCall.Audience.APPLICATION, call.timeoutMillis());
-        CompletableFuture<Result> outcome = transport.apply(sent).thenApply(delivery -> switch (delivery.status()) {
+        return transport.apply(sent).thenCompose(delivery -> {
+            Result result = resultOf(transaction, resource, call, sent, delivery);
+            Incident incident = result instanceof Result.Success
+                    ? review.doubt(transaction, resource, call, delivery)
+                    : null;
+            return incident == null
+                    ? CompletableFuture.completedFuture(result)
+                    : incidents.record(incident, call.gid(), call.branchId(), resource.client(), call.body())
+                            .thenApply(recorded -> result);
+        });
+    }
+
+    private Result resultOf(Transaction transaction, Resource resource, Call call, BranchCall sent, Delivery delivery) {
+        boolean isCommit = sent.isCommit();
+        return switch (delivery.status()) {
             case COMMITTED -> isCommit ? new Result.Success(false) : failed(sent, delivery);
             case ROLLBACKED -> isCommit ? failed(sent, delivery) : new Result.Success(false);
             case ROLLBACK_FAILED_UNRETRYABLE, COMMIT_FAILED_UNRETRYABLE -> unretryable(sent, delivery);
@@ -69,20 +83,11 @@ public final class PhaseTwo {
                             "a client before 1.6 has failed, possibly because a write outside the transaction"
                                     + " has changed its rows; see its log")
                     : failed(sent, delivery);
-            case COMMIT_FAILED_XAER_NOTA, ROLLBACK_FAILED_XAER_NOTA -> type == BranchType.XA
+            case COMMIT_FAILED_XAER_NOTA, ROLLBACK_FAILED_XAER_NOTA -> sent.type() == BranchType.XA
                     ? unknownToDatabase(transaction, resource, call, delivery)
                     : failed(sent, delivery);
             default -> failed(sent, delivery);
-        });
-        return isCommit ? outcome : outcome.thenCompose(result -> {
-            Incident incident = result instanceof Result.Success
-                    ? rollbacks.doubt(transaction, resource, call)
-                    : null;
-            return incident == null
-                    ? CompletableFuture.completedFuture(result)
-                    : incidents.record(incident, call.gid(), call.branchId(), resource.client(), call.body())
-                            .thenApply(recorded -> result);
-        });
+        };
     }
 
     private boolean mayBeForeignWrite(BranchCall call, Delivery delivery) {

@@ -26,6 +26,8 @@ public enum Risk {
     UNFENCED_COMPENSATIONS,
     /** An XA branch that the database does not show can be completed, lost, or attached to another session. */
     MISSING_XA_BRANCHES,
+    /** While the session of a prepared branch is closing, MariaDB can acknowledge its completion without performing it. */
+    XA_FAILOVERS,
     /** A client reports a lost connection during the prepare of an XA branch like a local rollback. */
     ABANDONED_PREPARES,
     /** The local commit of an AT branch can throw an exception although it has taken effect. */

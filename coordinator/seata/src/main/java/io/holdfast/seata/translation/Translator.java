@@ -1,7 +1,6 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.Invocation;
@@ -16,6 +15,10 @@ import java.util.function.Supplier;
 /** Executes the requests of all nodes on the leader. Thread-safe. */
 public final class Translator {
 
+    /** Why requests and calls fail after a restore. */
+    public static final String SUSPENDED = "Seata's protocol is suspended after a restore, until an operator settles its incident. See holdfast tx list";
+
+    private final Supplier<CompletableFuture<Boolean>> isSuspended;
     private final Function<String, Coordinator> coordinators;
     private final GlobalRequests global;
     private final BranchRequests branches;
@@ -25,10 +28,13 @@ public final class Translator {
     /**
      * @param coordinators     the coordinator for an application, with its flow rules
      * @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none
+     * @param isSuspended      whether a restore still awaits its review
      */
     public Translator(Function<String, Coordinator> coordinators, TranslationOptions options,
-            Supplier<String> otherCoordinator, InstantSource clock, MeterRegistry registry) {
+            Supplier<String> otherCoordinator, Supplier<CompletableFuture<Boolean>> isSuspended, InstantSource clock,
+            MeterRegistry registry) {
         this.coordinators = coordinators;
+        this.isSuspended = isSuspended;
         this.global = new GlobalRequests(options, clock);
         this.machines = new MachineRequests(options, clock);
         this.reports = new BranchReports(options, clock);
@@ -37,13 +43,19 @@ public final class Translator {
 
     /** Returns the body of the response. It fails if the outcome is unknown, and the same invocation should be tried again. */
     public CompletableFuture<byte[]> execute(Invocation invocation) {
-        return CompletableFuture.completedFuture(invocation).thenCompose(this::translate).exceptionally(failure -> {
+        return CompletableFuture.completedFuture(invocation).thenCompose(this::admit).exceptionally(failure -> {
             Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-            if (cause instanceof ApiProblem || cause instanceof IllegalArgumentException) {
+            if (Failures.isRefusal(failure)) {
                 return Failures.of(invocation, String.valueOf(cause.getMessage()));
             }
             throw new CompletionException(cause);
         });
+    }
+
+    private CompletableFuture<byte[]> admit(Invocation invocation) {
+        return isSuspended.get().thenCompose(suspended -> suspended
+                ? CompletableFuture.completedFuture(Failures.of(invocation, SUSPENDED))
+                : translate(invocation));
     }
 
     private CompletableFuture<byte[]> translate(Invocation invocation) {

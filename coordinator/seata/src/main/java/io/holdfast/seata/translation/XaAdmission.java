@@ -53,18 +53,24 @@ final class XaAdmission {
         }
     }
 
-    /** The log orders concurrent registrations. A refused branch never starts, so it is withdrawn as read-only. */
+    /** The log orders concurrent registrations, so a conflicting branch is first registered and then {@linkplain Branch#isRefused refused}. */
     private CompletableFuture<Reply> enlistXa(Coordinator coordinator, Command.Enlist enlist) {
         String branchId = enlist.branch().branchId();
         return Failures.submit(coordinator, enlist).thenCompose(reply -> {
             if (reply instanceof Reply.Done done && (isWithdrawn(done.transaction(), branchId)
                     || guardsVisibility && conflicts(done.transaction(), enlist))) {
-                Command withdraw = new Command.Report(enlist.gid(), branchId, Command.PhaseOne.READ_ONLY,
-                        Payload.EMPTY);
-                return Failures.submit(coordinator, withdraw).thenCompose(withdrawn -> refusal());
+                return report(coordinator, enlist, Command.PhaseOne.READ_ONLY)
+                        .thenCompose(withdrawn -> report(coordinator, enlist, Command.PhaseOne.FAILED))
+                        .thenCompose(failed -> refusal());
             }
             return CompletableFuture.completedFuture(reply);
         });
+    }
+
+    private static CompletableFuture<Reply> report(Coordinator coordinator, Command.Enlist enlist,
+            Command.PhaseOne outcome) {
+        return Failures.submit(coordinator,
+                new Command.Report(enlist.gid(), enlist.branch().branchId(), outcome, Payload.EMPTY));
     }
 
     /** A previous leader with another configuration may have refused the same request. */

@@ -129,6 +129,21 @@ class PhaseTwoTest {
         assertThat(incidents).hasSize(expected).allMatch(incident -> incident == Incident.XA_IN_ACTION);
     }
 
+    @ParameterizedTest
+    @CsvSource({"mariadb, false, false, 1", "mysql, true, true, 1", "mariadb, true, false, 0",
+            "postgresql, false, true, 0"})
+    void anXaCommitThatMayHaveMetAClosingSessionIsAnIncident(String engine, boolean isFromOrigin, boolean isRepetition,
+            int expected) {
+        Transaction transaction = decided(ResourceType.XA, "jdbc:" + engine + "://db/shop", Decision.CONFIRM);
+        Delivery delivery = new Delivery(Delivery.End.RESPONSE, BranchStatus.COMMITTED, isFromOrigin, 203, "");
+
+        call(transaction, Decision.CONFIRM, delivery, isRepetition, 0, Risk.XA_FAILOVERS);
+        assertThat(incidents).isEmpty();
+
+        assertThat(call(transaction, Decision.CONFIRM, delivery, isRepetition, 0)).isEqualTo("Success");
+        assertThat(incidents).hasSize(expected).allMatch(incident -> incident == Incident.XA_FAILOVER);
+    }
+
     private String call(Transaction transaction, Decision decision, Delivery delivery, boolean isRepetition,
             long seconds, Risk... accepted) {
         PhaseTwo phaseTwo = new PhaseTwo(call -> CompletableFuture.completedFuture(delivery),

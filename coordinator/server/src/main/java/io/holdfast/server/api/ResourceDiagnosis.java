@@ -155,7 +155,9 @@ final class ResourceDiagnosis {
             return Optional.of("records the incident; no client is called");
         }
         if (isReadOnly(branch)) {
-            return Optional.of("read-only or refused; nothing to complete");
+            return Optional.of(branch.isRefused()
+                    ? "refused; the log of its client names the reason"
+                    : "read-only; nothing to complete");
         }
         Operation operation = branch.backward() == Progress.IDLE ? Operation.CONFIRM : Operation.CANCEL;
         return switch (branch.progress(operation)) {

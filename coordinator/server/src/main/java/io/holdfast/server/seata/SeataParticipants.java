@@ -2,8 +2,10 @@ package io.holdfast.server.seata;
 
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants;
+import io.holdfast.seata.translation.Incident;
 import io.holdfast.seata.translation.MachineRecovery;
 import io.holdfast.seata.translation.PhaseTwo;
+import io.holdfast.seata.translation.Translator;
 import io.holdfast.server.participant.ForwardingParticipants;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -16,9 +18,17 @@ public final class SeataParticipants extends ForwardingParticipants {
     private static final Result NO_PORT = new Result.Unknown(Trouble.NOT_CONNECTED,
             "this server does not accept Seata's clients: start it with --seata");
 
-    private record Calls(PhaseTwo branches, MachineRecovery machines) {
+    private static final Result SUSPENDED = new Result.Unknown(Trouble.UNEXPECTED_ANSWER, Translator.SUSPENDED);
+
+    private record Calls(PhaseTwo branches, MachineRecovery machines, RestoreGuard restores) {
 
         CompletableFuture<Result> call(Transaction transaction, Call call) {
+            return restores.isSuspended().thenCompose(isSuspended -> isSuspended && Incident.of(transaction).isEmpty()
+                    ? CompletableFuture.completedFuture(SUSPENDED)
+                    : send(transaction, call));
+        }
+
+        private CompletableFuture<Result> send(Transaction transaction, Call call) {
             return MachineRecovery.handles(transaction, call)
                     ? machines.call(transaction, call)
                     : branches.call(transaction, call);
@@ -33,8 +43,8 @@ public final class SeataParticipants extends ForwardingParticipants {
         super(next);
     }
 
-    void start(PhaseTwo branches, MachineRecovery machines) {
-        started = new Calls(branches, machines);
+    void start(PhaseTwo branches, MachineRecovery machines, RestoreGuard restores) {
+        started = new Calls(branches, machines, restores);
     }
 
     void reachable(String address) {

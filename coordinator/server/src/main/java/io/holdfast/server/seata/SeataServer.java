@@ -4,6 +4,7 @@ import io.holdfast.config.Principal;
 import io.holdfast.config.Role;
 import io.holdfast.discovery.ExclusiveRegistration;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.EngineFigures;
 import io.holdfast.seata.Cluster;
 import io.holdfast.seata.SeataService;
 import io.holdfast.seata.session.Listener;
@@ -20,10 +21,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +47,7 @@ public final class SeataServer implements AutoCloseable {
     private final SeataService service;
     private final Listener listener;
     private final ScheduledExecutorService scheduler = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("holdfast-seata-checks").daemon().factory());
+            .newScheduledThreadPool(2, Thread.ofPlatform().name("holdfast-seata-checks").daemon().factory());
 
     /**
      * The parts of the server that the port uses.
@@ -52,7 +55,8 @@ public final class SeataServer implements AutoCloseable {
      * @param engine       without access checks
      * @param coordinators the coordinator for a caller, with its flow rules and tracing
      */
-    public record Host(Coordinator engine, Function<Principal, Coordinator> coordinators, @Nullable ClusterPart cluster,
+    public record Host(Coordinator engine, Supplier<CompletableFuture<EngineFigures>> figures,
+            Function<Principal, Coordinator> coordinators, @Nullable ClusterPart cluster,
             SeataParticipants participants, RelayEndpoints endpoints, MeterRegistry registry) {}
 
     /**
@@ -68,14 +72,17 @@ public final class SeataServer implements AutoCloseable {
         registration = config.registry() == null ? null : new ExclusiveRegistration(config.registry());
         PredecessorWatch predecessors = new PredecessorWatch(config.predecessors());
         predecessors.check();
+        RestoreGuard restores = new RestoreGuard(host.engine(), host.figures());
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
-                config.translation(), () -> otherCoordinator(predecessors), clock, host.registry());
+                config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended, clock,
+                host.registry());
         service = new SeataService(config.advertised(), cluster, translator, host.participants()::reachable, clock,
                 host.registry());
         host.participants()
                 .start(new PhaseTwo(service::deliver, config.translation(), clock, Incident.recorder(host.engine())),
                         new MachineRecovery(service::deliver, host.engine(), config.translation(),
-                                service::isUninterruptedSince, clock));
+                                service::isUninterruptedSince, clock),
+                        restores);
         host.endpoints().start(service);
         listener = new Listener(new InetSocketAddress(server.listenAddress(), config.port()),
                 address -> address.isLoopbackAddress() || server.trusted().contains(address),
@@ -83,8 +90,10 @@ public final class SeataServer implements AutoCloseable {
                 OpenFiles.ofThisProcess().connections() / 2, service.connections(), service, host.registry());
         var unused = scheduler.scheduleWithFixedDelay(predecessors::check, 1, 1, TimeUnit.SECONDS);
         unused = scheduler.scheduleWithFixedDelay(
-                () -> UndoLogRetention.run(host.engine(), service.connections(), clock), UNDO_LOG_DELAY_MINUTES,
+                () -> UndoLogRetention.run(host.engine(), restores, service.connections(), clock),
+                UNDO_LOG_DELAY_MINUTES,
                 UNDO_LOG_PERIOD_MINUTES, TimeUnit.MINUTES);
+        unused = scheduler.scheduleWithFixedDelay(restores::check, 0, 1, TimeUnit.SECONDS);
         if (registration != null) {
             registration.start(() -> cluster.leader() != null);
         }

@@ -19,12 +19,14 @@ final class UndoLogRetention {
     private UndoLogRetention() {
     }
 
-    /** Only the leader responds to the query, so other nodes do nothing. */
-    static void run(Coordinator coordinator, Connections connections, InstantSource clock) {
-        var unused = coordinator.locks(1).whenComplete((locks, failure) -> {
-            if (failure == null) {
+    /** Only the leader responds to the query, so other nodes do nothing. The repair after a restore needs all undo logs. */
+    static void run(Coordinator coordinator, RestoreGuard restores, Connections connections, InstantSource clock) {
+        var unused = coordinator.locks(1).thenCompose(locks -> restores.isSuspended().thenAccept(isSuspended -> {
+            if (!isSuspended) {
                 connections.deleteUndoLogs(days(locks, clock.millis()));
-            } else {
+            }
+        })).whenComplete((done, failure) -> {
+            if (failure != null) {
                 LOG.atDebug().setCause(failure).log("undo logs are not deleted now");
             }
         });

@@ -47,6 +47,7 @@ class SeataXaAdmissionIT {
             assertThat(admits(server, XA, BANK, XA, name)).as(name).isFalse();
         }
         assertThat(admits(server, XA, BANK, AT, BANK)).isFalse();
+        assertThat(admits(server, XA, BANK, XA, "jdbc:mariadb://db.invalid/bank")).isTrue();
         assertThat(admits(server, XA, BANK, XA, SHOP)).isTrue();
         assertThat(admits(server, XA, BANK, AT, SHOP)).isTrue();
     }
@@ -71,6 +72,25 @@ class SeataXaAdmissionIT {
 
             assertThat(client.response(rollback).status()).isEqualTo(Received.ROLLBACKED);
         }
+    }
+
+    @Test
+    void commitAfterAnIgnoredRefusalRollsBack() throws Exception {
+        try (RawClient client = RawClient.java(server, "careless").offer(BANK)) {
+            for (byte type : List.of(XA, AT, TCC)) {
+                String xid = client.begin(XA, BANK, "");
+                assertThat(client.call(Requests.branch(xid, type, BANK, "")).isSuccess()).isFalse();
+
+                client.send(Requests.commit(xid));
+                Received.Call call = client.nextCall();
+                client.complete(call);
+
+                assertThat(call.isCommit()).isFalse();
+                assertThat(client.call(Requests.rollback(xid)).status()).isEqualTo(Received.ROLLBACKED);
+                assertThat(server.get("transactions/" + xid).path("reason").asText()).contains("was refused");
+            }
+        }
+        assertThat(server.output()).doesNotContain(":late:");
     }
 
     @Test

@@ -69,10 +69,32 @@ final class Server implements Endpoint, AutoCloseable {
     }
 
     private Process launch(Path file) throws IOException {
-        return Workspace.start(Workspace.java(List.of("-cp", Workspace.SERVER_LIBRARIES.resolve("*").toString(),
-                "io.holdfast.cli.Holdfast", "server", "--config", file.toString(), "--data",
-                site.directory().resolve("data").toString(), "--port", Integer.toString(apiPort), "--seata",
-                Integer.toString(seataPort))).redirectErrorStream(true).redirectOutput(log.toFile()));
+        return run(log, "server", "--config", file.toString(), "--data", data().toString(), "--port",
+                Integer.toString(apiPort), "--seata", Integer.toString(seataPort));
+    }
+
+    private Path data() {
+        return site.directory().resolve("data");
+    }
+
+    private static Process run(Path output, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(
+                List.of("-cp", Workspace.SERVER_LIBRARIES.resolve("*").toString(), "io.holdfast.cli.Holdfast"));
+        command.addAll(List.of(arguments));
+        return Workspace.start(Workspace.java(command).redirectErrorStream(true).redirectOutput(output.toFile()));
+    }
+
+    void restartFromBackup() throws IOException, InterruptedException {
+        stop().join();
+        Path old = Files.move(data(), Files.createTempDirectory(site.directory(), "old").resolve("data"));
+        String backup = old.resolveSibling("backup").toString();
+        assertThat(
+                run(Workspace.newLog("backup"), "store", "backup", "--data", old.toString(), "--to", backup).waitFor())
+                .isZero();
+        assertThat(run(Workspace.newLog("restore"), "store", "restore", "--from", backup, "--data", data().toString())
+                .waitFor()).isZero();
+        revive();
+        awaitReady();
     }
 
     @Override

@@ -5,13 +5,15 @@ import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants.Call;
+import io.holdfast.seata.codec.ResourceIds;
+import io.holdfast.seata.session.Delivery;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the successful Cancels and compensations that may still have left wrong data. Thread-safe. */
-final class RollbackReview {
+/** Finds the successful phase 2 calls that may still have left wrong data. Thread-safe. */
+final class CompletionReview {
 
     /** The shortest supported clean period of a TCC fence. The default is one day. */
     private static final long FENCE_CLEAN_MILLIS = 3_600_000;
@@ -20,13 +22,20 @@ final class RollbackReview {
     private final TranslationOptions options;
     private final InstantSource clock;
 
-    RollbackReview(TranslationOptions options, InstantSource clock) {
+    CompletionReview(TranslationOptions options, InstantSource clock) {
         this.options = options;
         this.clock = clock;
     }
 
     @Nullable
-    Incident doubt(Transaction transaction, Resource resource, Call call) {
+    Incident doubt(Transaction transaction, Resource resource, Call call, Delivery delivery) {
+        if (resource.type() == ResourceType.XA && ResourceIds.hidesPreparedBranches(resource.id())
+                && (!delivery.isFromOrigin() || call.mayBeRepetition()) && !options.accepts(Risk.XA_FAILOVERS)) {
+            return Incident.XA_FAILOVER;
+        }
+        if (call.operation().isForward()) {
+            return null;
+        }
         boolean isAction = resource.type() == ResourceType.TCC || resource.type() == ResourceType.SAGA;
         if (isAction && !options.accepts(Risk.XA_IN_ACTIONS) && mayHaveWrittenThroughXa(transaction, resource, call)) {
             return Incident.XA_IN_ACTION;
@@ -60,6 +69,7 @@ final class RollbackReview {
     /** Such a branch would be the next one of the same application. */
     private static boolean mayHaveWrittenThroughXa(Transaction transaction, Resource action, Call call) {
         return transaction.branches().stream().dropWhile(branch -> !branch.branchId().equals(call.branchId())).skip(1)
+                .filter(branch -> !branch.isRefused())
                 .map(branch -> Objects.requireNonNull(branch.resource()))
                 .filter(later -> later.client().application().equals(action.client().application())).limit(1)
                 .anyMatch(next -> next.type() == ResourceType.XA);

@@ -1,0 +1,88 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A coordinator that has lost transactions, branches or decisions. */
+@Tag("nightly")
+class SeataRestoreIT {
+
+    private static final String DATABASE = "jdbc:postgresql://db.invalid/bank";
+
+    @Test
+    void everyRestoreSuspendsRequestsAndCallsUntilItIsSettled() throws Exception {
+        try (Server server = Server.launch("{}").awaitReady()) {
+            String undecided;
+            String cancelled;
+            try (RawClient client = RawClient.java(server, "bank")) {
+                undecided = client.begin();
+                cancelled = client.begin(Requests.AT, DATABASE, "account:1");
+            }
+
+            server.restartFromBackup();
+            assertSuspended(server);
+            server.killAndRestart();
+            assertSuspended(server);
+
+            try (RawClient client = RawClient.java(server, "bank").offer(DATABASE)) {
+                client.call(Requests.commit(undecided));
+                assertThat(stateOf(server, undecided)).isEqualTo("TRYING");
+                assertThat(
+                        server.post("transactions/" + cancelled + "/operator/cancel",
+                                Map.of("reason", "test", "force", true)))
+                        .isEqualTo(200);
+                eventually(() -> assertThat(server.get("transactions/" + cancelled).toString())
+                        .contains("suspended after a restore"));
+
+                settle(server, "restore-1:late:1");
+                client.complete(client.nextCall());
+
+                assertThat(stateOf(server, undecided)).isEqualTo("CANCELLED");
+                eventually(() -> assertThat(stateOf(server, cancelled)).isEqualTo("CANCELLED"));
+            }
+            server.killAndRestart();
+            assertThat(begins(server)).isTrue();
+
+            server.restartFromBackup();
+            assertSuspended(server);
+            settle(server, "restore-2:late:1");
+            eventually(() -> assertThat(begins(server)).isTrue());
+        }
+    }
+
+    @Test
+    void decisionOnALostTransactionIsAnIncident() throws Exception {
+        try (Server server = Server.launch("{}").awaitReady(); RawClient client = RawClient.java(server, "bank")) {
+            client.call(Requests.rollback("127.0.0.1:8091:1"));
+            client.call(Requests.commit("127.0.0.1:8091:2"));
+
+            assertThat(server.get("transactions").findValuesAsText("gid"))
+                    .containsExactlyInAnyOrder("127.0.0.1:8091:1:late:unknown", "127.0.0.1:8091:2:late:unknown");
+        }
+    }
+
+    private static void assertSuspended(Server server) throws Exception {
+        assertThat(begins(server)).isFalse();
+    }
+
+    private static boolean begins(Server server) throws Exception {
+        try (RawClient client = RawClient.java(server, "bank")) {
+            return client.call(Requests.begin()).isSuccess();
+        }
+    }
+
+    private static String stateOf(Server server, String gid) throws Exception {
+        return server.get("transactions/" + gid).path("state").asText();
+    }
+
+    private static void settle(Server server, String incident) throws Exception {
+        eventually(
+                () -> assertThat(server.get("transactions/" + incident).toString()).contains("restored from a backup"));
+        assertThat(server.post("transactions/" + incident + "/operator/settle",
+                Map.of("reason", "reconciled", "confirmGid", incident))).isEqualTo(200);
+    }
+}
