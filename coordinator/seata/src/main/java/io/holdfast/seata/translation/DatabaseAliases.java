@@ -57,18 +57,11 @@ public record DatabaseAliases(Map<String, List<String>> others) {
         return new RowLocks(isComplete ? name : RowLocks.ANY_DATABASE, aliases, rows);
     }
 
-    /** @param isComplete whether all aliases are listed. Otherwise, only the engine and the database name count, without host and schema */
+    /** @param isComplete whether all aliases are listed. Otherwise, only a MySQL URL and one of another engine are known to differ */
     boolean mayBeSame(String storedId, String otherStoredId, boolean isComplete) {
         String name = nameOf(storedId);
         String other = nameOf(otherStoredId);
         return name.equals(other) || others.getOrDefault(name, List.of()).contains(other)
-                || !isComplete && catalogOf(name).equals(catalogOf(other))
-                        && ResourceIds.isMysql(storedId) == ResourceIds.isMysql(otherStoredId);
-    }
-
-    /** Empty for the URLs of other drivers, which therefore all count as one database. */
-    private static String catalogOf(String name) {
-        String[] parts = name.split("/", -1);
-        return name.startsWith("jdbc:") || parts.length < 2 ? "" : parts[1];
+                || !isComplete && ResourceIds.isMysql(storedId) == ResourceIds.isMysql(otherStoredId);
     }
 }

@@ -107,7 +107,7 @@ final class GlobalRequests {
                         .thenApply(reviewed -> Failures.unreadable(invocation));
             }
             return reviewFailedBranches(coordinator, transaction)
-                    .thenCompose(reviewed -> phaseTwoOfCommit(coordinator, transaction))
+                    .thenCompose(reviewed -> phaseTwoOfCommit(coordinator, invocation, transaction))
                     .thenApply(status -> status == GlobalStatus.COMMIT_FAILED
                             ? Failures.unreadable(invocation)
                             : Messages.status(MessageType.COMMIT, status));
@@ -130,7 +130,8 @@ final class GlobalRequests {
     }
 
     /** Phase 2 of an AT branch only deletes its undo log. */
-    private static CompletableFuture<GlobalStatus> phaseTwoOfCommit(Coordinator coordinator, Transaction decided) {
+    private CompletableFuture<GlobalStatus> phaseTwoOfCommit(Coordinator coordinator, Invocation invocation,
+            Transaction decided) {
         if (hasCommittedAllData(decided)) {
             return CompletableFuture.completedFuture(GlobalStatus.COMMITTED);
         }
@@ -141,9 +142,20 @@ final class GlobalRequests {
         }
         return Awaiting.until(coordinator, decided, now -> hasCommittedAllData(now) || now.isBlocked(),
                 PHASE_TWO_WAIT_MILLIS)
+                .thenCompose(
+                        now -> !now.isBlocked() && hasPendingXaBranch(now) && !options.accepts(Risk.SLOW_XA_COMMITS)
+                                ? Incident.SLOW_XA_COMMIT
+                                        .record(coordinator, invocation.origin(), now.gid(), "commit", Payload.EMPTY)
+                                        .thenApply(recorded -> now)
+                                : CompletableFuture.completedFuture(now))
                 .thenApply(now -> now.isBlocked()
                         ? GlobalStatus.COMMIT_FAILED
                         : hasCommittedAllData(now) ? GlobalStatus.COMMITTED : GlobalStatus.COMMIT_RETRYING);
+    }
+
+    private static boolean hasPendingXaBranch(Transaction transaction) {
+        return !transaction.state().isFinished() && transaction.branches().stream()
+                .anyMatch(branch -> typeOf(branch) == ResourceType.XA && branch.forward() != Branch.Progress.DONE);
     }
 
     private static boolean hasCommittedAllData(Transaction transaction) {

@@ -60,6 +60,8 @@ public enum Incident {
             "a client has decided a transaction that is lost, has expired, or belongs to another coordinator, so"
                     + " none of its branches was called. Look for its xid in undo_log and tcc_fence_log, repair the business"
                     + " data, then settle this transaction"),
+    SLOW_XA_COMMIT("a commit has returned while XA branches were pending, so later work may have missed their writes."
+            + " Once they have committed, check the business data, then settle this transaction"),
     XA_FAILOVER(
             "another session may have completed an XA branch while its own was closing, which MariaDB can acknowledge"
                     + " without effect. Check the business data, and innodb_trx for transactions without a thread. XA RECOVER"

@@ -16,6 +16,8 @@ public enum Risk {
     XA_PREPARE_ON_CLOSE,
     /** The other branches of a transaction cannot see the writes of an XA branch. */
     XA_VISIBILITY,
+    /** A caller assumes that it can read the writes of its XA branches once the commit has returned. */
+    SLOW_XA_COMMITS,
     /** Clients before 1.6 report a foreign write like a transient failure. */
     LEGACY_ROLLBACK_RETRIES,
     /** After its own timeout, a client 1.6 sends a rollback instead of the commit, and returns normally. */

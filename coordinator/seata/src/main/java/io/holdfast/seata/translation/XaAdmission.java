@@ -100,7 +100,7 @@ final class XaAdmission {
 
     private static CompletableFuture<Reply> refusal() {
         return CompletableFuture.failedFuture(new IllegalArgumentException(
-                "XA allows one branch per database, and no TCC or Saga action. See the server's risk "
-                        + Risk.XA_VISIBILITY.key()));
+                "another branch may use the tables of an XA branch. See the server's risks " + Risk.XA_VISIBILITY.key()
+                        + " and " + Risk.UNLISTED_ALIASES.key()));
     }
 }

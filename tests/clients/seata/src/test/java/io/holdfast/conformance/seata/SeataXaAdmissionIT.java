@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The branches that may share a transaction with an XA branch. */
+/** The guards against work that cannot see the writes of an XA branch. */
 @Tag("nightly")
 class SeataXaAdmissionIT {
 
@@ -25,7 +25,7 @@ class SeataXaAdmissionIT {
     @BeforeAll
     static void start() throws Exception {
         server = Server.launch(
-                "seata.acceptedRisks: [xa-prepare-on-close]\nseata.resourceAliases: ['" + BANK + " " + ALIAS + "']")
+                "seata.acceptedRisks: [xa-prepare-on-close]")
                 .awaitReady();
     }
 
@@ -43,13 +43,11 @@ class SeataXaAdmissionIT {
 
     @Test
     void databaseHasOneBranchUnderAnyOfItsNames() throws Exception {
-        for (String name : List.of(BANK, OTHER_HOST, ALIAS, BANK + "?currentSchema=loans")) {
+        for (String name : List.of(BANK, OTHER_HOST, SHOP, BANK + "?currentSchema=loans")) {
             assertThat(admits(server, XA, BANK, XA, name)).as(name).isFalse();
         }
         assertThat(admits(server, XA, BANK, AT, BANK)).isFalse();
         assertThat(admits(server, XA, BANK, XA, "jdbc:mariadb://db.invalid/bank")).isTrue();
-        assertThat(admits(server, XA, BANK, XA, SHOP)).isTrue();
-        assertThat(admits(server, XA, BANK, AT, SHOP)).isTrue();
     }
 
     @Test
@@ -88,18 +86,33 @@ class SeataXaAdmissionIT {
                 assertThat(call.isCommit()).isFalse();
                 assertThat(client.call(Requests.rollback(xid)).status()).isEqualTo(Received.ROLLBACKED);
                 assertThat(server.get("transactions/" + xid).path("reason").asText()).contains("was refused");
+                assertThat(server.output()).doesNotContain(xid + ":late:");
             }
         }
-        assertThat(server.output()).doesNotContain(":late:");
+    }
+
+    @Test
+    void commitThatReturnsBeforeItsWritesAreVisibleIsAnIncident() throws Exception {
+        try (RawClient client = RawClient.java(server, "slow")) {
+            String xid = client.begin(XA, BANK, "");
+
+            assertThat(client.call(Requests.commit(xid)).status()).isEqualTo(Received.COMMIT_RETRYING);
+
+            assertThat(server.get("transactions/" + xid + ":late:commit").toString()).contains("SLOW_XA_COMMIT");
+        }
     }
 
     @Test
     void acceptedRisksRelaxTheGuard() throws Exception {
-        try (Server sharded = Server.launch("seata.acceptedRisks: [xa-prepare-on-close, unlisted-aliases]")
+        try (Server sharded = Server
+                .launch("seata.acceptedRisks: [xa-prepare-on-close, unlisted-aliases]\nseata.resourceAliases: ['" + BANK
+                        + " " + ALIAS + "']")
                 .awaitReady();
                 Server unguarded = Server.launch("seata.acceptedRisks: [xa-prepare-on-close, xa-visibility]")
                         .awaitReady()) {
             assertThat(admits(sharded, XA, BANK, XA, OTHER_HOST)).isTrue();
+            assertThat(admits(sharded, XA, BANK, AT, SHOP)).isTrue();
+            assertThat(admits(sharded, XA, BANK, XA, ALIAS)).isFalse();
             assertThat(admits(sharded, XA, BANK, XA, BANK)).isFalse();
             assertThat(admits(unguarded, XA, BANK, XA, BANK)).isTrue();
             assertThat(admits(unguarded, TCC, "pay", XA, BANK)).isTrue();
