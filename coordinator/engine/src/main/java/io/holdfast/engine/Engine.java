@@ -7,7 +7,6 @@ import io.holdfast.core.Core;
 import io.holdfast.core.Finished;
 import io.holdfast.core.Healing;
 import io.holdfast.core.LockSummary;
-import io.holdfast.core.Outcome;
 import io.holdfast.core.Outcome.StoredPayload;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
@@ -190,7 +189,7 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
             @Override
             public void entry(long sequence, ByteBuffer payload) throws StorageException {
                 replayedBytes += payload.remaining();
-                replayed(replay.apply(sequence, payload));
+                Replay.retain(replay.apply(sequence, payload), bodies, store);
             }
 
             @Override
@@ -236,17 +235,6 @@ public final class Engine implements Coordinator, CallHistory, AutoCloseable {
     /** The part of {@link #recover} that read the last snapshot; the rest replayed the log. */
     public long storeRecoveryNanos() {
         return storeRecoveryNanos;
-    }
-
-    private void replayed(Outcome stepped) throws StorageException {
-        stepped.kept().forEach(bodies::keep);
-        Outcome outcome = stepped.with(PayloadsAtEnd.added(stepped.finished(), bodies::payload));
-        for (Finished finished : outcome.finished()) {
-            bodies.drop(finished.transaction().gid());
-        }
-        if (!outcome.finished().isEmpty()) {
-            store.archive(outcome.finished());
-        }
     }
 
     /** The agents to poll: log, core, dispatcher and store, in the order in which a command passes them. */

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.holdfast.core.Command;
 import io.holdfast.core.Core;
 import io.holdfast.core.Entry;
+import io.holdfast.core.Finished;
 import io.holdfast.core.Outcome;
 import io.holdfast.engine.StorageException.Kind;
 import io.holdfast.engine.codec.EntryReader;
@@ -97,5 +98,17 @@ public final class Replay {
     private static StorageException apart(String what) {
         return new StorageException(Kind.DAMAGED,
                 what + ": they do not belong together, or files of one of them are missing");
+    }
+
+    /** Keeps the payloads of an applied entry, and archives the transactions that it has finished. */
+    static void retain(Outcome stepped, PayloadStore bodies, Store store) throws StorageException {
+        stepped.kept().forEach(bodies::keep);
+        Outcome outcome = stepped.with(PayloadsAtEnd.added(stepped.finished(), bodies::payload));
+        for (Finished finished : outcome.finished()) {
+            bodies.drop(finished.transaction().gid());
+        }
+        if (!outcome.finished().isEmpty()) {
+            store.archive(outcome.finished());
+        }
     }
 }

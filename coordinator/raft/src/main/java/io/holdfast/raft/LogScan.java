@@ -1,5 +1,6 @@
 package io.holdfast.raft;
 
+import io.holdfast.engine.Log;
 import io.holdfast.engine.StorageException;
 import io.holdfast.files.DurableFiles;
 import java.io.IOException;
@@ -45,8 +46,15 @@ final class LogScan {
      * @throws StorageException if the files contradict themselves
      */
     static LogScan of(RaftDirectory directory, SnapshotPosition snapshot) throws StorageException {
+        return of(directory, snapshot, (sequence, payload) -> {
+        });
+    }
+
+    /** @param visitor receives the engine's entries after the snapshot */
+    static LogScan of(RaftDirectory directory, SnapshotPosition snapshot, Log.EntryVisitor visitor)
+            throws StorageException {
         LogScan scan = new LogScan(directory, snapshot, list(directory));
-        scan.read();
+        scan.read(visitor);
         return scan;
     }
 
@@ -63,7 +71,7 @@ final class LogScan {
         }
     }
 
-    private void read() throws StorageException {
+    private void read(Log.EntryVisitor visitor) throws StorageException {
         for (SegmentFile segment : segments) {
             if (lastIndex >= 0 && segment.startIndex() != lastIndex + 1) {
                 throw directory.damaged(segment.path(), 0,
@@ -74,7 +82,7 @@ final class LogScan {
                 throw directory.damaged(torn.path(), tornAt,
                         "it ends with an incomplete entry, but is followed by " + segment.path());
             }
-            tornAt = segment.read(directory, (entry, offset) -> visit(entry));
+            tornAt = segment.read(directory, (entry, offset) -> visit(entry, visitor));
             torn = tornAt < 0 ? null : segment;
         }
     }
@@ -98,7 +106,7 @@ final class LogScan {
         }
     }
 
-    private void visit(LogEntryProto entry) throws StorageException {
+    private void visit(LogEntryProto entry, Log.EntryVisitor visitor) throws StorageException {
         if (firstIndex < 0) {
             firstIndex = entry.getIndex();
         }
@@ -115,7 +123,8 @@ final class LogScan {
             disagreesWithSnapshot = !holdsSnapshot;
         }
         if (entry.getIndex() > snapshot.index() && entry.hasStateMachineLogEntry() && isPayload(entry)) {
-            lastSequence++;
+            visitor.entry(++lastSequence,
+                    entry.getStateMachineLogEntry().getLogData().substring(EntryHeader.BYTES).asReadOnlyByteBuffer());
         }
     }
 

@@ -36,11 +36,15 @@ final class RaftDirectory implements AutoCloseable {
 
     /** Creates the directory if it does not exist, and locks it. */
     static RaftDirectory open(RaftSettings settings) throws StorageException {
-        Path root = settings.directory();
+        return open(settings.directory(), new GroupId(settings.group()));
+    }
+
+    /** @param future the group of a log that has not begun */
+    static RaftDirectory open(Path root, GroupId future) throws StorageException {
         try {
             Files.createDirectories(root);
             RaftDirectory opened = new RaftDirectory(root, ProcessLock.take(root.resolve("lock")));
-            opened.findGroup(settings);
+            opened.findGroup(future);
             return opened;
         } catch (InUseException e) {
             throw new StorageException(Kind.LOCKED, "the raft log in " + root + " is in use by " + e.owner()
@@ -51,14 +55,14 @@ final class RaftDirectory implements AutoCloseable {
     }
 
     /** The log names its group. A log without that file was begun before groups had ids. */
-    private void findGroup(RaftSettings settings) throws StorageException {
+    private void findGroup(GroupId future) throws StorageException {
         boolean found = false;
         try {
             GroupId written = new GroupFile(this).read();
             if (written != null) {
                 group = written;
             } else if (!Files.exists(current())) {
-                group = new GroupId(settings.group());
+                group = future;
             }
             found = true;
         } finally {

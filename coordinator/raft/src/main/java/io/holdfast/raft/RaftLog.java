@@ -57,6 +57,7 @@ public final class RaftLog implements ReplicatedLog {
     private @Nullable Positions positions;
     private volatile @Nullable RaftMember member;
     private volatile SnapshotPosition lastSnapshot;
+    private volatile long sequenceAtStart;
     /** State of the agent's thread. */
     private long leadership = EventQueue.NONE;
     private long lastTold;
@@ -257,6 +258,7 @@ public final class RaftLog implements ReplicatedLog {
                     .damaged("it ends with entry " + scan.lastSequence() + ", but the store has applied entries up to "
                             + after);
         }
+        sequenceAtStart = scan.lastSequence();
         scan.settle();
         lastSnapshot = snapshot;
         Positions known = new Positions(snapshot.sequence());
@@ -294,6 +296,11 @@ public final class RaftLog implements ReplicatedLog {
             throw opened
                     .damaged("it begins with Raft entry " + scan.firstIndex() + ", although no entries were released");
         }
+    }
+
+    /** The last entry that the files held at startup. Those after the store's snapshot are applied only once there is a leader. Thread-safe. */
+    public long sequenceAtStart() {
+        return sequenceAtStart;
     }
 
     @Override

@@ -26,18 +26,38 @@ public record StoppedBackup(long lastEntry, long bytes) {
      * @throws StorageException if a server runs there, or log or store are damaged
      */
     public static StoppedBackup take(Path data, Path to) throws BackupException, StorageException {
+        Path directory = newDirectory(to);
+        try (StoppedServer server = StoppedServer.open(new DataDirectory(data.toAbsolutePath().normalize()))) {
+            return write(server, directory);
+        }
+    }
+
+    /** Like {@link #take}, for a stopped node of a cluster without a quorum. It includes every entry of that node's log. */
+    public static StoppedBackup ofSurvivor(Path data, Path to) throws BackupException, StorageException {
+        Path directory = newDirectory(to);
+        DataDirectory node = new DataDirectory(data.toAbsolutePath().normalize());
+        node.requireLogAndStore();
+        if (!SurvivingNode.isClusterNode(node)) {
+            throw new BackupException(node.root() + " does not belong to a cluster node: omit --quorum-lost");
+        }
+        return write(new SurvivingNode(node, newDirectory(Path.of(directory + ".replay"))), directory);
+    }
+
+    private static Path newDirectory(Path to) throws BackupException {
         OwnerOnly.fromNowOn();
         Path directory = to.toAbsolutePath().normalize();
         if (Files.exists(directory)) {
             throw new BackupException(directory + " already exists: specify a new directory");
         }
-        try (StoppedServer server = StoppedServer.open(new DataDirectory(data.toAbsolutePath().normalize()))) {
-            Backup backup = new Backup(server, directory, 0);
-            backup.run();
-            if (backup.phase() != Backup.Phase.DONE) {
-                throw new BackupException("the backup failed: " + backup.failure());
-            }
-            return new StoppedBackup(backup.snapshot(), backup.bytes());
+        return directory;
+    }
+
+    private static StoppedBackup write(BackupSource source, Path directory) throws BackupException {
+        Backup backup = new Backup(source, directory, 0);
+        backup.run();
+        if (backup.phase() != Backup.Phase.DONE) {
+            throw new BackupException("the backup failed: " + backup.failure());
         }
+        return new StoppedBackup(backup.snapshot(), backup.bytes());
     }
 }

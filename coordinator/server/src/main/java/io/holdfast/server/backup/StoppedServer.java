@@ -9,7 +9,6 @@ import io.holdfast.log.ReadOnlyDisk;
 import io.holdfast.server.data.DataDirectory;
 import io.holdfast.store.RocksStore;
 import io.holdfast.store.StoreOptions;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
@@ -37,11 +36,11 @@ final class StoppedServer implements BackupSource, AutoCloseable {
      */
     static StoppedServer open(DataDirectory data) throws BackupException, StorageException {
         data.requireLogAndStore();
-        if (Files.exists(data.log().resolve("ratis"))) {
+        if (SurvivingNode.isClusterNode(data)) {
             throw new BackupException(
                     data.root()
                             + " belongs to a cluster node, whose log alone does not show which entries are committed."
-                            + " Start the node and take an online backup with --server");
+                            + " Start the node and take an online backup with --server, or add --quorum-lost");
         }
         ReadOnlyDisk disk = ReadOnlyDisk.open(data.log());
         Disk.Lock log = disk.lock();

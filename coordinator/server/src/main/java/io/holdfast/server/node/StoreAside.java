@@ -44,7 +44,15 @@ final class StoreAside {
             held.set(true);
             AtomicReference<@Nullable Path> kept = new AtomicReference<>();
             return now.engine().atSnapshot(() -> kept.set(now.store().keepAside()))
-                    .thenApply(snapshot -> new Kept(Objects.requireNonNull(kept.get()), snapshot));
+                    .thenApply(snapshot -> {
+                        if (snapshot.sequence() < now.log().sequenceAtStart()) {
+                            throw new Coordinator.EngineUnavailable("since its start, this node has applied only "
+                                    + snapshot.sequence() + " of its " + now.log().sequenceAtStart()
+                                    + " log entries. Wait for a leader. If the quorum is lost, stop the node and run"
+                                    + " holdfast store backup --quorum-lost --data DIR --to DIR");
+                        }
+                        return new Kept(Objects.requireNonNull(kept.get()), snapshot);
+                    });
         }
 
         @Override

@@ -209,6 +209,44 @@ class GroupFoundingIT {
         }
     }
 
+    @Test
+    @Tag("nightly")
+    void aRestartedSurvivorIsBackedUpWithItsWholeLog() throws Exception {
+        try (ServerGroup group = new ServerGroup(directory, NODES, BACKED_UP.formatted(directory));
+                Participant participant = new Participant(0, call -> works.get() ? 200 : 500);
+                DtmWire wire = new DtmWire(Reach.of(group.urls()))) {
+            int survivor = group.awaitLeader();
+            prepare(wire, participant, "in-snapshot");
+            ok("store", "backup", "--server", group.get(survivor).url(), "--name", "early");
+            beginSome(group, wire, participant);
+            for (ServerProcess server : group.servers()) {
+                server.sigkill();
+            }
+            group.get(survivor).startAgain();
+            group.get(survivor).awaitListening();
+            Path backup = directory.resolve("survivor");
+            String[] offline = {"store", "backup", "--quorum-lost", "--data", group.data(survivor).toString(), "--to",
+                    backup.toString()};
+
+            assertThat(cli.run("store", "backup", "--server", group.get(survivor).url()).err())
+                    .contains("has applied only", "--quorum-lost");
+            assertThat(cli.run(offline).err()).contains("is in use");
+            group.get(survivor).sigkill();
+            ok(offline);
+
+            assertThat(directory.resolve("survivor.replay")).doesNotExist();
+            works.set(true);
+            for (int i = 0; i < NODES; i++) {
+                group.lose(i);
+                restore(backup, i + 1);
+                group.get(i).startAgain();
+            }
+            group.awaitLeader();
+            assertThatItGoesOn(wire);
+            assertThat(wire.status("in-snapshot")).isEqualTo("prepared");
+        }
+    }
+
     /** Leaves one transaction that has ended, one that is decided and owes a call, and one that is undecided. */
     private void beginSome(ServerGroup group, DtmWire wire, Participant participant) throws Exception {
         group.awaitLeader();

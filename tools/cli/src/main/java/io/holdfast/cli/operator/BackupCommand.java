@@ -62,6 +62,9 @@ public final class BackupCommand implements Callable<Integer> {
 
         @Option(names = "--to", paramLabel = "DIR", required = true, description = "Destination directory of an offline backup. It must not exist.")
         private Path to = Path.of("backup");
+
+        @Option(names = "--quorum-lost", description = "Backs up a stopped cluster node with its whole log, to rebuild a cluster that has lost its quorum.")
+        private boolean isQuorumLost;
     }
 
     @Override
@@ -93,7 +96,9 @@ public final class BackupCommand implements Callable<Integer> {
         if (name != null) {
             throw new ParameterException(command, "--name applies to online backups; use --to for a stopped server");
         }
-        StoppedBackup taken = StoppedBackup.take(where.data, where.to);
+        StoppedBackup taken = where.isQuorumLost
+                ? StoppedBackup.ofSurvivor(where.data, where.to)
+                : StoppedBackup.take(where.data, where.to);
         command.getOut().println("backup of everything up to entry " + taken.lastEntry() + " in "
                 + where.to.toAbsolutePath().normalize() + ", " + taken.bytes() + " bytes");
         command.getOut().flush();
