@@ -56,6 +56,10 @@ public enum Incident {
     RESTORED_BACKUP("the server was restored from a backup, which lacks later transactions, row locks and decisions."
             + " Reconcile the business data as in \"Seata clients\" in docs/operations/backup.md, then settle this"
             + " transaction to resume Seata's protocol"),
+    RESTORED_TRANSACTION(
+            "a transaction from a backup is paused, because it may have committed or gained branches later."
+                    + " Check the business data. Resume it to roll back its known branches, or repair and settle it. Then settle this"
+                    + " transaction"),
     UNKNOWN_TRANSACTION(
             "a client has decided a transaction that is lost, has expired, or belongs to another coordinator, so"
                     + " none of its branches was called. Look for its xid in undo_log and tcc_fence_log, repair the business"

@@ -90,29 +90,46 @@ final class RestoreGuard {
         } else if (state == State.CANCELLED) {
             // A crash has interrupted the recording.
             review(restores, attempt + 1);
-        } else if (state == State.SETTLED_BY_HAND && rollBackUndecided()) {
+        } else if (state == State.SETTLED_BY_HAND && pauseUncommitted()) {
             List<StoredValue> stored = await(reviews());
             await(coordinator.submit(new Command.PutValue(NAMESPACE, KEY, Long.toString(restores),
                     stored.isEmpty() ? 0 : stored.getFirst().version())));
         }
     }
 
-    /** A commit would omit the branches that were registered after the backup. Returns whether all are decided. */
-    private boolean rollBackUndecided() {
+    /** Returns whether it is complete. */
+    private boolean pauseUncommitted() {
         String cursor = "";
         do {
-            Coordinator.Page page = await(coordinator
-                    .list(new Coordinator.ListQuery(List.of(State.TRYING), null, "", 0, 0, cursor, PAGE_SIZE)));
+            Coordinator.Page page = await(coordinator.list(new Coordinator.ListQuery(
+                    List.of(State.TRYING, State.CANCELLING), null, "", 0, 0, cursor, PAGE_SIZE)));
             for (Transaction transaction : page.transactions()) {
-                if (transaction.terms().kindTerms() instanceof KindTerms.Managed
-                        && !(await(coordinator.submit(
-                                new Command.Conclude(transaction.gid(), Decision.CANCEL))) instanceof Reply.Done)) {
+                if (transaction.terms().kindTerms() instanceof KindTerms.Managed && Incident.of(transaction).isEmpty()
+                        && !pause(transaction)) {
                     return false;
                 }
             }
             cursor = page.nextCursor();
         } while (!cursor.isEmpty());
         return true;
+    }
+
+    /** A rollback could undo half of a later commit. It is decided all the same, because a commit would omit later branches. */
+    private boolean pause(Transaction transaction) {
+        String xid = transaction.gid();
+        if (!transaction.branches().isEmpty()) {
+            await(Incident.recorder(coordinator).record(Incident.RESTORED_TRANSACTION, xid, "restore", SERVER,
+                    Payload.EMPTY));
+            if (!transaction.isPaused() && !applies(new Command.Operate(xid, Command.OperatorAction.PAUSE,
+                    SERVER.application(), "it may have committed after the backup"))) {
+                return false;
+            }
+        }
+        return applies(new Command.Conclude(xid, Decision.CANCEL));
+    }
+
+    private boolean applies(Command command) {
+        return await(coordinator.submit(command)) instanceof Reply.Done;
     }
 
     private static <T> T await(CompletableFuture<T> future) {

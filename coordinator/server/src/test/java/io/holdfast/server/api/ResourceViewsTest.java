@@ -112,6 +112,7 @@ class ResourceViewsTest {
         knows(apply(begin("g"), incident("g", Incident.FAILED_AT_BRANCH), ROLL_BACK), NO_CLIENT);
         JsonNode json = show();
 
+        assertThat(json.path("incident").asBoolean()).isTrue();
         assertThat(json.path("stateText").asText()).startsWith("an incident of");
         assertThat(json.path("whyStuck").asText()).contains("a transaction has committed").doesNotContain("Cancel");
         assertThat(json.path("ifNothingIsDone").asText()).startsWith("Nothing is repaired");

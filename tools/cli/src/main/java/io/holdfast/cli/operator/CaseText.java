@@ -250,6 +250,11 @@ final class CaseText {
             return;
         }
         lines.add("Next");
+        if (transaction.path("incident").asBoolean()) {
+            command("settle", " --reason TEXT --dry-run",
+                    "after the review described above, close the incident; the dry run only previews it");
+            return;
+        }
         if (transaction.path("paused").asBoolean()) {
             command("resume", "", "resume calls to participants");
         } else if (isBlocked() || alike >= 0 && !isServerPaused()) {

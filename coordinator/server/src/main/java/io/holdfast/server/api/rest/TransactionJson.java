@@ -19,6 +19,7 @@ import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
 import io.holdfast.engine.operations.Decisions;
 import io.holdfast.protocol.Answers;
+import io.holdfast.seata.translation.Incident;
 import io.holdfast.server.api.CallStatus;
 import io.holdfast.server.api.Diagnosis;
 import io.holdfast.server.api.Secrets;
@@ -84,6 +85,9 @@ final class TransactionJson {
         putText(json, "pausedReason", transaction.paused());
         if (transaction.isBlocked()) {
             json.put("blocked", true);
+        }
+        if (Incident.of(transaction).isPresent()) {
+            json.put("incident", true);
         }
         return transaction.isCancellable() ? json.put("cancellable", true) : json;
     }

@@ -39,6 +39,11 @@ class SeataRestoreIT {
                         .contains("suspended after a restore"));
 
                 settle(server, "restore-1:late:1");
+                eventually(() -> assertThat(begins(server)).isTrue());
+                assertThat(server.get("transactions/" + cancelled).path("paused").asBoolean()).isTrue();
+                assertThat(stateOf(server, cancelled + ":late:restore")).isEqualTo("CANCELLING");
+                assertThat(server.post("transactions/" + cancelled + "/operator/resume", Map.of("reason", "checked")))
+                        .isEqualTo(200);
                 client.complete(client.nextCall());
 
                 assertThat(stateOf(server, undecided)).isEqualTo("CANCELLED");
