@@ -57,8 +57,8 @@ public enum Incident {
             + " Reconcile the business data as in \"Seata clients\" in docs/operations/backup.md, then settle this"
             + " transaction to resume Seata's protocol"),
     RESTORED_TRANSACTION(
-            "a transaction from a backup is paused, because it may have committed or gained branches later."
-                    + " Check the business data. Resume it to roll back its known branches, or repair and settle it. Then settle this"
+            "a transaction from a backup may have committed or gained branches later, whatever its state says."
+                    + " Check the business data. If it is paused, resume it to roll back its known branches, or repair and settle it. Then settle this"
                     + " transaction"),
     UNKNOWN_TRANSACTION(
             "a client has decided a transaction that is lost, has expired, or belongs to another coordinator, so"
@@ -66,6 +66,9 @@ public enum Incident {
                     + " data, then settle this transaction"),
     SLOW_XA_COMMIT("a commit has returned while XA branches were pending, so later work may have missed their writes."
             + " Once they have committed, check the business data, then settle this transaction"),
+    UNSYNCED_XA_ROLLBACK(
+            "the rollback of an XA branch could not be confirmed, and a database crash may have undone it. If"
+                    + " XA RECOVER lists the branch, roll it back there. Then settle this transaction"),
     XA_FAILOVER(
             "another session may have completed an XA branch while its own was closing, which MariaDB can acknowledge"
                     + " without effect. Check the business data, and innodb_trx for transactions without a thread. XA RECOVER"

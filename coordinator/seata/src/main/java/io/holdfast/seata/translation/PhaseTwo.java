@@ -6,6 +6,7 @@ import io.holdfast.core.Transaction;
 import io.holdfast.engine.Participants.Call;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
+import io.holdfast.seata.codec.BranchStatus;
 import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.ResourceIds;
 import io.holdfast.seata.session.BranchCall;
@@ -14,6 +15,8 @@ import io.holdfast.seata.session.Delivery;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Translates the calls of the dispatcher to {@link BranchCall}s, and their responses to results. Thread-safe. */
@@ -23,6 +26,8 @@ public final class PhaseTwo {
     private static final long XA_HIDDEN_MILLIS = 75_000;
     /** Ends while the commit request still waits, so that its caller learns of a lost branch. */
     private static final long XA_POOLED_MILLIS = 5_000;
+    /** InnoDB syncs its log in the background about once a second. */
+    private static final Executor AFTER_SYNC = CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS);
 
     private final Function<BranchCall, CompletableFuture<Delivery>> transport;
     private final TranslationOptions options;
@@ -62,14 +67,33 @@ public final class PhaseTwo {
                 isOfHost ? BranchCall.Audience.HOST : BranchCall.Audience.APPLICATION, call.timeoutMillis());
         return transport.apply(sent).thenCompose(delivery -> {
             Result result = resultOf(transaction, resource, call, sent, delivery);
-            Incident incident = result instanceof Result.Success
-                    ? review.doubt(transaction, resource, call, delivery)
-                    : null;
-            return incident == null
-                    ? CompletableFuture.completedFuture(result)
-                    : incidents.record(incident, call.gid(), call.branchId(), resource.client(), call.body())
-                            .thenApply(recorded -> result);
+            if (!(result instanceof Result.Success)) {
+                return CompletableFuture.completedFuture(result);
+            }
+            Incident incident = review.doubt(transaction, resource, call, delivery);
+            CompletableFuture<?> reviewed = incident == null
+                    ? confirmDurability(sent, delivery, call)
+                    : record(incident, sent, call);
+            return reviewed.thenApply(done -> result);
         });
+    }
+
+    /** MariaDB acknowledges an XA rollback before it syncs it, so the branch is prepared again after a crash. */
+    private CompletableFuture<?> confirmDurability(BranchCall sent, Delivery first, Call call) {
+        if (sent.type() != BranchType.XA || first.status() != BranchStatus.ROLLBACKED
+                || !ResourceIds.isMysql(sent.resourceId())
+                || options.accepts(Risk.UNSYNCED_XA_ROLLBACKS)) {
+            return CompletableFuture.completedFuture(first);
+        }
+        return CompletableFuture.completedFuture(sent).thenComposeAsync(transport, AFTER_SYNC)
+                .thenCompose(second -> second.status() == BranchStatus.ROLLBACK_FAILED_XAER_NOTA
+                        || second.status() == BranchStatus.ROLLBACKED
+                                ? CompletableFuture.completedFuture(second)
+                                : record(Incident.UNSYNCED_XA_ROLLBACK, sent, call).thenApply(recorded -> second));
+    }
+
+    private CompletableFuture<?> record(Incident incident, BranchCall sent, Call call) {
+        return incidents.record(incident, call.gid(), call.branchId(), sent.origin(), call.body());
     }
 
     private Result resultOf(Transaction transaction, Resource resource, Call call, BranchCall sent, Delivery delivery) {

@@ -30,6 +30,8 @@ public enum Risk {
     MISSING_XA_BRANCHES,
     /** While the session of a prepared branch is closing, MariaDB can acknowledge its completion without performing it. */
     XA_FAILOVERS,
+    /** A crash of MariaDB can restore a prepared branch whose rollback it has acknowledged. */
+    UNSYNCED_XA_ROLLBACKS,
     /** A client reports a lost connection during the prepare of an XA branch like a local rollback. */
     ABANDONED_PREPARES,
     /** The local commit of an AT branch can throw an exception although it has taken effect. */

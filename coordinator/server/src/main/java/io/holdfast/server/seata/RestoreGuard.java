@@ -117,13 +117,11 @@ final class RestoreGuard {
     /** A rollback could undo half of a later commit. It is decided all the same, because a commit would omit later branches. */
     private boolean pause(Transaction transaction) {
         String xid = transaction.gid();
-        if (!transaction.branches().isEmpty()) {
-            await(Incident.recorder(coordinator).record(Incident.RESTORED_TRANSACTION, xid, "restore", SERVER,
-                    Payload.EMPTY));
-            if (!transaction.isPaused() && !applies(new Command.Operate(xid, Command.OperatorAction.PAUSE,
-                    SERVER.application(), "it may have committed after the backup"))) {
-                return false;
-            }
+        await(Incident.recorder(coordinator).record(Incident.RESTORED_TRANSACTION, xid, "restore", SERVER,
+                Payload.EMPTY));
+        if (!transaction.isPaused() && !applies(new Command.Operate(xid, Command.OperatorAction.PAUSE,
+                SERVER.application(), "it may have committed after the backup"))) {
+            return false;
         }
         return applies(new Command.Conclude(xid, Decision.CANCEL));
     }

@@ -41,6 +41,7 @@ class SeataRestoreIT {
                 settle(server, "restore-1:late:1");
                 eventually(() -> assertThat(begins(server)).isTrue());
                 assertThat(server.get("transactions/" + cancelled).path("paused").asBoolean()).isTrue();
+                assertThat(stateOf(server, undecided + ":late:restore")).isEqualTo("CANCELLING");
                 assertThat(stateOf(server, cancelled + ":late:restore")).isEqualTo("CANCELLING");
                 assertThat(server.post("transactions/" + cancelled + "/operator/resume", Map.of("reason", "checked")))
                         .isEqualTo(200);

@@ -66,7 +66,10 @@ class SeataXaIT {
     // Scenario 22
     @Test
     void rollbackUndoesBothBranches() throws Exception {
-        assertThat(bank.rollback(preparedTransfer())).isEqualTo("Rollbacked");
+        String xid = preparedTransfer();
+
+        assertThat(bank.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(deployment.server.output()).doesNotContain(xid + ":late:");
 
         assertEndedWith(100, 100);
     }

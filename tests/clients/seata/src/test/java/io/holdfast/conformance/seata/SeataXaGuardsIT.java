@@ -1,5 +1,6 @@
 package io.holdfast.conformance.seata;
 
+import static io.holdfast.conformance.seata.Eventually.eventually;
 import static io.holdfast.conformance.seata.Requests.AT;
 import static io.holdfast.conformance.seata.Requests.TCC;
 import static io.holdfast.conformance.seata.Requests.XA;
@@ -11,9 +12,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The guards against work that cannot see the writes of an XA branch. */
+/** The guards that remain once XA is enabled. */
 @Tag("nightly")
-class SeataXaAdmissionIT {
+class SeataXaGuardsIT {
 
     private static final String BANK = "jdbc:postgresql://db.invalid/bank";
     private static final String SHOP = "jdbc:postgresql://db.invalid/shop";
@@ -99,6 +100,22 @@ class SeataXaAdmissionIT {
             assertThat(client.call(Requests.commit(xid)).status()).isEqualTo(Received.COMMIT_RETRYING);
 
             assertThat(server.get("transactions/" + xid + ":late:commit").toString()).contains("SLOW_XA_COMMIT");
+        }
+    }
+
+    @Test
+    void rollbackThatMariaDbCannotConfirmIsAnIncident() throws Exception {
+        String database = "jdbc:mariadb://db.invalid/bank";
+        try (RawClient client = RawClient.java(server, "crashing").offer(database)) {
+            String xid = client.begin(XA, database, "");
+            client.send(Requests.rollback(xid));
+            client.complete(client.nextCall());
+
+            Received.Call repeated = client.nextCall();
+            client.write(RawClient.frame(RawClient.RESPONSE, repeated.frameId(), Requests.failed(repeated)));
+
+            eventually(() -> assertThat(server.get("transactions/" + xid + ":late:" + repeated.branchId()).toString())
+                    .contains("UNSYNCED_XA_ROLLBACK"));
         }
     }
 
