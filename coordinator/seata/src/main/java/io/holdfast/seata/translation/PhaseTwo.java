@@ -18,9 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Translates the calls of the dispatcher to {@link BranchCall}s, and their responses to results. Thread-safe. */
 public final class PhaseTwo {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PhaseTwo.class);
 
     /** By default a client prepares an XA branch within 60 seconds, and keeps its session for another 10. */
     private static final long XA_HIDDEN_MILLIS = 75_000;
@@ -67,6 +71,11 @@ public final class PhaseTwo {
                 isOfHost ? BranchCall.Audience.HOST : BranchCall.Audience.APPLICATION, call.timeoutMillis());
         return transport.apply(sent).thenCompose(delivery -> {
             Result result = resultOf(transaction, resource, call, sent, delivery);
+            if (result instanceof Result.Failure) {
+                // After a restore, only this line may still name the transaction.
+                LOG.atError().addKeyValue("gid", call.gid()).addKeyValue("branch", call.branchId())
+                        .log("a Seata branch is blocked");
+            }
             if (!(result instanceof Result.Success)) {
                 return CompletableFuture.completedFuture(result);
             }
@@ -78,7 +87,7 @@ public final class PhaseTwo {
         });
     }
 
-    /** MariaDB acknowledges an XA rollback before it syncs it, so the branch is prepared again after a crash. */
+    /** MariaDB acknowledges an XA rollback before it syncs it, so a crash can undo it. Only the later absence of the branch is proof. */
     private CompletableFuture<?> confirmDurability(BranchCall sent, Delivery first, Call call) {
         if (sent.type() != BranchType.XA || first.status() != BranchStatus.ROLLBACKED
                 || !ResourceIds.isMysql(sent.resourceId())
@@ -87,9 +96,8 @@ public final class PhaseTwo {
         }
         return CompletableFuture.completedFuture(sent).thenComposeAsync(transport, AFTER_SYNC)
                 .thenCompose(second -> second.status() == BranchStatus.ROLLBACK_FAILED_XAER_NOTA
-                        || second.status() == BranchStatus.ROLLBACKED
-                                ? CompletableFuture.completedFuture(second)
-                                : record(Incident.UNSYNCED_XA_ROLLBACK, sent, call).thenApply(recorded -> second));
+                        ? CompletableFuture.completedFuture(second)
+                        : record(Incident.UNSYNCED_XA_ROLLBACK, sent, call).thenApply(recorded -> second));
     }
 
     private CompletableFuture<?> record(Incident incident, BranchCall sent, Call call) {

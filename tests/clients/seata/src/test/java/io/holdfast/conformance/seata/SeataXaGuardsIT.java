@@ -11,6 +11,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The guards that remain once XA is enabled. */
 @Tag("nightly")
@@ -103,8 +105,9 @@ class SeataXaGuardsIT {
         }
     }
 
-    @Test
-    void rollbackThatMariaDbCannotConfirmIsAnIncident() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rollbackThatMariaDbCannotConfirmIsAnIncident(boolean isPreparedAgain) throws Exception {
         String database = "jdbc:mariadb://db.invalid/bank";
         try (RawClient client = RawClient.java(server, "crashing").offer(database)) {
             String xid = client.begin(XA, database, "");
@@ -112,7 +115,8 @@ class SeataXaGuardsIT {
             client.complete(client.nextCall());
 
             Received.Call repeated = client.nextCall();
-            client.write(RawClient.frame(RawClient.RESPONSE, repeated.frameId(), Requests.failed(repeated)));
+            client.write(RawClient.frame(RawClient.RESPONSE, repeated.frameId(),
+                    isPreparedAgain ? Requests.completed(repeated) : Requests.failed(repeated)));
 
             eventually(() -> assertThat(server.get("transactions/" + xid + ":late:" + repeated.branchId()).toString())
                     .contains("UNSYNCED_XA_ROLLBACK"));

@@ -69,7 +69,8 @@ class SeataXaIT {
         String xid = preparedTransfer();
 
         assertThat(bank.rollback(xid)).isEqualTo("Rollbacked");
-        assertThat(deployment.server.output()).doesNotContain(xid + ":late:");
+        assertThat(deployment.server.output().contains(xid + ":late:"))
+                .isEqualTo(dialect == Dialect.MARIADB && !ClientVersion.SELECTED.isAtLeast("1.5"));
 
         assertEndedWith(100, 100);
     }
@@ -118,6 +119,8 @@ class SeataXaIT {
                     .contains("is blocked", "never prepared"));
         }
         eventually(() -> assertEndedWith(100, 130));
+        assertThat(deployment.server.output().lines())
+                .anyMatch(line -> line.contains("branch is blocked") && line.contains(xid));
     }
 
     @Test
