@@ -62,9 +62,10 @@ public final class SeataServer implements AutoCloseable {
     /**
      * Opens the port.
      *
-     * @throws IllegalStateException if it cannot be bound
+     * @throws IllegalStateException if it cannot be bound, or the data directory is a copy
      */
     public SeataServer(ServerConfig server, SeataConfig config, Host host) {
+        CopyGuard.requireOriginal(server.data());
         InstantSource clock = InstantSource.system();
         drainMillis = server.drainMillis();
         relay = host.cluster() == null ? null : new RelayClient(host.cluster(), server.token());
