@@ -59,9 +59,10 @@ final class XaAdmission {
         return Failures.submit(coordinator, enlist).thenCompose(reply -> {
             if (reply instanceof Reply.Done done && (isWithdrawn(done.transaction(), branchId)
                     || guardsVisibility && conflicts(done.transaction(), enlist))) {
-                return report(coordinator, enlist, Command.PhaseOne.READ_ONLY)
-                        .thenCompose(withdrawn -> report(coordinator, enlist, Command.PhaseOne.FAILED))
-                        .thenCompose(failed -> refusal());
+                // The failure comes first, so that no commit can omit the branch.
+                return report(coordinator, enlist, Command.PhaseOne.FAILED)
+                        .thenCompose(failed -> report(coordinator, enlist, Command.PhaseOne.READ_ONLY))
+                        .thenCompose(withdrawn -> refusal());
             }
             return CompletableFuture.completedFuture(reply);
         });
