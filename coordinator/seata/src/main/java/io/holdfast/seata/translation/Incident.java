@@ -108,9 +108,17 @@ public enum Incident {
 
     /** The incident that the transaction records; empty for any other transaction. */
     public static Optional<Incident> of(Transaction transaction) {
-        return transaction.hasResources()
-                ? Stream.of(values()).filter(incident -> transaction.branch(incident.name()) != null).findFirst()
-                : Optional.empty();
+        if (!transaction.hasResources() || transaction.branches().size() != 1) {
+            return Optional.empty();
+        }
+        String branchId = transaction.branches().getFirst().branchId();
+        return Stream.of(values()).filter(incident -> incident.name().equals(branchId)).findFirst();
+    }
+
+    /** The xid that the recorded incident concerns; empty for any other transaction. */
+    public static Optional<String> subjectOf(Transaction transaction) {
+        return of(transaction)
+                .map(incident -> Objects.requireNonNull(transaction.branches().getFirst().resource()).id());
     }
 
     /** What may have happened, and what an operator has to do. */

@@ -4,6 +4,7 @@ import io.holdfast.api.State;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.operations.ApiProblem;
+import io.holdfast.seata.translation.Incident;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,7 +23,7 @@ record CauseKey(Overview.Party waitsFor, String target, String errorPattern) {
 
     /** @param patterns {@link #pattern}, or a cache of it */
     static CauseKey of(Transaction transaction, Diagnosis diagnosis, UnaryOperator<String> patterns) {
-        return new CauseKey(partyOf(transaction), transaction.isBlocked() ? "" : diagnosis.owedTarget(),
+        return new CauseKey(partyOf(transaction), needsRepair(transaction) ? "" : diagnosis.owedTarget(),
                 patterns.apply(error(transaction, diagnosis)));
     }
 
@@ -51,10 +52,14 @@ record CauseKey(Overview.Party waitsFor, String target, String errorPattern) {
         if (transaction.isPaused()) {
             return Overview.Party.OPERATOR;
         }
-        if (transaction.isBlocked()) {
+        if (needsRepair(transaction)) {
             return Overview.Party.REPAIR;
         }
         return transaction.state() == State.TRYING ? Overview.Party.CALLER : Overview.Party.PARTICIPANT;
+    }
+
+    private static boolean needsRepair(Transaction transaction) {
+        return transaction.isBlocked() || Incident.of(transaction).isPresent();
     }
 
     static String pattern(String error) {

@@ -121,6 +121,8 @@ public record Notice(Type type, List<String> subjects) {
                         + "that is not recorded"),
         XA_LOCKS(Severity.WARNING,
                 "Prepared XA branches keep their database locks until you resolve them in the database"),
+        INCIDENT_NOT_REPAIRED(Severity.WARNING,
+                "Settling an incident changes no business data. Check and repair that data yourself"),
         APPLIED(Severity.WARNING, "These branches took effect; do not apply them again"),
         OUTCOME_UNKNOWN(Severity.WARNING,
                 "These branches may have taken effect, even if their calls failed. Check at the "

@@ -18,7 +18,7 @@ public record Overview(long asOfWallMillis, boolean complete, int unfinished, in
         CALLER,
         /** An operator has paused the transaction. */
         OPERATOR,
-        /** A branch is blocked until an operator has repaired its data. */
+        /** A blocked branch or an incident waits until an operator has repaired its data. */
         REPAIR
     }
 

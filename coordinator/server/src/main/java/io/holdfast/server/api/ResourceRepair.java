@@ -20,7 +20,7 @@ final class ResourceRepair {
 
     static void describe(Transaction transaction, Notices notices) {
         if (Incident.of(transaction).isPresent()) {
-            notices.add(Type.OUTCOME_UNKNOWN, transaction.branches().getFirst().branchId());
+            notices.add(Type.INCIDENT_NOT_REPAIRED);
             return;
         }
         Decision decision = Decisions.of(transaction);

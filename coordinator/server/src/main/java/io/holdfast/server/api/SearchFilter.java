@@ -11,6 +11,7 @@ import io.holdfast.engine.Coordinator.ListQuery;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.operations.ApiProblem;
 import io.holdfast.engine.operations.Bounds;
+import io.holdfast.seata.translation.Incident;
 import io.holdfast.server.participant.ParentGid;
 import java.util.List;
 import java.util.Locale;
@@ -102,7 +103,7 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
     }
 
     private static String parentOf(Transaction transaction) {
-        String parent = ParentGid.of(transaction.terms().attributes());
+        String parent = Incident.subjectOf(transaction).orElseGet(() -> ParentGid.of(transaction.terms().attributes()));
         return parent.equals(transaction.gid()) ? "" : parent;
     }
 

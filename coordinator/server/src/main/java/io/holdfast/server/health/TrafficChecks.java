@@ -35,8 +35,8 @@ final class TrafficChecks {
             long count = cause.needAttention();
             unlisted -= count;
             if (cause.waitsFor() == Overview.Party.REPAIR) {
-                result.find("blocked", "Transactions whose commit or rollback is blocked: " + cause.count() + ".",
-                        "Repair the data of each before you retry or settle it. The command shows the oldest.",
+                result.find("blocked", "Transactions that are blocked or record an incident: " + cause.count() + ".",
+                        "Check and repair the data of each, as its report describes. The command shows the oldest.",
                         ShellCommand.holdfast("tx", "show", cause.oldest().gid()));
             } else if (count > 0 && cause.waitsFor() != Overview.Party.OPERATOR) {
                 byTarget.merge(cause.target(), count, Long::sum);

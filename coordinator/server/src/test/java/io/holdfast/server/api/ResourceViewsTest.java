@@ -116,7 +116,7 @@ class ResourceViewsTest {
         assertThat(json.path("stateText").asText()).startsWith("an incident of");
         assertThat(json.path("whyStuck").asText()).contains("a transaction has committed").doesNotContain("Cancel");
         assertThat(json.path("ifNothingIsDone").asText()).startsWith("Nothing is repaired");
-        assertThat(types(json, "/consequences/settle")).contains("outcome_unknown")
+        assertThat(types(json, "/consequences/settle")).contains("incident_not_repaired")
                 .doesNotContain("check_then_reverse");
     }
 

@@ -78,6 +78,7 @@ export const CHINESE_NOTICES = {
   keeps_locks: '暂停不会释放行锁，还会挂起本可释放行锁的回滚。其他事务无法写入被锁定的行',
   releases_locks: '人工结束会释放行锁，但不会恢复这些行，其他事务随后即可修改它们。请先修复这些行',
   never_recovered: '协调器不会再恢复该状态机，而它可能仍在运行。请在 seata_state_inst 中检查各状态，并自行完成或补偿',
+  incident_not_repaired: '人工结束事件不会更改业务数据，请自行检查并修复',
   undo_log_remains: '以下 AT 分支无需回滚，只是 undo_log 中可能残留其记录',
   changed_rows: '事务之外的写入修改了以下 AT 分支的行，因此它们未被回滚。如尚未处理，请根据 undo_log 中的镜像修复这些行，并删除相应记录',
   not_undone: '如果 undo_log 中有以下 AT 分支的镜像（七天后删除），则其写入仍然有效。如需撤销，请从最新的分支开始恢复前镜像',
