@@ -24,6 +24,7 @@ import io.holdfast.server.process.OwnerOnly;
 import io.holdfast.server.process.StandardStreams;
 import io.holdfast.server.process.StopSignal;
 import io.holdfast.server.process.Version;
+import io.holdfast.server.seata.CopyGuard;
 import io.holdfast.server.seata.SeataParticipants;
 import io.holdfast.server.seata.SeataServer;
 import io.holdfast.server.settings.LiveSettings;
@@ -242,6 +243,9 @@ public final class ServerCommand implements Callable<Integer> {
                 AddressGuard guard = new AddressGuard(AllowList.parse(settings.allow()), NameResolver.SYSTEM,
                         discovery);
                 HttpParticipants participants = new HttpParticipants(guard, metrics.registry())) {
+            if (settings.seata() != null) {
+                CopyGuard.requireOriginal(settings.data());
+            }
             LiveSettings live = reloader.live();
             WorkerPool workers = new WorkerPool(participants, settings.workers().required());
             if (settings.workers().isPaused()) {

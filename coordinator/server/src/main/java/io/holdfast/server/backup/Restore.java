@@ -14,6 +14,7 @@ import io.holdfast.log.NioDisk;
 import io.holdfast.server.cluster.Foundation;
 import io.holdfast.server.cluster.FoundationFile;
 import io.holdfast.server.data.DataDirectory;
+import io.holdfast.server.data.RestoreMarker;
 import io.holdfast.server.data.VerifyReport;
 import io.holdfast.server.process.OwnerOnly;
 import io.holdfast.store.RocksStore;
@@ -90,6 +91,7 @@ final class Restore {
         switch (purpose) {
             case SINGLE_SERVER -> {
                 begin(core);
+                new RestoreMarker(data).create();
                 Files.delete(marker);
             }
             case GROUP -> {

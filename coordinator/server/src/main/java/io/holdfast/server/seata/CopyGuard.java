@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Refuses a copied data directory, which may be outdated but would bypass the {@link RestoreGuard}. An empty marker file is named after its own
  * inode and creation time, which a copy does not keep.
  */
-final class CopyGuard {
+public final class CopyGuard {
 
     private static final String PREFIX = "seata-origin-";
 
@@ -21,7 +21,7 @@ final class CopyGuard {
     }
 
     /** @throws IllegalStateException if the directory was copied after an earlier call */
-    static void requireOriginal(Path data) {
+    public static void requireOriginal(Path data) {
         try (Stream<Path> files = Files.list(data)) {
             List<Path> markers = files.filter(file -> String.valueOf(file.getFileName()).startsWith(PREFIX)).toList();
             for (Path marker : markers) {

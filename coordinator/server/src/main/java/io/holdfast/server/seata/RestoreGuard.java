@@ -12,7 +12,10 @@ import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.EngineFigures;
 import io.holdfast.seata.translation.Incident;
+import io.holdfast.server.data.RestoreMarker;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -27,9 +30,11 @@ final class RestoreGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestoreGuard.class);
 
-    /** The number of reviewed restores is stored, because a settled incident expires. */
     private static final String NAMESPACE = "seata-restores";
-    private static final String KEY = "reviewed";
+    /** The number of reviewed restores is stored, because a settled incident expires. */
+    private static final String REVIEWED = "reviewed";
+    /** The number of restores that the boot number does not show, because their log was replaced. */
+    private static final String UNLOGGED = "unlogged";
     private static final ResourceClient SERVER = new ResourceClient("holdfast", "", "", 0);
     private static final int PAGE_SIZE = 500;
     private static final long TIMEOUT_SECONDS = 30;
@@ -37,12 +42,16 @@ final class RestoreGuard {
     private final Coordinator coordinator;
     private final Supplier<CompletableFuture<EngineFigures>> figures;
 
+    private final RestoreMarker marker;
+    private volatile boolean isMarked;
     /** Final once set, because a restore requires a restart. */
     private volatile boolean isReviewed;
 
-    RestoreGuard(Coordinator coordinator, Supplier<CompletableFuture<EngineFigures>> figures) {
+    RestoreGuard(Coordinator coordinator, Supplier<CompletableFuture<EngineFigures>> figures, RestoreMarker marker) {
         this.coordinator = coordinator;
         this.figures = figures;
+        this.marker = marker;
+        this.isMarked = marker.mayExist();
     }
 
     /** Can fail unless this node leads. */
@@ -50,33 +59,63 @@ final class RestoreGuard {
         if (isReviewed) {
             return CompletableFuture.completedFuture(false);
         }
-        // Only the leader responds to the first query, so its figures are current.
-        return reviews()
-                .thenCompose(stored -> restores().thenApply(restores -> {
-                    if (restores <= (stored.isEmpty() ? 0 : Long.parseLong(stored.getFirst().value()))) {
-                        isReviewed = true;
-                    }
-                    return !isReviewed;
-                }));
+        return isMarked ? CompletableFuture.completedFuture(true) : hasUnreviewedRestore().thenApply(isPending -> {
+            if (!isPending) {
+                isReviewed = true;
+            }
+            return !isReviewed;
+        });
     }
 
-    private CompletableFuture<List<StoredValue>> reviews() {
-        return coordinator.values(NAMESPACE, KEY, 1);
+    private CompletableFuture<Boolean> hasUnreviewedRestore() {
+        // Only the leader responds to the first query, so its figures are current.
+        return count(REVIEWED).thenCompose(reviewed -> restores().thenApply(restores -> restores > reviewed));
     }
 
     private CompletableFuture<Long> restores() {
-        return figures.get().thenApply(now -> now.storage().restores());
+        return count(UNLOGGED).thenCombine(figures.get(), (unlogged, now) -> unlogged + now.storage().restores());
+    }
+
+    private CompletableFuture<Long> count(String key) {
+        return stored(key).thenApply(stored -> stored.map(value -> Long.parseLong(value.value())).orElse(0L));
+    }
+
+    private CompletableFuture<Optional<StoredValue>> stored(String key) {
+        return coordinator.values(NAMESPACE, key, 1)
+                .thenApply(following -> following.stream().filter(value -> value.key().equals(key)).findFirst());
+    }
+
+    /** The engine can refuse it, so callers read the count again. */
+    private void store(String key, long count) {
+        long version = await(stored(key)).map(StoredValue::version).orElse(0L);
+        await(coordinator.submit(new Command.PutValue(NAMESPACE, key, Long.toString(count), version)));
     }
 
     /** Records the incident, or ends the suspension once it is settled. Blocks; the next call repeats what has failed. */
     void check() {
         try {
+            if (isMarked && !countMarkedRestore()) {
+                return;
+            }
             if (await(isSuspended())) {
                 review(await(restores()), 1);
             }
+        } catch (IOException e) {
+            LOG.atError().addKeyValue("why", e.toString()).log("cannot delete the marker of a restore");
         } catch (RuntimeException e) {
             LOG.atDebug().setCause(e).log("cannot check for a restore now");
         }
+    }
+
+    /** Moves the record of the restore into the stored state, which backups include. Returns whether it is complete. */
+    private boolean countMarkedRestore() throws IOException {
+        if (!await(hasUnreviewedRestore())) {
+            store(UNLOGGED, await(count(UNLOGGED)) + 1);
+            return false;
+        }
+        marker.delete();
+        isMarked = false;
+        return true;
     }
 
     private void review(long restores, int attempt) {
@@ -91,9 +130,7 @@ final class RestoreGuard {
             // A crash has interrupted the recording.
             review(restores, attempt + 1);
         } else if (state == State.SETTLED_BY_HAND && pauseUncommitted()) {
-            List<StoredValue> stored = await(reviews());
-            await(coordinator.submit(new Command.PutValue(NAMESPACE, KEY, Long.toString(restores),
-                    stored.isEmpty() ? 0 : stored.getFirst().version())));
+            store(REVIEWED, restores);
         }
     }
 

@@ -16,6 +16,8 @@ import io.holdfast.seata.translation.Translator;
 import io.holdfast.server.cluster.ClusterPart;
 import io.holdfast.server.config.SeataConfig;
 import io.holdfast.server.config.ServerConfig;
+import io.holdfast.server.data.DataDirectory;
+import io.holdfast.server.data.RestoreMarker;
 import io.holdfast.server.process.OpenFiles;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
@@ -62,10 +64,9 @@ public final class SeataServer implements AutoCloseable {
     /**
      * Opens the port.
      *
-     * @throws IllegalStateException if it cannot be bound, or the data directory is a copy
+     * @throws IllegalStateException if it cannot be bound
      */
     public SeataServer(ServerConfig server, SeataConfig config, Host host) {
-        CopyGuard.requireOriginal(server.data());
         InstantSource clock = InstantSource.system();
         drainMillis = server.drainMillis();
         relay = host.cluster() == null ? null : new RelayClient(host.cluster(), server.token());
@@ -73,7 +74,8 @@ public final class SeataServer implements AutoCloseable {
         registration = config.registry() == null ? null : new ExclusiveRegistration(config.registry());
         PredecessorWatch predecessors = new PredecessorWatch(config.predecessors());
         predecessors.check();
-        RestoreGuard restores = new RestoreGuard(host.engine(), host.figures());
+        RestoreGuard restores = new RestoreGuard(host.engine(), host.figures(),
+                new RestoreMarker(new DataDirectory(server.data())));
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
                 config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended, clock,
                 host.registry());

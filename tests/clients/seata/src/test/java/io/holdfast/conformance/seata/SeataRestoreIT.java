@@ -61,6 +61,35 @@ class SeataRestoreIT {
     }
 
     @Test
+    void restoreSuspendsAlthoughItsLogIsReplaced() throws Exception {
+        try (Server server = Server.launch("{}").awaitReady()) {
+            for (int restore = 1; restore <= 2; restore++) {
+                server.restartFromBackupAndOldLog();
+                assertSuspended(server);
+                server.killAndRestart();
+                assertSuspended(server);
+                settle(server, "restore-" + restore + ":late:1");
+                eventually(() -> assertThat(begins(server)).isTrue());
+            }
+            server.killAndRestart();
+            assertThat(begins(server)).isTrue();
+
+            server.restartFromBackup();
+            assertSuspended(server);
+            settle(server, "restore-3:late:1");
+            eventually(() -> assertThat(begins(server)).isTrue());
+        }
+    }
+
+    @Test
+    void copiedDataDirectoryIsRefused() throws Exception {
+        try (Server server = Server.launch("{}").awaitReady()) {
+            assertThat(server.restartFromCopy()).isOne();
+            assertThat(server.output()).contains("is a copy");
+        }
+    }
+
+    @Test
     void decisionOnALostTransactionIsAnIncident() throws Exception {
         try (Server server = Server.launch("{}").awaitReady(); RawClient client = RawClient.java(server, "bank")) {
             client.call(Requests.rollback("127.0.0.1:8091:1"));
@@ -68,6 +97,9 @@ class SeataRestoreIT {
 
             assertThat(server.get("transactions").findValuesAsText("gid"))
                     .containsExactlyInAnyOrder("127.0.0.1:8091:1:late:unknown", "127.0.0.1:8091:2:late:unknown");
+            assertThat(server.get("transactions?parent=127.0.0.1:8091:1").findValuesAsText("gid"))
+                    .containsExactly("127.0.0.1:8091:1:late:unknown");
+            assertThat(server.get("overview").findValuesAsText("waitsFor")).containsOnly("repair");
         }
     }
 

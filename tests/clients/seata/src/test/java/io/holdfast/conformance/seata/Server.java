@@ -85,16 +85,43 @@ final class Server implements Endpoint, AutoCloseable {
     }
 
     void restartFromBackup() throws IOException, InterruptedException {
+        restoreBackup();
+        revive();
+        awaitReady();
+    }
+
+    void restartFromBackupAndOldLog() throws IOException, InterruptedException {
+        Path old = restoreBackup();
+        Files.move(data().resolve("log"), old.resolveSibling("restored-log"));
+        Files.move(old.resolve("log"), data().resolve("log"));
+        revive();
+        awaitReady();
+    }
+
+    /** Returns the exit code. */
+    int restartFromCopy() throws IOException, InterruptedException {
+        Path old = stopAndMoveData();
+        assertThat(new ProcessBuilder("cp", "-a", old.toString(), data().toString()).start().waitFor()).isZero();
+        revive();
+        eventually(START_TIMEOUT, () -> assertThat(process.isAlive()).isFalse());
+        return process.exitValue();
+    }
+
+    private Path stopAndMoveData() throws IOException {
         stop().join();
-        Path old = Files.move(data(), Files.createTempDirectory(site.directory(), "old").resolve("data"));
+        return Files.move(data(), Files.createTempDirectory(site.directory(), "old").resolve("data"));
+    }
+
+    /** Returns the previous data directory. */
+    private Path restoreBackup() throws IOException, InterruptedException {
+        Path old = stopAndMoveData();
         String backup = old.resolveSibling("backup").toString();
         assertThat(
                 run(Workspace.newLog("backup"), "store", "backup", "--data", old.toString(), "--to", backup).waitFor())
                 .isZero();
         assertThat(run(Workspace.newLog("restore"), "store", "restore", "--from", backup, "--data", data().toString())
                 .waitFor()).isZero();
-        revive();
-        awaitReady();
+        return old;
     }
 
     @Override
