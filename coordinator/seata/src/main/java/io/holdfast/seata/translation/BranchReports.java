@@ -26,10 +26,12 @@ final class BranchReports {
     private static final long SOCKET_TIMEOUT_MILLIS = 1_000;
 
     private final TranslationOptions options;
+    private final Incident.Recorder incidents;
     private final InstantSource clock;
 
-    BranchReports(TranslationOptions options, InstantSource clock) {
+    BranchReports(TranslationOptions options, Incident.Recorder incidents, InstantSource clock) {
         this.options = options;
+        this.incidents = incidents;
         this.clock = clock;
     }
 
@@ -48,9 +50,8 @@ final class BranchReports {
                     : doubtAboutFailure(command, reply);
             return incident == null
                     ? CompletableFuture.completedFuture(response(report, reply))
-                    : incident
-                            .record(coordinator, invocation.origin(), report.xid(), command.branchId(),
-                                    command.payload())
+                    : incidents
+                            .record(incident, report.xid(), command.branchId(), invocation.origin(), command.payload())
                             .thenApply(recorded -> response(report, reply));
         });
     }

@@ -2,6 +2,7 @@ package io.holdfast.seata.translation;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.State;
+import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
@@ -40,14 +41,17 @@ final class BranchRequests {
     private static final String REFUSED_RESOURCE = "(refused)";
 
     private final TranslationOptions options;
+    private final Incident.Recorder incidents;
     private final Supplier<String> otherCoordinator;
     private final Map<Reply.LockConflict.Cause, Counter> conflicts = new EnumMap<>(Reply.LockConflict.Cause.class);
     private final XaAdmission admission;
     private final Counter waits;
 
     /** @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none */
-    BranchRequests(TranslationOptions options, Supplier<String> otherCoordinator, MeterRegistry registry) {
+    BranchRequests(TranslationOptions options, Incident.Recorder incidents, Supplier<String> otherCoordinator,
+            MeterRegistry registry) {
         this.options = options;
+        this.incidents = incidents;
         this.admission = new XaAdmission(options);
         this.otherCoordinator = otherCoordinator;
         for (Reply.LockConflict.Cause cause : Reply.LockConflict.Cause.values()) {
@@ -79,11 +83,28 @@ final class BranchRequests {
     }
 
     /** An application does not expect this refusal, and may commit without noticing it. */
-    private static CompletableFuture<Reply> forbidCommit(Coordinator coordinator, Invocation invocation, String xid,
+    private CompletableFuture<?> forbidCommit(Coordinator coordinator, Invocation invocation, String xid,
             ResourceType type) {
         return Failures.submit(coordinator,
                 new Command.Enlist(xid, new BranchSpec(Long.toString(invocation.newId()), "", "", Payload.EMPTY),
-                        new Resource(type, REFUSED_RESOURCE, invocation.origin(), RowLocks.NONE, true), 0));
+                        new Resource(type, REFUSED_RESOURCE, invocation.origin(), RowLocks.NONE, true), 0))
+                .thenCompose(reply -> canStillSucceed(reply)
+                        ? incidents.record(Incident.REFUSED_BRANCH, xid, "refused", invocation.origin(), Payload.EMPTY)
+                                .thenApply(recorded -> reply)
+                        : CompletableFuture.completedFuture(reply));
+    }
+
+    /** A state machine decides in its client, and a full transaction cannot store the refusal. */
+    private static boolean canStillSucceed(Reply toRefusedBranch) {
+        Transaction transaction = GlobalRequests.ownTransaction(toRefusedBranch);
+        return transaction != null && transaction.state() == State.TRYING
+                && (transaction.isPrepared() || transaction.branches().stream().noneMatch(Branch::isRefused));
+    }
+
+    /** Seata's server accepts such a branch. */
+    private static boolean isUnexpected(Reply reply) {
+        return reply instanceof Reply.Refused refused
+                && (refused.code() == ErrorCode.INVALID || refused.code() == ErrorCode.TOO_LARGE);
     }
 
     private CompletableFuture<byte[]> enlist(Coordinator coordinator, Invocation invocation, Request.OfResource request,
@@ -104,6 +125,9 @@ final class BranchRequests {
         return admission
                 .enlist(coordinator, invocation.client(),
                         new Command.Enlist(request.xid(), branch, resource, waitMillis))
+                .thenCompose(reply -> isUnexpected(reply)
+                        ? forbidCommit(coordinator, invocation, request.xid(), type).thenApply(recorded -> reply)
+                        : CompletableFuture.completedFuture(reply))
                 .thenCompose(reply -> reply instanceof Reply.Done done
                         ? afterWait(coordinator, invocation, policy, done.transaction())
                         : CompletableFuture.completedFuture(refusal(policy, request, reply)));

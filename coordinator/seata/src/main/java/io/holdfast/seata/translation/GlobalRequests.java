@@ -47,10 +47,12 @@ final class GlobalRequests {
     static final CallPolicy POLICY = new CallPolicy(15_000, 500, 30_000, 1_000, 0);
 
     private final TranslationOptions options;
+    private final Incident.Recorder incidents;
     private final InstantSource clock;
 
-    GlobalRequests(TranslationOptions options, InstantSource clock) {
+    GlobalRequests(TranslationOptions options, Incident.Recorder incidents, InstantSource clock) {
         this.options = options;
+        this.incidents = incidents;
         this.clock = clock;
     }
 
@@ -85,12 +87,13 @@ final class GlobalRequests {
     }
 
     /** The caller of a lost transaction assumes that its branches are rolled back. */
-    private static CompletableFuture<Reply> conclude(Coordinator coordinator, Invocation invocation, String xid,
+    private CompletableFuture<Reply> conclude(Coordinator coordinator, Invocation invocation, String xid,
             Decision decision) {
         return Failures.submit(coordinator, new Command.Conclude(xid, decision))
                 .thenCompose(reply -> ownTransaction(reply) == null && XID.matcher(xid).matches()
-                        ? Incident.UNKNOWN_TRANSACTION
-                                .record(coordinator, invocation.origin(), xid, "unknown", Payload.EMPTY)
+                        ? incidents
+                                .record(Incident.UNKNOWN_TRANSACTION, xid, "unknown", invocation.origin(),
+                                        Payload.EMPTY)
                                 .thenApply(recorded -> reply)
                         : CompletableFuture.completedFuture(reply));
     }
@@ -103,10 +106,10 @@ final class GlobalRequests {
                 return CompletableFuture.completedFuture(Failures.unreadable(invocation));
             }
             if (!Statuses.isCommitted(transaction)) {
-                return reviewFailedBranches(coordinator, transaction)
+                return reviewFailedBranches(transaction)
                         .thenApply(reviewed -> Failures.unreadable(invocation));
             }
-            return reviewFailedBranches(coordinator, transaction)
+            return reviewFailedBranches(transaction)
                     .thenCompose(reviewed -> phaseTwoOfCommit(coordinator, invocation, transaction))
                     .thenApply(status -> status == GlobalStatus.COMMIT_FAILED
                             ? Failures.unreadable(invocation)
@@ -115,15 +118,15 @@ final class GlobalRequests {
     }
 
     /** The application has caught their exceptions, but cannot know what they have written. */
-    private CompletableFuture<?> reviewFailedBranches(Coordinator coordinator, Transaction transaction) {
+    private CompletableFuture<?> reviewFailedBranches(Transaction transaction) {
         CompletableFuture<?> reviewed = CompletableFuture.completedFuture(transaction);
         for (Branch branch : transaction.branches()) {
             Resource resource = Objects.requireNonNull(branch.resource());
             Incident incident = resource.hasFailed() ? Incident.ofIgnoredFailure(transaction, branch, options) : null;
             if (incident != null) {
                 reviewed = reviewed
-                        .thenCompose(previous -> incident.record(coordinator, resource.client(), transaction.gid(),
-                                branch.branchId(), Payload.EMPTY));
+                        .thenCompose(previous -> incidents.record(incident, transaction.gid(), branch.branchId(),
+                                resource.client(), Payload.EMPTY));
             }
         }
         return reviewed;
@@ -144,8 +147,9 @@ final class GlobalRequests {
                 PHASE_TWO_WAIT_MILLIS)
                 .thenCompose(
                         now -> !now.isBlocked() && hasPendingXaBranch(now) && !options.accepts(Risk.SLOW_XA_COMMITS)
-                                ? Incident.SLOW_XA_COMMIT
-                                        .record(coordinator, invocation.origin(), now.gid(), "commit", Payload.EMPTY)
+                                ? incidents
+                                        .record(Incident.SLOW_XA_COMMIT, now.gid(), "commit", invocation.origin(),
+                                                Payload.EMPTY)
                                         .thenApply(recorded -> now)
                                 : CompletableFuture.completedFuture(now))
                 .thenApply(now -> now.isBlocked()

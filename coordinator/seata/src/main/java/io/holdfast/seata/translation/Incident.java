@@ -73,18 +73,24 @@ public enum Incident {
             "another session may have completed an XA branch while its own was closing, which MariaDB can acknowledge"
                     + " without effect. Check the business data, and innodb_trx for transactions without a thread. XA RECOVER"
                     + " lists such a branch only after a database restart. Complete it, then settle this transaction"),
+    UNTRACKED_MACHINE("the application of this incident has run a state machine under the xid of another one, so it is"
+            + " never continued or compensated. Check its seata_state_machine_inst against the outcome of the xid,"
+            + " then settle this transaction"),
+    UNCOMPENSATED_FAILURE(
+            "a state machine has failed without a compensation, although a sub-machine or an earlier attempt"
+                    + " may have taken effect. Check seata_state_inst against the business data, then settle this transaction"),
+    REFUSED_BRANCH(
+            "a branch was refused, but its transaction can still succeed without its writes. The log of its client"
+                    + " names the reason. Check the business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
             + " seata_state_machine_inst, continue or compensate it, then settle this transaction");
 
-    /** Stores an incident once for each branch. The future fails unless it is stored. */
+    /** Stores an incident, unless the same one is open for that branch. The future fails unless it is stored. */
     @FunctionalInterface
     public interface Recorder {
         CompletableFuture<?> record(Incident incident, String xid, String branchId, ResourceClient client,
                 Payload evidence);
     }
-
-    private static final Logger LOG = LoggerFactory.getLogger(Incident.class);
-    private static final long DEADLINE_MILLIS = 60_000;
 
     private final String advice;
 
@@ -108,7 +114,7 @@ public enum Incident {
 
     /** The incident that the transaction records; empty for any other transaction. */
     public static Optional<Incident> of(Transaction transaction) {
-        if (!transaction.hasResources() || transaction.branches().size() != 1) {
+        if (!transaction.hasResources() || transaction.branches().isEmpty()) {
             return Optional.empty();
         }
         String branchId = transaction.branches().getFirst().branchId();
@@ -140,31 +146,8 @@ public enum Incident {
         return Bounds.knownGid("xid", xid + ":late:" + branchId);
     }
 
-    public static Recorder recorder(Coordinator coordinator) {
-        return (incident, xid, branchId, client, evidence) -> incident.record(coordinator, client, xid, branchId,
-                evidence);
-    }
-
-    /** See {@link Recorder}. */
-    CompletableFuture<Reply> record(Coordinator coordinator, ResourceClient client, String xid, String branchId,
-            Payload evidence) {
-        String gid = gid(xid, branchId);
-        LOG.atError().addKeyValue("gid", gid).log(advice);
-        String address = Addresses.of(ResourceType.TCC, "", name());
-        Command begin = new Command.Begin(gid, Mode.TCC, DEADLINE_MILLIS, GlobalRequests.POLICY, SagaOrder.SEQUENTIAL,
-                GlobalRequests.attributes(client.application(), name()), List.of()).as(new KindTerms.Managed(true));
-        Command enlist = new Command.Enlist(gid, new BranchSpec(name(), address, address, evidence),
-                new Resource(ResourceType.TCC, xid, client, RowLocks.NONE, false), 0);
-        return submit(coordinator, begin).thenCompose(begun -> submit(coordinator, enlist))
-                .thenCompose(enlisted -> submit(coordinator, new Command.Conclude(gid, Decision.CANCEL)));
-    }
-
-    private static CompletableFuture<Reply> submit(Coordinator coordinator, Command command) {
-        return Failures.submit(coordinator, command).thenApply(reply -> {
-            if (reply instanceof Reply.Refused refused && refused.code() == ErrorCode.OVERLOADED) {
-                throw new Coordinator.EngineUnavailable(refused.message());
-            }
-            return reply;
-        });
+    /** @param engine without flow rules, which must not reject an incident */
+    public static Recorder recorder(Coordinator engine) {
+        return new IncidentStore(engine);
     }
 }

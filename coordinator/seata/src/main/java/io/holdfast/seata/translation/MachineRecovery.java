@@ -177,7 +177,8 @@ public final class MachineRecovery {
             default -> false;
         };
         return hasEnded && !options.accepts(Risk.STATE_MACHINE_RECOVERIES)
-                ? Incident.RECOVERED_MACHINE.record(coordinator, sent.origin(), sent.xid(), RECOVERY, Payload.EMPTY)
+                ? Incident.recorder(coordinator)
+                        .record(Incident.RECOVERED_MACHINE, sent.xid(), RECOVERY, sent.origin(), Payload.EMPTY)
                         .thenApply(recorded -> delivery)
                 : CompletableFuture.completedFuture(delivery);
     }

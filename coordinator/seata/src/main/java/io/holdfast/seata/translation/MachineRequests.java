@@ -22,6 +22,7 @@ import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +34,13 @@ final class MachineRequests {
             GlobalStatus.FINISHED);
 
     private final TranslationOptions options;
-    private final InstantSource clock;
+    private final Incident.Recorder incidents;
+    private final MachineReview review;
 
-    MachineRequests(TranslationOptions options, InstantSource clock) {
+    MachineRequests(TranslationOptions options, Incident.Recorder incidents, InstantSource clock) {
         this.options = options;
-        this.clock = clock;
+        this.incidents = incidents;
+        this.review = new MachineReview(options, clock);
     }
 
     static KindTerms terms(Client client, long timeoutMillis) {
@@ -54,30 +57,46 @@ final class MachineRequests {
     }
 
     CompletableFuture<byte[]> report(Coordinator coordinator, Invocation invocation, Request.Report report) {
-        if (options.accepts(Risk.STATE_MACHINE_RECOVERIES)) {
-            return apply(coordinator, invocation, report);
-        }
-        // The incident is stored first, because the report overwrites its evidence.
-        return coordinator.peek(report.xid())
-                .thenCompose(before -> before != null && endsRecovery(before, report.status())
-                        ? Incident.RECOVERED_MACHINE
-                                .record(coordinator, invocation.origin(), report.xid(), MachineRecovery.RECOVERY,
-                                        Payload.EMPTY)
-                                .thenCompose(recorded -> apply(coordinator, invocation, report))
-                        : apply(coordinator, invocation, report));
+        return coordinator.find(report.xid()).thenCompose(view -> {
+            if (view == null || !view.transaction().hasResources()) {
+                return apply(coordinator, invocation, report);
+            }
+            Transaction before = view.transaction();
+            if (tracksAnother(before, invocation.client())) {
+                return reportUntracked(invocation, before, report.status());
+            }
+            Incident incident = ENDS.contains(report.status()) ? review.doubt(before, report.status()) : null;
+            if (incident == null) {
+                return apply(coordinator, invocation, report);
+            }
+            // The incident is stored first, because the report overwrites its evidence.
+            String part = incident == Incident.RECOVERED_MACHINE ? MachineRecovery.RECOVERY : "end";
+            return incidents.record(incident, report.xid(), part, invocation.origin(), Payload.EMPTY)
+                    .thenCompose(recorded -> apply(coordinator, invocation, report));
+        });
     }
 
-    private boolean endsRecovery(Transaction transaction, GlobalStatus reported) {
-        if (!transaction.isPrepared() || !(transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine)) {
-            return false;
+    /** The xid is the primary key of a state machine, so each application has at most one for it. */
+    private static boolean tracksAnother(Transaction transaction, Client reporter) {
+        if (transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine) {
+            return !machine.callback().owner().equals(resourceId(reporter));
         }
-        return ENDS.contains(reported) && (machine.direction() != RecoveryDirection.AFTER_TIMEOUT
-                || clock.millis() - transaction.terms().createdWallMillis() >= machine.timeoutMillis()
-                || transaction.audit().stream().anyMatch(line -> line.action() == Command.OperatorAction.RETRY));
+        Branch nested = transaction.branch(MachineRecovery.NESTED_BRANCH);
+        return nested != null && !Objects.requireNonNull(nested.resource()).id().equals(resourceId(reporter));
     }
 
-    private static CompletableFuture<byte[]> apply(Coordinator coordinator, Invocation invocation,
-            Request.Report report) {
+    /** The report says nothing about the tracked state machine, so it must not change the transaction. */
+    private CompletableFuture<byte[]> reportUntracked(Invocation invocation, Transaction transaction,
+            GlobalStatus reported) {
+        byte[] response = GlobalRequests.statusOf(MessageType.REPORT, transaction);
+        if (ENDS.contains(reported) && options.accepts(Risk.UNTRACKED_STATE_MACHINES)) {
+            return CompletableFuture.completedFuture(response);
+        }
+        return incidents.record(Incident.UNTRACKED_MACHINE, transaction.gid(), "machine",
+                invocation.origin(), Payload.EMPTY).thenApply(recorded -> response);
+    }
+
+    private CompletableFuture<byte[]> apply(Coordinator coordinator, Invocation invocation, Request.Report report) {
         String xid = report.xid();
         Command command = switch (report.status()) {
             case COMMITTED -> Command.Resolve.confirm(xid, TransactionKind.SAGA, Command.CallChanges.NONE, 0);
@@ -93,12 +112,14 @@ final class MachineRequests {
         }
         return Failures.submit(coordinator, command).thenCompose(reply -> {
             Transaction transaction = GlobalRequests.ownTransaction(reply);
+            if (transaction != null && tracksAnother(transaction, invocation.client())) {
+                return reportUntracked(invocation, transaction, report.status());
+            }
+            byte[] response = GlobalRequests.statusOf(MessageType.REPORT, transaction);
             return isHandled(coordinator, invocation, transaction, command).thenCompose(isHandled -> isHandled
-                    ? CompletableFuture.completedFuture(reply)
-                    : Incident.LATE_STATE_MACHINE.record(coordinator, invocation.origin(), xid,
-                            MachineRecovery.NESTED_BRANCH,
-                            Payload.EMPTY))
-                    .thenApply(recorded -> GlobalRequests.statusOf(MessageType.REPORT, transaction));
+                    ? CompletableFuture.completedFuture(response)
+                    : incidents.record(Incident.LATE_STATE_MACHINE, xid, MachineRecovery.NESTED_BRANCH,
+                            invocation.origin(), Payload.EMPTY).thenApply(recorded -> response));
         });
     }
 
@@ -112,10 +133,15 @@ final class MachineRequests {
         Branch nested = transaction.branch(MachineRecovery.NESTED_BRANCH);
         if (nested == null) {
             return enlistNested(coordinator, invocation, transaction, reported)
-                    .thenApply(reply -> reply instanceof Reply.Done || agrees(reported, transaction));
+                    .thenApply(reply -> reply instanceof Reply.Done || bothSucceeded(reported, transaction));
         }
-        return CompletableFuture.completedFuture(hasEnded || !transaction.state().isFinished()
+        return CompletableFuture.completedFuture(repeatsEnd(reported, nested) || !transaction.state().isFinished()
                 && (nested.forward() == Branch.Progress.OWED || nested.backward() == Branch.Progress.OWED));
+    }
+
+    private static boolean repeatsEnd(Command reported, Branch nested) {
+        return reported instanceof Command.Resolve ended && nested.forwardUrl().isEmpty()
+                && Objects.requireNonNull(nested.resource()).hasFailed() == (ended.decision() == Decision.CANCEL);
     }
 
     /** A state machine that starts within another transaction takes its xid. Only its report reveals it. */
@@ -131,7 +157,9 @@ final class MachineRequests {
         return Failures.submit(coordinator, new Command.Enlist(outer.gid(), branch, resource, 0));
     }
 
-    private static boolean agrees(Command reported, Transaction outer) {
-        return reported instanceof Command.Resolve ended && ended.decision() == outer.state().decision();
+    /** Even if both have failed, the writes after the state machine have escaped the rollback. */
+    private static boolean bothSucceeded(Command reported, Transaction outer) {
+        return reported instanceof Command.Resolve ended && ended.decision() == Decision.CONFIRM
+                && Statuses.isCommitted(outer);
     }
 }

@@ -52,6 +52,10 @@ public enum Risk {
     STATE_MACHINE_TIMEOUTS,
     /** The recovery of a state machine can use outdated variables, skip states, and forget the effect of an earlier attempt. */
     STATE_MACHINE_RECOVERIES,
+    /** A client reports a failure without effects, although a sub-machine or an earlier attempt has taken effect. */
+    UNCOMPENSATED_FAILURES,
+    /** A state machine inherits a forwarded xid, but a transaction recovers only one state machine. */
+    UNTRACKED_STATE_MACHINES,
     /** A state machine that ends within another transaction unbinds that transaction from its thread. */
     NESTED_STATE_MACHINES;
 

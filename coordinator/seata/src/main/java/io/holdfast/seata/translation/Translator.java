@@ -30,15 +30,16 @@ public final class Translator {
      * @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none
      * @param isSuspended      whether a restore still awaits its review
      */
-    public Translator(Function<String, Coordinator> coordinators, TranslationOptions options,
+    public Translator(Function<String, Coordinator> coordinators, Incident.Recorder incidents,
+            TranslationOptions options,
             Supplier<String> otherCoordinator, Supplier<CompletableFuture<Boolean>> isSuspended, InstantSource clock,
             MeterRegistry registry) {
         this.coordinators = coordinators;
         this.isSuspended = isSuspended;
-        this.global = new GlobalRequests(options, clock);
-        this.machines = new MachineRequests(options, clock);
-        this.reports = new BranchReports(options, clock);
-        this.branches = new BranchRequests(options, otherCoordinator, registry);
+        this.global = new GlobalRequests(options, incidents, clock);
+        this.machines = new MachineRequests(options, incidents, clock);
+        this.reports = new BranchReports(options, incidents, clock);
+        this.branches = new BranchRequests(options, incidents, otherCoordinator, registry);
     }
 
     /** Returns the body of the response. It fails if the outcome is unknown, and the same invocation should be tried again. */

@@ -35,7 +35,8 @@ final class TrafficChecks {
             long count = cause.needAttention();
             unlisted -= count;
             if (cause.waitsFor() == Overview.Party.REPAIR) {
-                result.find("blocked", "Transactions that are blocked or record an incident: " + cause.count() + ".",
+                result.find("blocked", "Transactions that are blocked or record an incident: " + cause.count()
+                        + ". The oldest is " + cause.oldest().gid() + ".",
                         "Check and repair the data of each, as its report describes. The command shows the oldest.",
                         ShellCommand.holdfast("tx", "show", cause.oldest().gid()));
             } else if (count > 0 && cause.waitsFor() != Overview.Party.OPERATOR) {

@@ -76,13 +76,14 @@ public final class SeataServer implements AutoCloseable {
         predecessors.check();
         RestoreGuard restores = new RestoreGuard(host.engine(), host.figures(),
                 new RestoreMarker(new DataDirectory(server.data())));
+        Incident.Recorder incidents = Incident.recorder(host.engine());
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
-                config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended, clock,
+                incidents, config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended, clock,
                 host.registry());
         service = new SeataService(config.advertised(), cluster, translator, host.participants()::reachable, clock,
                 host.registry());
         host.participants()
-                .start(new PhaseTwo(service::deliver, config.translation(), clock, Incident.recorder(host.engine())),
+                .start(new PhaseTwo(service::deliver, config.translation(), clock, incidents),
                         new MachineRecovery(service::deliver, host.engine(), config.translation(),
                                 service::isUninterruptedSince, clock),
                         restores);

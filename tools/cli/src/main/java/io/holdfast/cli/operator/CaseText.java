@@ -14,6 +14,7 @@ import java.util.List;
 final class CaseText {
 
     private static final int MAX_ERROR_CHARS = 100;
+    private static final String NESTED_MACHINE_BRANCH = "-1";
     /** The limit of a dry run's answer. */
     private static final int MANY = 1_000;
 
@@ -286,12 +287,16 @@ final class CaseText {
         return transaction.path("blocked").asBoolean();
     }
 
+    private boolean hasNestedMachine() {
+        return transaction.path("branches").findValuesAsText("branchId").contains(NESTED_MACHINE_BRANCH);
+    }
+
     private String whenToRetry() {
         if (isBlocked()) {
             return "retry the blocked branches, once their data is restored";
         }
         if (text("wire").equals("seata")) {
-            return isPrepared()
+            return isPrepared() || !Notices.warnings(transaction, "retry").isEmpty() && hasNestedMachine()
                     ? "recover the state machine now, after checking its tables; a warning below requires --force"
                     : "retry now, once a Seata client with the resource is connected and working";
         }

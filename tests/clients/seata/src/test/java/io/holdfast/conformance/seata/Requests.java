@@ -57,6 +57,10 @@ final class Requests {
         return body(13, call.xid(), call.branchId(), (byte) 1, "", new LongText(context), AT);
     }
 
+    static byte[] branchFailure(String xid, long branchId) {
+        return body(13, xid, branchId, (byte) 3, "", new LongText(""), AT);
+    }
+
     /** The response that asks for a retry. */
     static byte[] failed(Received.Call call) {
         return body(call.isCommit() ? 4 : 6, (byte) 1, (byte) 0, call.xid(), call.branchId(),

@@ -1,0 +1,93 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.api.Decision;
+import io.holdfast.api.ErrorCode;
+import io.holdfast.api.Mode;
+import io.holdfast.core.Branch;
+import io.holdfast.core.BranchSpec;
+import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.Payload;
+import io.holdfast.core.Reply;
+import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceClient;
+import io.holdfast.core.ResourceType;
+import io.holdfast.core.SagaOrder;
+import io.holdfast.core.Transaction;
+import io.holdfast.core.lock.RowLocks;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.Participants.Result;
+import io.holdfast.engine.Participants.Trouble;
+import io.holdfast.engine.operations.Bounds;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stores each {@link Incident} as a transaction. Thread-safe. */
+final class IncidentStore implements Incident.Recorder {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Incident.class);
+    private static final long DEADLINE_MILLIS = 60_000;
+    private static final Set<ErrorCode> NOT_STORED = Set.of(ErrorCode.OVERLOADED, ErrorCode.TOO_LARGE,
+            ErrorCode.INVALID);
+
+    private record Event(Incident incident, String branchId, BranchSpec branch, Resource resource) {
+
+        String application() {
+            return resource.client().application();
+        }
+
+        boolean isDisplaced(Reply concluded) {
+            Transaction stored = GlobalRequests.ownTransaction(concluded);
+            return stored != null && (stored.state().isFinished() || Incident.of(stored).orElse(null) != incident
+                    || !Objects.requireNonNull(stored.branches().getFirst().resource()).client().application()
+                            .equals(application()));
+        }
+    }
+
+    private final Coordinator engine;
+
+    IncidentStore(Coordinator engine) {
+        this.engine = engine;
+    }
+
+    @Override
+    public CompletableFuture<?> record(Incident incident, String xid, String branchId, ResourceClient client,
+            Payload evidence) {
+        String address = Addresses.of(ResourceType.TCC, "", incident.name());
+        return store(new Event(incident, branchId, new BranchSpec(incident.name(), address, address, evidence),
+                new Resource(ResourceType.TCC, xid, client, RowLocks.NONE, false)), 1);
+    }
+
+    /** Neither a settled incident nor a different one may absorb the event, even if it takes the gid concurrently. */
+    private CompletableFuture<Reply> store(Event event, int occurrence) {
+        String gid = Incident.gid(event.resource().id(), event.branchId() + (occurrence == 1 ? "" : "." + occurrence));
+        Command begin = new Command.Begin(gid, Mode.TCC, DEADLINE_MILLIS, GlobalRequests.POLICY, SagaOrder.SEQUENTIAL,
+                GlobalRequests.attributes(event.application(), event.incident().name()), List.of())
+                .as(new KindTerms.Managed(true));
+        return submit(begin).thenCompose(begun -> submit(new Command.Enlist(gid, event.branch(), event.resource(), 0)))
+                .thenCompose(enlisted -> submit(new Command.Conclude(gid, Decision.CANCEL)))
+                .whenComplete((reply, failure) -> {
+                    if (failure != null || !event.isDisplaced(reply)) {
+                        LOG.atError().addKeyValue("gid", gid).log(event.incident().advice());
+                    }
+                }).thenCompose(reply -> event.isDisplaced(reply)
+                        ? store(event, occurrence + 1)
+                        : CompletableFuture.completedFuture(reply));
+    }
+
+    private CompletableFuture<Reply> submit(Command command) {
+        return Failures.submit(engine, command).thenApply(reply -> {
+            if (reply instanceof Reply.Refused refused && NOT_STORED.contains(refused.code())) {
+                throw new Coordinator.EngineUnavailable(refused.message());
+            }
+            return reply;
+        });
+    }
+}

@@ -1,0 +1,55 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.api.Decision;
+import io.holdfast.core.Command;
+import io.holdfast.core.KindTerms;
+import io.holdfast.core.RecoveryDirection;
+import io.holdfast.core.Transaction;
+import io.holdfast.seata.codec.GlobalStatus;
+import java.time.InstantSource;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the reported ends of state machines that may have left wrong data. Thread-safe. */
+final class MachineReview {
+
+    private final TranslationOptions options;
+    private final InstantSource clock;
+
+    MachineReview(TranslationOptions options, InstantSource clock) {
+        this.options = options;
+        this.clock = clock;
+    }
+
+    /** @param before the transaction before the report is applied */
+    @Nullable
+    Incident doubt(Transaction before, GlobalStatus end) {
+        if (!(before.terms().kindTerms() instanceof KindTerms.StateMachine machine)) {
+            return null;
+        }
+        if (endsRecovery(before, machine, end) && !options.accepts(Risk.STATE_MACHINE_RECOVERIES)) {
+            return Incident.RECOVERED_MACHINE;
+        }
+        if (end == GlobalStatus.FINISHED && !options.accepts(Risk.UNCOMPENSATED_FAILURES)) {
+            return Incident.UNCOMPENSATED_FAILURE;
+        }
+        return end == GlobalStatus.COMMITTED && hasFailedBranch(before) && !options.accepts(Risk.FAILED_AT_BRANCHES)
+                ? Incident.FAILED_AT_BRANCH
+                : null;
+    }
+
+    private boolean endsRecovery(Transaction before, KindTerms.StateMachine machine, GlobalStatus end) {
+        if (!before.isPrepared()) {
+            // The application has continued or compensated it, so the stored outcome is outdated.
+            return before.state().decision() != (end == GlobalStatus.COMMITTED ? Decision.CONFIRM : Decision.CANCEL);
+        }
+        return machine.direction() != RecoveryDirection.AFTER_TIMEOUT
+                || clock.millis() - before.terms().createdWallMillis() >= machine.timeoutMillis()
+                || before.audit().stream().anyMatch(line -> line.action() == Command.OperatorAction.RETRY);
+    }
+
+    private static boolean hasFailedBranch(Transaction transaction) {
+        return transaction.branches().stream()
+                .anyMatch(branch -> !branch.isRefused() && Objects.requireNonNull(branch.resource()).hasFailed());
+    }
+}

@@ -1,0 +1,127 @@
+package io.holdfast.conformance.seata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The default guards for the reports of state machines. */
+@Tag("nightly")
+class SeataMachineGuardsIT {
+
+    @AutoClose
+    private static Server server;
+    @AutoClose
+    private final RawClient orders;
+    @AutoClose
+    private final RawClient payments;
+
+    SeataMachineGuardsIT() throws Exception {
+        orders = RawClient.java(server, "orders");
+        payments = RawClient.java(server, "payments");
+    }
+
+    @BeforeAll
+    static void startServer() throws Exception {
+        server = Server.launch("{}").awaitReady();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Received.COMMITTED, Received.ROLLBACKED, Received.FINISHED, Received.ROLLBACK_RETRYING})
+    void calledServiceCannotEndTheMachineOfItsCaller(int status) throws Exception {
+        String xid = beginMachine();
+        payments.call(Requests.report(xid, status));
+
+        assertThat(server.get("transactions/" + xid).path("stateText").asText()).contains("has not reported its end");
+        assertThat(openIncidents(xid)).containsExactly("UNTRACKED_MACHINE");
+    }
+
+    @Test
+    void eachFurtherNestedMachineIsAnIncident() throws Exception {
+        String xid = orders.begin();
+        orders.call(Requests.report(xid, Received.COMMITTED));
+        payments.call(Requests.report(xid, Received.ROLLBACKED));
+        try (RawClient shipping = RawClient.java(server, "shipping")) {
+            shipping.call(Requests.report(xid, Received.COMMITTED));
+        }
+
+        assertThat(openIncidents(xid)).containsExactly("UNTRACKED_MACHINE", "UNTRACKED_MACHINE");
+    }
+
+    @Test
+    void changedOutcomeIsAnIncidentButARepeatedOneIsNot() throws Exception {
+        for (String xid : List.of(beginMachine(), orders.begin())) {
+            orders.call(Requests.report(xid, Received.COMMITTED));
+            orders.call(Requests.report(xid, Received.COMMITTED));
+            assertThat(openIncidents(xid)).isEmpty();
+
+            orders.call(Requests.report(xid, Received.ROLLBACKED));
+            assertThat(openIncidents(xid)).hasSize(1);
+        }
+    }
+
+    @Test
+    void nestedMachineThatEndsAfterARollbackIsAnIncident() throws Exception {
+        String xid = orders.begin();
+        orders.call(Requests.rollback(xid));
+        payments.call(Requests.report(xid, Received.ROLLBACKED));
+
+        assertThat(openIncidents(xid)).containsExactly("LATE_STATE_MACHINE");
+    }
+
+    @Test
+    void failureWithoutACompensationIsAnIncident() throws Exception {
+        String xid = beginMachine();
+        orders.call(Requests.report(xid, Received.FINISHED));
+
+        assertThat(openIncidents(xid)).containsExactly("UNCOMPENSATED_FAILURE");
+    }
+
+    @ParameterizedTest
+    @ValueSource(bytes = {Requests.TCC, Requests.XA})
+    void refusedBranchIsAnIncident(byte type) throws Exception {
+        String xid = beginMachine();
+
+        assertThat(payments.call(Requests.branch(xid, type, "ledger", "")).isSuccess()).isFalse();
+        assertThat(openIncidents(xid)).containsExactly("REFUSED_BRANCH");
+    }
+
+    @Test
+    void successAfterAFailedAtBranchIsAnIncident() throws Exception {
+        String xid = beginMachine();
+        payments.call(Requests.branch(xid, Requests.AT, "jdbc:postgresql://db.invalid/bank", "account:1"));
+        payments.call(
+                Requests.branchFailure(xid, server.get("transactions/" + xid).at("/branches/0/branchId").asLong()));
+        orders.call(Requests.report(xid, Received.COMMITTED));
+
+        assertThat(openIncidents(xid)).containsExactly("FAILED_AT_BRANCH");
+    }
+
+    @Test
+    void settledIncidentDoesNotHideTheNextOne() throws Exception {
+        String xid = beginMachine();
+        orders.call(Requests.report(xid, Received.COMMITTED));
+        orders.call(Requests.report(xid, Received.ROLLBACK_RETRYING));
+        String first = xid + ":late:-1";
+        assertThat(server.post("transactions/" + first + "/operator/settle",
+                Map.of("reason", "checked", "confirmGid", first))).isEqualTo(200);
+
+        orders.call(Requests.report(xid, Received.ROLLBACK_RETRYING));
+        orders.call(Requests.report(xid, Received.ROLLBACK_RETRYING));
+        assertThat(openIncidents(xid)).containsExactly("LATE_STATE_MACHINE");
+    }
+
+    private String beginMachine() throws Exception {
+        return orders.call(Requests.beginStateMachine(300_000)).xid();
+    }
+
+    private static List<String> openIncidents(String xid) throws Exception {
+        return server.get("transactions?state=CANCELLING&parent=" + xid).findValuesAsText("name");
+    }
+}
