@@ -39,7 +39,9 @@ public interface Cluster {
         /** Take a phase 2 response that has arrived here. */
         RESPONSE,
         /** Tell when your port has opened. */
-        OPENED
+        OPENED,
+        /** An invocation that has failed with an unknown outcome, for the leader to review. */
+        ABANDONED
     }
 
     /** The other node has certainly not acted on a message. */

@@ -1,12 +1,15 @@
 package io.holdfast.seata;
 
 import io.holdfast.seata.session.Invocation;
+import io.holdfast.seata.translation.AbandonedRequests;
 import io.holdfast.seata.translation.Failures;
 import io.holdfast.seata.translation.Translator;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,9 +21,14 @@ final class RequestRouter {
     private static final long RETRY_FOR_NANOS = TimeUnit.SECONDS.toNanos(12);
     private static final long WARN_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Executor SOON = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+    private static final int MAX_ABANDONED_BYTES = 64 << 20;
+    /** Also limits the rate of retries. */
+    private static final int MIN_BYTES_PER_REQUEST = 4_096;
 
     private final Cluster cluster;
     private final Translator translator;
+    private final Semaphore abandonedBytes = new Semaphore(MAX_ABANDONED_BYTES);
     private volatile long warnedNanos = System.nanoTime() - WARN_EVERY_NANOS;
 
     RequestRouter(Cluster cluster, Translator translator) {
@@ -36,7 +44,8 @@ final class RequestRouter {
     }
 
     private void attempt(Invocation invocation, long startNanos, CompletableFuture<byte[]> response) {
-        var unused = CompletableFuture.completedFuture(invocation).thenCompose(this::atLeader)
+        var unused = CompletableFuture.completedFuture(invocation)
+                .thenCompose(each -> atLeader(each, Cluster.Relay.REQUEST, translator::execute))
                 .whenComplete((body, failure) -> {
                     if (failure == null) {
                         response.complete(body);
@@ -48,14 +57,15 @@ final class RequestRouter {
                 });
     }
 
-    private CompletableFuture<byte[]> atLeader(Invocation invocation) {
+    private CompletableFuture<byte[]> atLeader(Invocation invocation, Cluster.Relay relay,
+            Function<Invocation, CompletableFuture<byte[]>> locally) {
         String leader = cluster.leader();
         if (leader == null) {
             return CompletableFuture.failedFuture(new Cluster.NotSentException("the cluster has no leader"));
         }
         return leader.equals(cluster.self())
-                ? translator.execute(invocation)
-                : cluster.send(leader, Cluster.Relay.REQUEST, invocation.encode());
+                ? locally.apply(invocation)
+                : cluster.send(leader, relay, invocation.encode());
     }
 
     private byte[] giveUp(Invocation invocation, Throwable cause) {
@@ -65,6 +75,27 @@ final class RequestRouter {
             warnedNanos = now;
             LOG.atWarn().addKeyValue("why", why).log("cannot execute the requests of Seata clients");
         }
+        AbandonedRequests.endangeredXid(invocation.request()).ifPresent(xid -> {
+            // Only this line remains if the node stops before the outage ends.
+            LOG.atError().addKeyValue("gid", xid).addKeyValue("request", invocation.request().type())
+                    .log("a Seata request has an unknown outcome: check the business data");
+            int bytes = Math.max(MIN_BYTES_PER_REQUEST, 2 * invocation.message().encoded().length);
+            if (abandonedBytes.tryAcquire(bytes)) {
+                reportAbandoned(invocation, bytes);
+            }
+        });
         return Failures.of(invocation, why);
+    }
+
+    private void reportAbandoned(Invocation invocation, int bytes) {
+        var unused = CompletableFuture.completedFuture(invocation)
+                .thenCompose(each -> atLeader(each, Cluster.Relay.ABANDONED, translator::abandon))
+                .whenComplete((body, failure) -> {
+                    if (failure == null) {
+                        abandonedBytes.release(bytes);
+                    } else {
+                        LATER.execute(() -> reportAbandoned(invocation, bytes));
+                    }
+                });
     }
 }

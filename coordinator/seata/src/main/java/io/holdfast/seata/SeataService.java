@@ -123,6 +123,7 @@ public final class SeataService implements RequestHandler {
     public CompletableFuture<byte[]> receive(Cluster.Relay relay, byte[] body) {
         return switch (relay) {
             case REQUEST -> translator.execute(Invocation.decode(body));
+            case ABANDONED -> translator.abandon(Invocation.decode(body));
             case CALL -> connections.deliver(BranchCall.decode(body)).thenApply(Delivery::encode);
             case OPENED -> CompletableFuture.completedFuture(availability.opened());
             case RESPONSE -> {

@@ -1,5 +1,6 @@
 package io.holdfast.seata.translation;
 
+import io.holdfast.core.Branch;
 import io.holdfast.core.Command;
 import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceType;
@@ -29,15 +30,52 @@ final class CompletionReview {
 
     @Nullable
     Incident doubt(Transaction transaction, Resource resource, Call call, Delivery delivery) {
+        Incident incident = doubtAboutCall(transaction, resource, call, delivery);
+        return incident == null && mayHaveLostContext(transaction, resource, call, delivery)
+                ? Incident.LOST_CONTEXT
+                : incident;
+    }
+
+    /** A failed report throws, so its transaction commits only after a retry of the action. */
+    private boolean mayHaveLostContext(Transaction transaction, Resource resource, Call call, Delivery delivery) {
+        return isAction(resource) && !delivery.isFromOrigin() && !options.accepts(Risk.DELAYED_CONTEXTS)
+                && (!call.operation().isForward() || mayHaveBeenRetried(transaction, resource));
+    }
+
+    /** A delayed registration can follow that of its retry, so the order proves nothing. */
+    private static boolean mayHaveBeenRetried(Transaction transaction, Resource action) {
+        int count = 0;
+        for (Branch branch : transaction.branches()) {
+            Resource other = Objects.requireNonNull(branch.resource());
+            if (other.id().equals(action.id()) && other.client().application().equals(action.client().application())) {
+                count++;
+            }
+        }
+        return count > 1;
+    }
+
+    private static boolean isAction(Resource resource) {
+        return resource.type() == ResourceType.TCC || resource.type() == ResourceType.SAGA;
+    }
+
+    private static boolean usesFence(Call call) {
+        return new String(call.body().bytes(), StandardCharsets.UTF_8).contains(USES_FENCE);
+    }
+
+    private @Nullable Incident doubtAboutCall(Transaction transaction, Resource resource, Call call,
+            Delivery delivery) {
         if (resource.type() == ResourceType.XA && ResourceIds.hidesPreparedBranches(resource.id())
                 && (!delivery.isFromOrigin() || call.mayBeRepetition()) && !options.accepts(Risk.XA_FAILOVERS)) {
             return Incident.XA_FAILOVER;
         }
         if (call.operation().isForward()) {
-            return null;
+            return resource.type() == ResourceType.TCC && !options.accepts(Risk.UNFENCED_CONFIRMS)
+                    && mayHaveBeenRetried(transaction, resource) && !usesFence(call)
+                            ? Incident.CONFIRM_WITHOUT_TRY
+                            : null;
         }
-        boolean isAction = resource.type() == ResourceType.TCC || resource.type() == ResourceType.SAGA;
-        if (isAction && !options.accepts(Risk.XA_IN_ACTIONS) && mayHaveWrittenThroughXa(transaction, resource, call)) {
+        if (isAction(resource) && !options.accepts(Risk.XA_IN_ACTIONS)
+                && mayHaveWrittenThroughXa(transaction, resource, call)) {
             return Incident.XA_IN_ACTION;
         }
         return switch (resource.type()) {
@@ -61,7 +99,7 @@ final class CompletionReview {
     /** A client deletes all fence rows of an xid once any of its branches has been complete for the clean period. */
     private boolean mayHaveLostFence(Transaction transaction, Call call) {
         return clock.millis() - transaction.decidedWallMillis() >= FENCE_CLEAN_MILLIS
-                && new String(call.body().bytes(), StandardCharsets.UTF_8).contains(USES_FENCE)
+                && usesFence(call)
                 && transaction.branches().stream().map(branch -> Objects.requireNonNull(branch.resource()).type())
                         .filter(type -> type == ResourceType.TCC).count() > 1;
     }

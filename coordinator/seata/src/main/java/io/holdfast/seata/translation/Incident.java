@@ -82,6 +82,13 @@ public enum Incident {
     REFUSED_BRANCH(
             "a branch was refused, but its transaction can still succeed without its writes. The log of its client"
                     + " names the reason. Check the business data, then settle this transaction"),
+    CONFIRM_WITHOUT_TRY("a transaction has committed with a TCC branch whose registration or Try may have failed, so a"
+            + " retried action may be confirmed twice. Check the business data, then settle this transaction"),
+    LOST_REPORT("a report about a branch or state machine could not be stored during an outage. The payload is the"
+            + " reported context, if any. Check the business data, then settle this transaction"),
+    LOST_CONTEXT(
+            "the connection of an action has closed, so phase 2 may have missed a delayed report of its context, and"
+                    + " its reservation may remain. Check the business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
             + " seata_state_machine_inst, continue or compensate it, then settle this transaction");
 
@@ -108,7 +115,7 @@ public enum Incident {
             case XA -> !isCommitted && !branch.isRefused() && !options.accepts(Risk.ABANDONED_PREPARES)
                     ? ABANDONED_PREPARE
                     : null;
-            case TCC -> null;
+            case TCC -> isCommitted ? CONFIRM_WITHOUT_TRY : null;
         };
     }
 

@@ -24,6 +24,10 @@ public enum Risk {
     LEGACY_TIMEOUTS,
     /** The cleanup of a TCC fence deletes all rows of a transaction, including those that still await their Cancel. */
     FENCE_CLEANUP,
+    /** The retry of an action registers another branch. Without a fence, the branch of the failed attempt is confirmed too. */
+    UNFENCED_CONFIRMS,
+    /** An action can report its context after its local commit, and does not repeat a lost report. */
+    DELAYED_CONTEXTS,
     /** Clients have no fence for an annotated Saga action, so its compensation can overtake it or run twice. */
     UNFENCED_COMPENSATIONS,
     /** An XA branch that the database does not show can be completed, lost, or attached to another session. */

@@ -24,6 +24,7 @@ public final class Translator {
     private final BranchRequests branches;
     private final BranchReports reports;
     private final MachineRequests machines;
+    private final AbandonedRequests abandoned;
 
     /**
      * @param coordinators     the coordinator for an application, with its flow rules
@@ -38,6 +39,7 @@ public final class Translator {
         this.isSuspended = isSuspended;
         this.global = new GlobalRequests(options, incidents, clock);
         this.machines = new MachineRequests(options, incidents, clock);
+        this.abandoned = new AbandonedRequests(incidents);
         this.reports = new BranchReports(options, incidents, clock);
         this.branches = new BranchRequests(options, incidents, otherCoordinator, registry);
     }
@@ -51,6 +53,18 @@ public final class Translator {
             }
             throw new CompletionException(cause);
         });
+    }
+
+    /** See {@link AbandonedRequests}. Fails if it should be tried again. */
+    public CompletableFuture<byte[]> abandon(Invocation invocation) {
+        return CompletableFuture.completedFuture(invocation)
+                .thenCompose(each -> abandoned.review(coordinators.apply(each.client().application()), each))
+                .handle((reviewed, failure) -> {
+                    if (failure != null && !Failures.isRefusal(failure)) {
+                        throw new CompletionException(failure);
+                    }
+                    return new byte[0];
+                });
     }
 
     private CompletableFuture<byte[]> admit(Invocation invocation) {

@@ -144,6 +144,23 @@ class PhaseTwoTest {
         assertThat(incidents).hasSize(expected).allMatch(incident -> incident == Incident.XA_FAILOVER);
     }
 
+    @ParameterizedTest
+    @CsvSource({"CONFIRM, false, true, CONFIRM_WITHOUT_TRY", "CONFIRM, true, true,",
+            "CONFIRM, true, false, LOST_CONTEXT",
+            "CANCEL, true, false, LOST_CONTEXT", "CANCEL, false, true,"})
+    void aRepeatedOrDisconnectedActionIsReviewed(Decision decision, boolean isFenced, boolean isFromOrigin,
+            @Nullable Incident expected) {
+        context = "{\"actionContext\":{\"useTCCFence\":" + isFenced + "}}";
+        Transaction transaction = decided(ResourceType.TCC, "stock", decision);
+        Delivery delivery = new Delivery(Delivery.End.RESPONSE,
+                decision == Decision.CONFIRM ? BranchStatus.COMMITTED : BranchStatus.ROLLBACKED, isFromOrigin, 206, "");
+
+        call(transaction, decision, delivery, false, 0, Risk.UNFENCED_CONFIRMS, Risk.DELAYED_CONTEXTS);
+        assertThat(incidents).isEmpty();
+        assertThat(call(transaction, decision, delivery, false, 0)).isEqualTo("Success");
+        assertThat(incidents).isEqualTo(Stream.ofNullable(expected).toList());
+    }
+
     private String call(Transaction transaction, Decision decision, Delivery delivery, boolean isRepetition,
             long seconds, Risk... accepted) {
         PhaseTwo phaseTwo = new PhaseTwo(call -> CompletableFuture.completedFuture(delivery),

@@ -54,7 +54,11 @@ final class Requests {
     }
 
     static byte[] context(Received.Call call, String context) {
-        return body(13, call.xid(), call.branchId(), (byte) 1, "", new LongText(context), AT);
+        return context(call.xid(), call.branchId(), context);
+    }
+
+    static byte[] context(String xid, long branchId, String context) {
+        return body(13, xid, branchId, (byte) 1, "", new LongText(context), AT);
     }
 
     static byte[] branchFailure(String xid, long branchId) {

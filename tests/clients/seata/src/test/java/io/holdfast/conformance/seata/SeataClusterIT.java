@@ -3,6 +3,7 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,6 +144,33 @@ class SeataClusterIT {
 
             eventually(() -> assertThat(leader.get("transactions/" + xid).toString())
                     .contains("may have succeeded without a report"));
+        }
+    }
+
+    @Test
+    void requestsThatFailDuringAnOutageAreReviewedAfterIt() throws Exception {
+        Server isolated = leader();
+        List<Server> followers = followers();
+        String xid;
+        try (RawClient client = RawClient.java(isolated, "interrupted")) {
+            xid = client.begin(Requests.TCC, "stock", "");
+            long branchId = isolated.get("transactions/" + xid).at("/branches/0/branchId").asLong();
+            for (Server follower : followers) {
+                follower.kill();
+            }
+            int registration = client.send(Requests.branch(xid, Requests.TCC, "wallet", ""));
+            assertThat(client.call(Requests.context(xid, branchId, "{}")).isSuccess()).isFalse();
+            assertThat(client.response(registration).isSuccess()).isFalse();
+        }
+        // With one follower, only the node whose log has the registration can be elected.
+        followers.getFirst().revive();
+        eventually(() -> assertThat(isolated.get("transactions?parent=" + xid).toString()).contains("LOST_REPORT"));
+
+        assumeTrue(isolated.get("transactions/" + xid).path("branches").size() == 2, "the leader had already resigned");
+        try (RawClient client = RawClient.java(isolated, "interrupted")) {
+            client.send(Requests.commit(xid));
+            eventually(() -> assertThat(isolated.get("transactions?parent=" + xid).toString())
+                    .contains("CONFIRM_WITHOUT_TRY"));
         }
     }
 

@@ -1,0 +1,56 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.core.Command;
+import io.holdfast.core.Payload;
+import io.holdfast.core.Transaction;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.seata.codec.BranchStatus;
+import io.holdfast.seata.codec.BranchType;
+import io.holdfast.seata.codec.Request;
+import io.holdfast.seata.session.Invocation;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Reviews requests that have failed with an unknown outcome. They are not repeated, because they could overwrite later ones. Thread-safe. */
+public final class AbandonedRequests {
+
+    private final Incident.Recorder incidents;
+
+    AbandonedRequests(Incident.Recorder incidents) {
+        this.incidents = incidents;
+    }
+
+    /** Empty if either outcome of the request is safe. */
+    public static Optional<String> endangeredXid(Request request) {
+        return Optional.ofNullable(switch (request) {
+            case Request.OfResource branch -> branch.branchType() == BranchType.TCC ? branch.xid() : null;
+            case Request.BranchReport report -> report.status() == BranchStatus.PHASE_ONE_DONE ? null : report.xid();
+            case Request.Report report -> report.xid();
+            case Request.Begin _,Request.OfXid _ -> null;
+        });
+    }
+
+    CompletableFuture<?> review(Coordinator coordinator, Invocation invocation) {
+        String xid = endangeredXid(invocation.request()).orElseThrow();
+        return switch (invocation.request()) {
+            case Request.OfResource _ -> failBranch(coordinator, invocation, xid);
+            case Request.BranchReport report -> incidents.record(Incident.LOST_REPORT, xid,
+                    Long.toString(report.branchId()), invocation.origin(), BranchRequests.payload(report.data()));
+            default -> incidents.record(Incident.LOST_REPORT, xid, "end", invocation.origin(), Payload.EMPTY);
+        };
+    }
+
+    /** The client has not run the Try. A later commit finds the failure itself. */
+    private CompletableFuture<?> failBranch(Coordinator coordinator, Invocation invocation, String xid) {
+        String branchId = Long.toString(invocation.newId());
+        return Failures.submit(coordinator, new Command.Report(xid, branchId, Command.PhaseOne.FAILED, Payload.EMPTY))
+                .thenCompose(reply -> {
+                    Transaction transaction = GlobalRequests.ownTransaction(reply);
+                    return transaction != null && transaction.branch(branchId) != null
+                            && Statuses.isCommitted(transaction)
+                                    ? incidents.record(Incident.CONFIRM_WITHOUT_TRY, xid, branchId, invocation.origin(),
+                                            Payload.EMPTY).thenApply(recorded -> reply)
+                                    : CompletableFuture.completedFuture(reply);
+                });
+    }
+}
