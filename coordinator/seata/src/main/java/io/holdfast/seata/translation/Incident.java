@@ -1,32 +1,18 @@
 package io.holdfast.seata.translation;
 
-import io.holdfast.api.Decision;
-import io.holdfast.api.ErrorCode;
-import io.holdfast.api.Mode;
 import io.holdfast.core.Branch;
-import io.holdfast.core.BranchSpec;
-import io.holdfast.core.Command;
-import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
-import io.holdfast.core.Reply;
-import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceClient;
-import io.holdfast.core.ResourceType;
-import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
-import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Result;
 import io.holdfast.engine.Participants.Trouble;
 import io.holdfast.engine.operations.Bounds;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An event that may have left wrong data. Its transaction may have ended, so a transaction of its own records it. The only call of

@@ -60,7 +60,7 @@ public final class ServerOperations {
             .with(WORKER, POST, "/holdfast.v1.Workers/", "Work")
             .with(MEMBERSHIP, GET, REST, "cluster/cut", "cluster/settings")
             .with(MEMBERSHIP, POST, REST, "cluster/members", "cluster/members/:id/lead")
-            .with(MEMBERSHIP, POST, REST + "cluster/seata/", "request", "call", "response")
+            .with(MEMBERSHIP, POST, REST + "cluster/seata/", "request", "call", "response", "opened", "abandoned")
             .with(MEMBERSHIP, DELETE, REST, "cluster/members/:id");
 
     private ServerOperations() {
