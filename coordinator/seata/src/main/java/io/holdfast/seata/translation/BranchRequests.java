@@ -174,6 +174,11 @@ final class BranchRequests {
 
     private CompletableFuture<byte[]> afterWait(Coordinator coordinator, Invocation invocation, ConflictPolicy policy,
             Transaction accepted) {
+        // Checking this first would cost every AT branch a query. The unused branch ends with its state machine.
+        if (accepted.isPrepared() && !options.accepts(Risk.AT_IN_STATE_MACHINES)) {
+            throw new IllegalArgumentException("a state machine never rolls back an AT branch. See the server's risk "
+                    + Risk.AT_IN_STATE_MACHINES.key());
+        }
         String branchId = Long.toString(invocation.newId());
         if (accepted.lockRequest(branchId) != null) {
             waits.increment();

@@ -75,11 +75,16 @@ final class CompletionReview {
                             : null;
         }
         if (isAction(resource) && !options.accepts(Risk.XA_IN_ACTIONS)
-                && mayHaveWrittenThroughXa(transaction, resource, call)) {
+                && precedes(transaction, call, ResourceType.XA)) {
             return Incident.XA_IN_ACTION;
         }
+        if (isAction(resource) && !options.accepts(Risk.AT_IN_ACTIONS)
+                && precedes(transaction, call, ResourceType.AT)) {
+            return Incident.AT_IN_ACTION;
+        }
         return switch (resource.type()) {
-            case SAGA -> (call.mayBeRepetition() || mayHaveRunningAction(transaction))
+            // Its author relies on a fence that does not cover the compensation.
+            case SAGA -> (usesFence(call) || call.mayBeRepetition() || mayHaveRunningAction(transaction))
                     && !options.accepts(Risk.UNFENCED_COMPENSATIONS)
                             ? Incident.UNFENCED_COMPENSATION
                             : null;
@@ -104,12 +109,11 @@ final class CompletionReview {
                         .filter(type -> type == ResourceType.TCC).count() > 1;
     }
 
-    /** Such a branch would be the next one of the same application. */
-    private static boolean mayHaveWrittenThroughXa(Transaction transaction, Resource action, Call call) {
+    /** Clients do not report the end of an action, so any later branch may be part of it. */
+    private static boolean precedes(Transaction transaction, Call call, ResourceType type) {
         return transaction.branches().stream().dropWhile(branch -> !branch.branchId().equals(call.branchId())).skip(1)
                 .filter(branch -> !branch.isRefused())
                 .map(branch -> Objects.requireNonNull(branch.resource()))
-                .filter(later -> later.client().application().equals(action.client().application())).limit(1)
-                .anyMatch(next -> next.type() == ResourceType.XA);
+                .anyMatch(later -> later.type() == type);
     }
 }

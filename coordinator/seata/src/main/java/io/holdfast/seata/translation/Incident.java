@@ -27,6 +27,10 @@ public enum Incident {
                     + " is waiting in the database, roll the branch back there if it is listed, then settle this transaction"),
     XA_IN_ACTION("an action may have written through an XA data source, so it may be undone twice or not at all."
             + " Check the business data, then settle this transaction"),
+    AT_IN_ACTION("an action may have written through an AT branch, so it may be undone twice or not at all."
+            + " Check the business data, then settle this transaction"),
+    MACHINE_AFTER_XA("a state machine could not see the writes of the XA branches of its transaction."
+            + " Check the business data, then settle this transaction"),
     UNFENCED_COMPENSATION("a compensation may have run twice, or before the end of its action. Check the business data,"
             + " then settle this transaction"),
     LATE_CONTEXT(

@@ -4,6 +4,7 @@ import io.holdfast.api.Decision;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.RecoveryDirection;
+import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.seata.codec.GlobalStatus;
 import java.time.InstantSource;
@@ -25,7 +26,7 @@ final class MachineReview {
     @Nullable
     Incident doubt(Transaction before, GlobalStatus end) {
         if (!(before.terms().kindTerms() instanceof KindTerms.StateMachine machine)) {
-            return null;
+            return hasXaBranch(before) && !options.accepts(Risk.XA_VISIBILITY) ? Incident.MACHINE_AFTER_XA : null;
         }
         if (endsRecovery(before, machine, end) && !options.accepts(Risk.STATE_MACHINE_RECOVERIES)) {
             return Incident.RECOVERED_MACHINE;
@@ -51,5 +52,10 @@ final class MachineReview {
     private static boolean hasFailedBranch(Transaction transaction) {
         return transaction.branches().stream()
                 .anyMatch(branch -> !branch.isRefused() && Objects.requireNonNull(branch.resource()).hasFailed());
+    }
+
+    private static boolean hasXaBranch(Transaction transaction) {
+        return transaction.branches().stream()
+                .anyMatch(branch -> Objects.requireNonNull(branch.resource()).type() == ResourceType.XA);
     }
 }

@@ -44,6 +44,10 @@ public enum Risk {
     BATCH_RETRIES,
     /** An XA data source registers a branch even within an action, which has its own Cancel or compensation. */
     XA_IN_ACTIONS,
+    /** A service that an action calls registers AT branches, as does the action itself after it has called another one. */
+    AT_IN_ACTIONS,
+    /** A service that joins the xid of a state machine loses the rollback of its AT branches. */
+    AT_IN_STATE_MACHINES,
     /** Clients before 2.6 send the identity hash of a binary primary key instead of its value. */
     BINARY_KEYS,
     /** The name of a row depends on the driver, the time zone, and whether a statement names its partition. */

@@ -104,7 +104,8 @@ class PhaseTwoTest {
 
     @ParameterizedTest
     @CsvSource({"TCC, true, false, 3600, LATE_CANCEL", "TCC, true, true, 3599,", "TCC, false, false, 3600,",
-            "SAGA, false, true, 0, UNFENCED_COMPENSATION", "SAGA, false, false, 3600,"})
+            "SAGA, false, true, 0, UNFENCED_COMPENSATION", "SAGA, false, false, 3600,",
+            "SAGA, true, false, 0, UNFENCED_COMPENSATION"})
     void aDoubtfulRollbackCompletesWithAnIncident(ResourceType type, boolean isFenced, boolean isRepetition,
             long seconds,
             @Nullable Incident expected) {
@@ -121,12 +122,13 @@ class PhaseTwoTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SAGA, 1", "TCC, 1", "XA, 0"})
-    void anXaBranchThatFollowsAnActionMayBePartOfIt(ResourceType type, int expected) {
-        call(decided(type, ResourceType.XA, "stock", Decision.CANCEL), Decision.CANCEL,
+    @CsvSource({"SAGA, XA, XA_IN_ACTION", "TCC, XA, XA_IN_ACTION", "XA, XA,", "SAGA, AT, AT_IN_ACTION",
+            "TCC, AT, AT_IN_ACTION", "AT, TCC,"})
+    void aBranchThatFollowsAnActionMayBePartOfIt(ResourceType type, ResourceType next, @Nullable Incident expected) {
+        call(decided(type, next, "stock", Decision.CANCEL), Decision.CANCEL,
                 new Delivery(Delivery.End.RESPONSE, BranchStatus.ROLLBACKED, true, 206, ""), false, 0);
 
-        assertThat(incidents).hasSize(expected).allMatch(incident -> incident == Incident.XA_IN_ACTION);
+        assertThat(incidents).isEqualTo(Stream.ofNullable(expected).toList());
     }
 
     @ParameterizedTest

@@ -11,9 +11,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The default guards for the reports of state machines. */
+/** The guards for the reports of state machines. */
 @Tag("nightly")
 class SeataMachineGuardsIT {
+
+    private static final String DATABASE = "jdbc:postgresql://db.invalid/bank";
 
     @AutoClose
     private static Server server;
@@ -29,7 +31,7 @@ class SeataMachineGuardsIT {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = Server.launch("{}").awaitReady();
+        server = Server.launch("seata.acceptedRisks: [xa-prepare-on-close, at-in-state-machines]").awaitReady();
     }
 
     @ParameterizedTest
@@ -95,7 +97,7 @@ class SeataMachineGuardsIT {
     @Test
     void successAfterAFailedAtBranchIsAnIncident() throws Exception {
         String xid = beginMachine();
-        payments.call(Requests.branch(xid, Requests.AT, "jdbc:postgresql://db.invalid/bank", "account:1"));
+        payments.call(Requests.branch(xid, Requests.AT, DATABASE, "account:1"));
         payments.call(
                 Requests.branchFailure(xid, server.get("transactions/" + xid).at("/branches/0/branchId").asLong()));
         orders.call(Requests.report(xid, Received.COMMITTED));
@@ -115,6 +117,24 @@ class SeataMachineGuardsIT {
         orders.call(Requests.report(xid, Received.ROLLBACK_RETRYING));
         orders.call(Requests.report(xid, Received.ROLLBACK_RETRYING));
         assertThat(openIncidents(xid)).containsExactly("LATE_STATE_MACHINE");
+    }
+
+    @Test
+    void atBranchIsRefusedByDefault() throws Exception {
+        try (Server strict = Server.launch("{}").awaitReady(); RawClient client = RawClient.java(strict, "orders")) {
+            String xid = client.call(Requests.beginStateMachine(300_000)).xid();
+
+            assertThat(client.call(Requests.branch(xid, Requests.AT, DATABASE, "account:1")).isSuccess()).isFalse();
+            assertThat(strict.get("transactions?parent=" + xid).toString()).contains("REFUSED_BRANCH");
+        }
+    }
+
+    @Test
+    void machineAfterAnXaBranchIsAnIncident() throws Exception {
+        String xid = orders.begin(Requests.XA, DATABASE, "");
+        payments.call(Requests.report(xid, Received.COMMITTED));
+
+        assertThat(openIncidents(xid)).containsExactly("MACHINE_AFTER_XA");
     }
 
     private String beginMachine() throws Exception {
