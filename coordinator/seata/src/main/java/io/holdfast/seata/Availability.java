@@ -3,9 +3,13 @@ package io.holdfast.seata;
 import io.holdfast.seata.codec.FieldReader;
 import io.holdfast.seata.codec.FieldWriter;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Tells whether a request of a client may have been lost because a node was down. Thread-safe. */
 final class Availability {
+
+    /** A frozen node must not hold up a phase 2 call until that times out. */
+    private static final long TIMEOUT_SECONDS = 3;
 
     private final Cluster cluster;
     private final long openedWallMillis;
@@ -28,6 +32,6 @@ final class Availability {
                     .thenApply(body -> new FieldReader(body).int64() <= wallMillis).exceptionally(unreachable -> false),
                     Boolean::logicalAnd);
         }
-        return all;
+        return all.completeOnTimeout(false, TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -11,6 +11,9 @@ import io.holdfast.seata.session.Delivery;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the successful phase 2 calls that may still have left wrong data. Thread-safe. */
@@ -22,23 +25,31 @@ final class CompletionReview {
 
     private final TranslationOptions options;
     private final InstantSource clock;
+    private final LongFunction<CompletableFuture<Boolean>> isUninterruptedSince;
 
-    CompletionReview(TranslationOptions options, InstantSource clock) {
+    CompletionReview(TranslationOptions options, InstantSource clock,
+            LongFunction<CompletableFuture<Boolean>> isUninterruptedSince) {
+        this.isUninterruptedSince = isUninterruptedSince;
         this.options = options;
         this.clock = clock;
     }
 
-    @Nullable
-    Incident doubt(Transaction transaction, Resource resource, Call call, Delivery delivery) {
+    CompletableFuture<Optional<Incident>> doubt(Transaction transaction, Resource resource, Call call,
+            Delivery delivery) {
         Incident incident = doubtAboutCall(transaction, resource, call, delivery);
-        return incident == null && mayHaveLostContext(transaction, resource, call, delivery)
-                ? Incident.LOST_CONTEXT
-                : incident;
+        if (incident != null || !mayNeedDelayedContext(transaction, resource, call)) {
+            return CompletableFuture.completedFuture(Optional.ofNullable(incident));
+        }
+        // A client can send the report to any node.
+        CompletableFuture<Boolean> wasReachable = delivery.isFromOrigin()
+                ? isUninterruptedSince.apply(transaction.terms().createdWallMillis())
+                : CompletableFuture.completedFuture(false);
+        return wasReachable.thenApply(isSafe -> isSafe ? Optional.empty() : Optional.of(Incident.LOST_CONTEXT));
     }
 
     /** A failed report throws, so its transaction commits only after a retry of the action. */
-    private boolean mayHaveLostContext(Transaction transaction, Resource resource, Call call, Delivery delivery) {
-        return isAction(resource) && !delivery.isFromOrigin() && !options.accepts(Risk.DELAYED_CONTEXTS)
+    private boolean mayNeedDelayedContext(Transaction transaction, Resource resource, Call call) {
+        return isAction(resource) && !options.accepts(Risk.DELAYED_CONTEXTS)
                 && (!call.operation().isForward() || mayHaveBeenRetried(transaction, resource));
     }
 

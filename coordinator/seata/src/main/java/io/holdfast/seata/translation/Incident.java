@@ -77,7 +77,7 @@ public enum Incident {
     LOST_REPORT("a report about a branch or state machine could not be stored during an outage. The payload is the"
             + " reported context, if any. Check the business data, then settle this transaction"),
     LOST_CONTEXT(
-            "the connection of an action has closed, so phase 2 may have missed a delayed report of its context, and"
+            "a node or the connection of an action was down, so phase 2 may have missed a delayed report of its context, and"
                     + " its reservation may remain. Check the business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
             + " seata_state_machine_inst, continue or compensate it, then settle this transaction");

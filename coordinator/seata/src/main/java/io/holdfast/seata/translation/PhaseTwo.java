@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,10 +40,12 @@ public final class PhaseTwo {
     private final Incident.Recorder incidents;
     private final CompletionReview review;
 
+    /** @param isUninterruptedSince whether every node has accepted requests since a time */
     public PhaseTwo(Function<BranchCall, CompletableFuture<Delivery>> transport, TranslationOptions options,
-            InstantSource clock, Incident.Recorder incidents) {
+            LongFunction<CompletableFuture<Boolean>> isUninterruptedSince, InstantSource clock,
+            Incident.Recorder incidents) {
         this.incidents = incidents;
-        this.review = new CompletionReview(options, clock);
+        this.review = new CompletionReview(options, clock, isUninterruptedSince);
         this.options = options;
         this.transport = transport;
         this.clock = clock;
@@ -79,11 +82,12 @@ public final class PhaseTwo {
             if (!(result instanceof Result.Success)) {
                 return CompletableFuture.completedFuture(result);
             }
-            Incident incident = review.doubt(transaction, resource, call, delivery);
-            CompletableFuture<?> reviewed = incident == null
-                    ? confirmDurability(sent, delivery, call)
-                    : record(incident, sent, call);
-            return reviewed.thenApply(done -> result);
+            return review.doubt(transaction, resource, call, delivery).thenCompose(incident -> {
+                CompletableFuture<?> reviewed = incident.isEmpty()
+                        ? confirmDurability(sent, delivery, call)
+                        : record(incident.get(), sent, call);
+                return reviewed.thenApply(done -> result);
+            });
         });
     }
 

@@ -41,6 +41,7 @@ class PhaseTwoTest {
 
     private final List<Incident> incidents = new ArrayList<>();
     private String context = "";
+    private boolean isUninterrupted = true;
 
     private static Transaction decided(ResourceType type, String resourceId, Decision decision) {
         return decided(type, type, resourceId, decision);
@@ -163,10 +164,20 @@ class PhaseTwoTest {
         assertThat(incidents).isEqualTo(Stream.ofNullable(expected).toList());
     }
 
+    @Test
+    void aContextMayHaveBeenSentToAnotherNodeThatWasDown() {
+        isUninterrupted = false;
+        call(decided(ResourceType.TCC, "stock", Decision.CANCEL), Decision.CANCEL,
+                new Delivery(Delivery.End.RESPONSE, BranchStatus.ROLLBACKED, true, 206, ""), false, 0);
+
+        assertThat(incidents).containsExactly(Incident.LOST_CONTEXT);
+    }
+
     private String call(Transaction transaction, Decision decision, Delivery delivery, boolean isRepetition,
             long seconds, Risk... accepted) {
         PhaseTwo phaseTwo = new PhaseTwo(call -> CompletableFuture.completedFuture(delivery),
                 new TranslationOptions(DatabaseAliases.NONE, 0, true, Set.of(accepted)),
+                since -> CompletableFuture.completedFuture(isUninterrupted),
                 InstantSource.fixed(Instant.ofEpochSecond(seconds)), (incident, xid, branchId, client,
                         evidence) -> CompletableFuture.completedFuture(incidents.add(incident)));
         Result result = phaseTwo.call(transaction,

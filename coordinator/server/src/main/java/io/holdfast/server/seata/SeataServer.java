@@ -83,7 +83,8 @@ public final class SeataServer implements AutoCloseable {
         service = new SeataService(config.advertised(), cluster, translator, host.participants()::reachable, clock,
                 host.registry());
         host.participants()
-                .start(new PhaseTwo(service::deliver, config.translation(), clock, incidents),
+                .start(new PhaseTwo(service::deliver, config.translation(), service::isUninterruptedSince, clock,
+                        incidents),
                         new MachineRecovery(service::deliver, host.engine(), config.translation(),
                                 service::isUninterruptedSince, clock),
                         restores);
