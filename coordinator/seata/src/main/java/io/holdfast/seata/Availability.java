@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Tells whether a request of a client may have been lost because a node was down. Thread-safe. */
-final class Availability {
+public final class Availability {
 
     /** A frozen node must not hold up a phase 2 call until that times out. */
     private static final long TIMEOUT_SECONDS = 3;
@@ -14,7 +14,7 @@ final class Availability {
     private final Cluster cluster;
     private final long openedWallMillis;
 
-    Availability(Cluster cluster, long openedWallMillis) {
+    public Availability(Cluster cluster, long openedWallMillis) {
         this.cluster = cluster;
         this.openedWallMillis = openedWallMillis;
     }
@@ -25,7 +25,7 @@ final class Availability {
     }
 
     /** Whether the port of every node has been open since that time. It never fails. */
-    CompletableFuture<Boolean> isUninterruptedSince(long wallMillis) {
+    public CompletableFuture<Boolean> isUninterruptedSince(long wallMillis) {
         CompletableFuture<Boolean> all = CompletableFuture.completedFuture(openedWallMillis <= wallMillis);
         for (String node : cluster.others()) {
             all = all.thenCombine(cluster.send(node, Cluster.Relay.OPENED, new byte[0])

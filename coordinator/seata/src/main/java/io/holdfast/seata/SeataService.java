@@ -47,7 +47,8 @@ public final class SeataService implements RequestHandler {
      * @param advertised the address by which clients know this node. They send the requests of a transaction to the address in its xid
      * @param reachable  receives each address for which a client has just connected
      */
-    public SeataService(String advertised, Cluster cluster, Translator translator, Consumer<String> reachable,
+    public SeataService(String advertised, Cluster cluster, Availability availability, Translator translator,
+            Consumer<String> reachable,
             InstantSource clock, MeterRegistry registry) {
         this.advertised = advertised;
         this.cluster = cluster;
@@ -57,7 +58,7 @@ public final class SeataService implements RequestHandler {
         this.ids = new IdGenerator(clock);
         this.requests = new RequestRouter(cluster, translator);
         this.calls = new CallRouter(cluster, connections);
-        this.availability = new Availability(cluster, clock.millis());
+        this.availability = availability;
         Gauge.builder("holdfast.seata.connections", connections, Connections::count)
                 .description("Open connections of Seata clients").register(registry);
     }
@@ -74,11 +75,6 @@ public final class SeataService implements RequestHandler {
     /** Makes a phase 2 call through any node. */
     public CompletableFuture<Delivery> deliver(BranchCall call) {
         return calls.deliver(call);
-    }
-
-    /** Whether every node has accepted requests since that time. */
-    public CompletableFuture<Boolean> isUninterruptedSince(long wallMillis) {
-        return availability.isUninterruptedSince(wallMillis);
     }
 
     @Override

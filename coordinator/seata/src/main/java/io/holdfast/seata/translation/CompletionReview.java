@@ -54,7 +54,7 @@ final class CompletionReview {
     }
 
     /** A delayed registration can follow that of its retry, so the order proves nothing. */
-    private static boolean mayHaveBeenRetried(Transaction transaction, Resource action) {
+    static boolean mayHaveBeenRetried(Transaction transaction, Resource action) {
         int count = 0;
         for (Branch branch : transaction.branches()) {
             Resource other = Objects.requireNonNull(branch.resource());

@@ -86,11 +86,15 @@ final class GlobalRequests {
         return label.toString();
     }
 
+    static boolean isXid(String text) {
+        return XID.matcher(text).matches();
+    }
+
     /** The caller of a lost transaction assumes that its branches are rolled back. */
     private CompletableFuture<Reply> conclude(Coordinator coordinator, Invocation invocation, String xid,
             Decision decision) {
         return Failures.submit(coordinator, new Command.Conclude(xid, decision))
-                .thenCompose(reply -> ownTransaction(reply) == null && XID.matcher(xid).matches()
+                .thenCompose(reply -> ownTransaction(reply) == null && isXid(xid)
                         ? incidents
                                 .record(Incident.UNKNOWN_TRANSACTION, xid, "unknown", invocation.origin(),
                                         Payload.EMPTY)
@@ -122,7 +126,9 @@ final class GlobalRequests {
         CompletableFuture<?> reviewed = CompletableFuture.completedFuture(transaction);
         for (Branch branch : transaction.branches()) {
             Resource resource = Objects.requireNonNull(branch.resource());
-            Incident incident = resource.hasFailed() ? Incident.ofIgnoredFailure(transaction, branch, options) : null;
+            Incident incident = resource.hasFailed()
+                    ? Incident.ofIgnoredFailure(transaction, branch, options)
+                    : doubtAboutRetry(transaction, resource);
             if (incident != null) {
                 reviewed = reviewed
                         .thenCompose(previous -> incidents.record(incident, transaction.gid(), branch.branchId(),
@@ -130,6 +136,15 @@ final class GlobalRequests {
             }
         }
         return reviewed;
+    }
+
+    /** A commit does not call Saga actions, so no {@link CompletionReview} sees them. */
+    private @Nullable Incident doubtAboutRetry(Transaction transaction, Resource resource) {
+        return resource.type() == ResourceType.SAGA && Statuses.isCommitted(transaction)
+                && !options.accepts(Risk.RETRIED_SAGA_ACTIONS)
+                && CompletionReview.mayHaveBeenRetried(transaction, resource)
+                        ? Incident.RETRIED_ACTION
+                        : null;
     }
 
     /** Phase 2 of an AT branch only deletes its undo log. */

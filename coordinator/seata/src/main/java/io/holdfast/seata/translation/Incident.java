@@ -79,6 +79,11 @@ public enum Incident {
     LOST_CONTEXT(
             "a node or the connection of an action was down, so phase 2 may have missed a delayed report of its context, and"
                     + " its reservation may remain. Check the business data, then settle this transaction"),
+    RETRIED_ACTION("a transaction has committed several branches of one Saga action, so a retry may have repeated its"
+            + " effect. Check the business data, then settle this transaction"),
+    UNREPORTED_RECOVERY(
+            "an earlier end of a state machine may be unknown, so this one may follow a forward() or compensate()."
+                    + " If so, check each attempt in seata_state_inst against the business data. Then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
             + " seata_state_machine_inst, continue or compensate it, then settle this transaction");
 

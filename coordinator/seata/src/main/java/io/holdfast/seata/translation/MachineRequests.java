@@ -21,7 +21,6 @@ import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
-import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,10 +36,10 @@ final class MachineRequests {
     private final Incident.Recorder incidents;
     private final MachineReview review;
 
-    MachineRequests(TranslationOptions options, Incident.Recorder incidents, InstantSource clock) {
+    MachineRequests(TranslationOptions options, Incident.Recorder incidents, MachineReview review) {
         this.options = options;
         this.incidents = incidents;
-        this.review = new MachineReview(options, clock);
+        this.review = review;
     }
 
     static KindTerms terms(Client client, long timeoutMillis) {
@@ -58,22 +57,24 @@ final class MachineRequests {
 
     CompletableFuture<byte[]> report(Coordinator coordinator, Invocation invocation, Request.Report report) {
         return coordinator.find(report.xid()).thenCompose(view -> {
-            if (view == null || !view.transaction().hasResources()) {
-                return apply(coordinator, invocation, report);
-            }
-            Transaction before = view.transaction();
-            if (tracksAnother(before, invocation.client())) {
+            Transaction before = view != null && view.transaction().hasResources() ? view.transaction() : null;
+            if (before != null && tracksAnother(before, invocation.client())) {
                 return reportUntracked(invocation, before, report.status());
             }
-            Incident incident = ENDS.contains(report.status()) ? review.doubt(before, report.status()) : null;
-            if (incident == null) {
+            if (!ENDS.contains(report.status()) || !GlobalRequests.isXid(report.xid())) {
                 return apply(coordinator, invocation, report);
             }
             // The incident is stored first, because the report overwrites its evidence.
-            String part = incident == Incident.RECOVERED_MACHINE ? MachineRecovery.RECOVERY : "end";
-            return incidents.record(incident, report.xid(), part, invocation.origin(), Payload.EMPTY)
-                    .thenCompose(recorded -> apply(coordinator, invocation, report));
+            return review.doubt(before, report.status()).thenCompose(incident -> incident.isEmpty()
+                    ? apply(coordinator, invocation, report)
+                    : record(incident.get(), invocation, report.xid())
+                            .thenCompose(recorded -> apply(coordinator, invocation, report)));
         });
+    }
+
+    private CompletableFuture<?> record(Incident incident, Invocation invocation, String xid) {
+        String part = incident == Incident.RECOVERED_MACHINE ? MachineRecovery.RECOVERY : "end";
+        return incidents.record(incident, xid, part, invocation.origin(), Payload.EMPTY);
     }
 
     /** The xid is the primary key of a state machine, so each application has at most one for it. */

@@ -9,6 +9,9 @@ import io.holdfast.core.Transaction;
 import io.holdfast.seata.codec.GlobalStatus;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the reported ends of state machines that may have left wrong data. Thread-safe. */
@@ -16,15 +19,28 @@ final class MachineReview {
 
     private final TranslationOptions options;
     private final InstantSource clock;
+    private final LongFunction<CompletableFuture<Boolean>> isUninterruptedSince;
 
-    MachineReview(TranslationOptions options, InstantSource clock) {
+    MachineReview(TranslationOptions options, InstantSource clock,
+            LongFunction<CompletableFuture<Boolean>> isUninterruptedSince) {
+        this.isUninterruptedSince = isUninterruptedSince;
         this.options = options;
         this.clock = clock;
     }
 
-    /** @param before the transaction before the report is applied */
-    @Nullable
-    Incident doubt(Transaction before, GlobalStatus end) {
+    /** @param before the transaction before the report is applied; null if it is lost, has expired or began at another coordinator */
+    CompletableFuture<Optional<Incident>> doubt(@Nullable Transaction before, GlobalStatus end) {
+        Incident incident = before == null ? null : doubtAboutEnd(before, end);
+        if (incident != null || options.accepts(Risk.UNREPORTED_RECOVERIES)) {
+            return CompletableFuture.completedFuture(Optional.ofNullable(incident));
+        }
+        CompletableFuture<Boolean> isFirstEnd = before == null
+                ? CompletableFuture.completedFuture(false)
+                : isUninterruptedSince.apply(before.terms().createdWallMillis());
+        return isFirstEnd.thenApply(isSafe -> isSafe ? Optional.empty() : Optional.of(Incident.UNREPORTED_RECOVERY));
+    }
+
+    private @Nullable Incident doubtAboutEnd(Transaction before, GlobalStatus end) {
         if (!(before.terms().kindTerms() instanceof KindTerms.StateMachine machine)) {
             return hasXaBranch(before) && !options.accepts(Risk.XA_VISIBILITY) ? Incident.MACHINE_AFTER_XA : null;
         }

@@ -60,6 +60,10 @@ public enum Risk {
     STATE_MACHINE_TIMEOUTS,
     /** The recovery of a state machine can use outdated variables, skip states, and forget the effect of an earlier attempt. */
     STATE_MACHINE_RECOVERIES,
+    /** If the first end of a state machine is lost or has expired, a recovery by its application looks like the first run. */
+    UNREPORTED_RECOVERIES,
+    /** The retry of an annotated Saga action registers another branch, and a commit keeps the effects of both. */
+    RETRIED_SAGA_ACTIONS,
     /** A client reports a failure without effects, although a sub-machine or an earlier attempt has taken effect. */
     UNCOMPENSATED_FAILURES,
     /** A state machine inherits a forwarded xid, but a transaction recovers only one state machine. */

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /** Executes the requests of all nodes on the leader. Thread-safe. */
@@ -33,12 +34,14 @@ public final class Translator {
      */
     public Translator(Function<String, Coordinator> coordinators, Incident.Recorder incidents,
             TranslationOptions options,
-            Supplier<String> otherCoordinator, Supplier<CompletableFuture<Boolean>> isSuspended, InstantSource clock,
+            Supplier<String> otherCoordinator, Supplier<CompletableFuture<Boolean>> isSuspended,
+            LongFunction<CompletableFuture<Boolean>> isUninterruptedSince, InstantSource clock,
             MeterRegistry registry) {
         this.coordinators = coordinators;
         this.isSuspended = isSuspended;
         this.global = new GlobalRequests(options, incidents, clock);
-        this.machines = new MachineRequests(options, incidents, clock);
+        this.machines = new MachineRequests(options, incidents,
+                new MachineReview(options, clock, isUninterruptedSince));
         this.abandoned = new AbandonedRequests(incidents);
         this.reports = new BranchReports(options, incidents, clock);
         this.branches = new BranchRequests(options, incidents, otherCoordinator, registry);

@@ -5,6 +5,7 @@ import io.holdfast.config.Role;
 import io.holdfast.discovery.ExclusiveRegistration;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.EngineFigures;
+import io.holdfast.seata.Availability;
 import io.holdfast.seata.Cluster;
 import io.holdfast.seata.SeataService;
 import io.holdfast.seata.session.Listener;
@@ -77,16 +78,19 @@ public final class SeataServer implements AutoCloseable {
         RestoreGuard restores = new RestoreGuard(host.engine(), host.figures(),
                 new RestoreMarker(new DataDirectory(server.data())));
         Incident.Recorder incidents = Incident.recorder(host.engine());
+        Availability availability = new Availability(cluster, clock.millis());
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
-                incidents, config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended, clock,
+                incidents, config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended,
+                availability::isUninterruptedSince, clock,
                 host.registry());
-        service = new SeataService(config.advertised(), cluster, translator, host.participants()::reachable, clock,
+        service = new SeataService(config.advertised(), cluster, availability, translator,
+                host.participants()::reachable, clock,
                 host.registry());
         host.participants()
-                .start(new PhaseTwo(service::deliver, config.translation(), service::isUninterruptedSince, clock,
+                .start(new PhaseTwo(service::deliver, config.translation(), availability::isUninterruptedSince, clock,
                         incidents),
                         new MachineRecovery(service::deliver, host.engine(), config.translation(),
-                                service::isUninterruptedSince, clock),
+                                availability::isUninterruptedSince, clock),
                         restores);
         host.endpoints().start(service);
         listener = new Listener(new InetSocketAddress(server.listenAddress(), config.port()),

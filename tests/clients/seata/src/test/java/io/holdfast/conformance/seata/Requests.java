@@ -10,6 +10,7 @@ final class Requests {
     static final byte AT = 0;
     static final byte TCC = 1;
     static final byte XA = 3;
+    static final byte SAGA_ACTION = 4;
 
     /** A string with a 32-bit length. Others have a 16-bit length. */
     private record LongText(String text) {}

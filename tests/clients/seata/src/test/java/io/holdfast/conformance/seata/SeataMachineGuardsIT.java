@@ -137,6 +137,29 @@ class SeataMachineGuardsIT {
         assertThat(openIncidents(xid)).containsExactly("MACHINE_AFTER_XA");
     }
 
+    @Test
+    void endThatMayNotBeTheFirstIsAnIncident() throws Exception {
+        String interrupted = beginMachine();
+        server.killAndRestart();
+        try (RawClient client = RawClient.java(server, "orders")) {
+            for (String xid : List.of(interrupted, "127.0.0.1:8091:1")) {
+                client.call(Requests.report(xid, Received.ROLLBACKED));
+
+                assertThat(openIncidents(xid)).containsExactly("UNREPORTED_RECOVERY");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"debit", "credit"})
+    void onlyARepeatedSagaActionIsAnIncident(String second) throws Exception {
+        String xid = orders.begin(Requests.SAGA_ACTION, "debit", "");
+        orders.call(Requests.branch(xid, Requests.SAGA_ACTION, second, ""));
+        orders.call(Requests.commit(xid));
+
+        assertThat(openIncidents(xid).contains("RETRIED_ACTION")).isEqualTo(second.equals("debit"));
+    }
+
     private String beginMachine() throws Exception {
         return orders.call(Requests.beginStateMachine(300_000)).xid();
     }
