@@ -2,33 +2,80 @@ package io.holdfast.seata;
 
 import io.holdfast.seata.codec.FieldReader;
 import io.holdfast.seata.codec.FieldWriter;
+import io.holdfast.seata.translation.Reachability;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Tells whether a request of a client may have been lost because a node was down. Thread-safe. */
-public final class Availability {
+/** Tells whether a request of a client may have been lost because a node or a connection was down. Thread-safe. */
+public final class Availability implements Reachability {
 
     /** A frozen node must not hold up a phase 2 call until that times out. */
     private static final long TIMEOUT_SECONDS = 3;
+    /** A client needs up to 70 seconds to stop choosing a node. */
+    private static final long REMOVAL_NOTICED_MILLIS = 120_000;
+    /** Bounds the memory. Applications that share a slot only see additional interruptions. */
+    private static final int SLOTS = 16_384;
 
     private final Cluster cluster;
-    private final long openedWallMillis;
+    private final InstantSource clock;
+    private final AtomicLongArray disconnectedWallMillis = new AtomicLongArray(SLOTS);
+    private List<String> knownNodes;
+    private volatile long stableSinceWallMillis;
 
-    public Availability(Cluster cluster, long openedWallMillis) {
+    public Availability(Cluster cluster, InstantSource clock) {
         this.cluster = cluster;
-        this.openedWallMillis = openedWallMillis;
+        this.clock = clock;
+        this.knownNodes = cluster.others();
+        this.stableSinceWallMillis = clock.millis();
     }
 
-    /** The response to {@link Cluster.Relay#OPENED}. */
-    byte[] opened() {
-        return new FieldWriter().int64(openedWallMillis).toBytes();
+    /** Notices removed nodes, and returns the other members. Call it periodically, so that it sees every member. */
+    public synchronized List<String> observeMembers() {
+        List<String> current = cluster.others();
+        if (!current.containsAll(knownNodes)) {
+            stableSinceWallMillis = clock.millis() + REMOVAL_NOTICED_MILLIS;
+        }
+        knownNodes = current;
+        return current;
+    }
+
+    void disconnected(String application) {
+        disconnectedWallMillis.accumulateAndGet(slotOf(application), clock.millis(), Math::max);
+    }
+
+    private static int slotOf(String application) {
+        return Math.floorMod(application.hashCode(), SLOTS);
+    }
+
+    /** The response to {@link Cluster.Relay#OPENED}, whose query is empty or names an application. */
+    byte[] opened(byte[] query) {
+        return new FieldWriter().int64(lastInterruption(query)).toBytes();
+    }
+
+    private long lastInterruption(byte[] query) {
+        return query.length == 0
+                ? stableSinceWallMillis
+                : Math.max(stableSinceWallMillis, disconnectedWallMillis.get(slotOf(new FieldReader(query).text16())));
     }
 
     /** Whether the port of every node has been open since that time. It never fails. */
     public CompletableFuture<Boolean> isUninterruptedSince(long wallMillis) {
-        CompletableFuture<Boolean> all = CompletableFuture.completedFuture(openedWallMillis <= wallMillis);
-        for (String node : cluster.others()) {
-            all = all.thenCombine(cluster.send(node, Cluster.Relay.OPENED, new byte[0])
+        return askAll(new byte[0], wallMillis);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isConnectedSince(String application, long wallMillis) {
+        return askAll(new FieldWriter().text16(application).toBytes(), wallMillis);
+    }
+
+    private CompletableFuture<Boolean> askAll(byte[] query, long wallMillis) {
+        List<String> others = observeMembers();
+        CompletableFuture<Boolean> all = CompletableFuture.completedFuture(lastInterruption(query) <= wallMillis);
+        for (String node : others) {
+            all = all.thenCombine(cluster.send(node, Cluster.Relay.OPENED, query)
                     .thenApply(body -> new FieldReader(body).int64() <= wallMillis).exceptionally(unreachable -> false),
                     Boolean::logicalAnd);
         }

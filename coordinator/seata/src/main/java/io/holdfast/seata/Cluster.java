@@ -38,7 +38,7 @@ public interface Cluster {
         CALL,
         /** Take a phase 2 response that has arrived here. */
         RESPONSE,
-        /** Tell when your port has opened. */
+        /** Tell since when your port, and the connections of an application, have been open. */
         OPENED,
         /** An invocation that has failed with an unknown outcome, for the leader to review. */
         ABANDONED

@@ -34,7 +34,7 @@ public final class SeataService implements RequestHandler {
     private final Cluster cluster;
     private final Translator translator;
     private final Consumer<String> reachable;
-    private final Connections connections = new Connections();
+    private final Connections connections;
     private final IdGenerator ids;
     private final RequestRouter requests;
     private final CallRouter calls;
@@ -55,6 +55,7 @@ public final class SeataService implements RequestHandler {
         this.translator = translator;
         this.reachable = reachable;
         this.registry = registry;
+        this.connections = new Connections(client -> availability.disconnected(client.application()));
         this.ids = new IdGenerator(clock);
         this.requests = new RequestRouter(cluster, translator);
         this.calls = new CallRouter(cluster, connections);
@@ -121,7 +122,7 @@ public final class SeataService implements RequestHandler {
             case REQUEST -> translator.execute(Invocation.decode(body));
             case ABANDONED -> translator.abandon(Invocation.decode(body));
             case CALL -> connections.deliver(BranchCall.decode(body)).thenApply(Delivery::encode);
-            case OPENED -> CompletableFuture.completedFuture(availability.opened());
+            case OPENED -> CompletableFuture.completedFuture(availability.opened(body));
             case RESPONSE -> {
                 if (MessageReader.read(body) instanceof Message.BranchResponse response) {
                     connections.calls().complete(response, null);

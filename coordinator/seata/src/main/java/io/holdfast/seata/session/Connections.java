@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The open connections of this node, and the choice of the one that receives a call. Thread-safe. */
@@ -21,12 +22,18 @@ public final class Connections {
 
     private final Map<Address, Connection> open = new ConcurrentHashMap<>();
     private final PendingCalls calls = new PendingCalls();
+    private final Consumer<Client> whenClosed;
+
+    public Connections(Consumer<Client> whenClosed) {
+        this.whenClosed = whenClosed;
+    }
 
     void add(Connection connection) {
         open.put(addressOf(connection), connection);
     }
 
     void remove(Connection connection) {
+        whenClosed.accept(connection.client());
         open.remove(addressOf(connection), connection);
         calls.closed(connection);
     }

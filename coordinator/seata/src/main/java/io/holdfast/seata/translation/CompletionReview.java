@@ -13,7 +13,6 @@ import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the successful phase 2 calls that may still have left wrong data. Thread-safe. */
@@ -25,11 +24,11 @@ final class CompletionReview {
 
     private final TranslationOptions options;
     private final InstantSource clock;
-    private final LongFunction<CompletableFuture<Boolean>> isUninterruptedSince;
+    private final Reachability reachability;
 
     CompletionReview(TranslationOptions options, InstantSource clock,
-            LongFunction<CompletableFuture<Boolean>> isUninterruptedSince) {
-        this.isUninterruptedSince = isUninterruptedSince;
+            Reachability reachability) {
+        this.reachability = reachability;
         this.options = options;
         this.clock = clock;
     }
@@ -40,9 +39,9 @@ final class CompletionReview {
         if (incident != null || !mayNeedDelayedContext(transaction, resource, call)) {
             return CompletableFuture.completedFuture(Optional.ofNullable(incident));
         }
-        // A client can send the report to any node.
         CompletableFuture<Boolean> wasReachable = delivery.isFromOrigin()
-                ? isUninterruptedSince.apply(transaction.terms().createdWallMillis())
+                ? reachability.isConnectedSince(resource.client().application(),
+                        transaction.terms().createdWallMillis())
                 : CompletableFuture.completedFuture(false);
         return wasReachable.thenApply(isSafe -> isSafe ? Optional.empty() : Optional.of(Incident.LOST_CONTEXT));
     }
@@ -80,6 +79,9 @@ final class CompletionReview {
             return Incident.XA_FAILOVER;
         }
         if (call.operation().isForward()) {
+            if (call.mayBeRepetition() && outlastsFence(transaction, call) && !options.accepts(Risk.FENCE_CLEANUP)) {
+                return Incident.LATE_CONFIRM;
+            }
             return resource.type() == ResourceType.TCC && !options.accepts(Risk.UNFENCED_CONFIRMS)
                     && mayHaveBeenRetried(transaction, resource) && !usesFence(call)
                             ? Incident.CONFIRM_WITHOUT_TRY
@@ -112,10 +114,13 @@ final class CompletionReview {
                 || transaction.audit().stream().anyMatch(line -> line.action() == Command.OperatorAction.CANCEL);
     }
 
+    private boolean outlastsFence(Transaction transaction, Call call) {
+        return clock.millis() - transaction.decidedWallMillis() >= FENCE_CLEAN_MILLIS && usesFence(call);
+    }
+
     /** A client deletes all fence rows of an xid once any of its branches has been complete for the clean period. */
     private boolean mayHaveLostFence(Transaction transaction, Call call) {
-        return clock.millis() - transaction.decidedWallMillis() >= FENCE_CLEAN_MILLIS
-                && usesFence(call)
+        return outlastsFence(transaction, call)
                 && transaction.branches().stream().map(branch -> Objects.requireNonNull(branch.resource()).type())
                         .filter(type -> type == ResourceType.TCC).count() > 1;
     }

@@ -22,6 +22,8 @@ public enum Incident {
     LATE_CANCEL(
             "the cleanup of tcc_fence_log may have made this Cancel an empty rollback, so its reservation may remain."
                     + " The payload is its context. Check the business data, then settle this transaction"),
+    LATE_CONFIRM("if its row in tcc_fence_log was inserted again after a cleanup, this Confirm may have run twice."
+            + " Check the business data, then settle this transaction"),
     ABANDONED_PREPARE(
             "an XA branch has failed. If it has lost its connection, its prepare can still complete. Once no prepare"
                     + " is waiting in the database, roll the branch back there if it is listed, then settle this transaction"),

@@ -65,10 +65,11 @@ final class MachineRequests {
                 return apply(coordinator, invocation, report);
             }
             // The incident is stored first, because the report overwrites its evidence.
-            return review.doubt(before, report.status()).thenCompose(incident -> incident.isEmpty()
-                    ? apply(coordinator, invocation, report)
-                    : record(incident.get(), invocation, report.xid())
-                            .thenCompose(recorded -> apply(coordinator, invocation, report)));
+            return review.doubt(before, invocation.client().application(), report.status())
+                    .thenCompose(incident -> incident.isEmpty()
+                            ? apply(coordinator, invocation, report)
+                            : record(incident.get(), invocation, report.xid())
+                                    .thenCompose(recorded -> apply(coordinator, invocation, report)));
         });
     }
 

@@ -11,7 +11,6 @@ import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the reported ends of state machines that may have left wrong data. Thread-safe. */
@@ -19,24 +18,24 @@ final class MachineReview {
 
     private final TranslationOptions options;
     private final InstantSource clock;
-    private final LongFunction<CompletableFuture<Boolean>> isUninterruptedSince;
+    private final Reachability reachability;
 
     MachineReview(TranslationOptions options, InstantSource clock,
-            LongFunction<CompletableFuture<Boolean>> isUninterruptedSince) {
-        this.isUninterruptedSince = isUninterruptedSince;
+            Reachability reachability) {
+        this.reachability = reachability;
         this.options = options;
         this.clock = clock;
     }
 
     /** @param before the transaction before the report is applied; null if it is lost, has expired or began at another coordinator */
-    CompletableFuture<Optional<Incident>> doubt(@Nullable Transaction before, GlobalStatus end) {
+    CompletableFuture<Optional<Incident>> doubt(@Nullable Transaction before, String application, GlobalStatus end) {
         Incident incident = before == null ? null : doubtAboutEnd(before, end);
         if (incident != null || options.accepts(Risk.UNREPORTED_RECOVERIES)) {
             return CompletableFuture.completedFuture(Optional.ofNullable(incident));
         }
         CompletableFuture<Boolean> isFirstEnd = before == null
                 ? CompletableFuture.completedFuture(false)
-                : isUninterruptedSince.apply(before.terms().createdWallMillis());
+                : reachability.isConnectedSince(application, before.terms().createdWallMillis());
         return isFirstEnd.thenApply(isSafe -> isSafe ? Optional.empty() : Optional.of(Incident.UNREPORTED_RECOVERY));
     }
 

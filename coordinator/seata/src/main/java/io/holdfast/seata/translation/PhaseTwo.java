@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,12 +39,11 @@ public final class PhaseTwo {
     private final Incident.Recorder incidents;
     private final CompletionReview review;
 
-    /** @param isUninterruptedSince whether every node has accepted requests since a time */
     public PhaseTwo(Function<BranchCall, CompletableFuture<Delivery>> transport, TranslationOptions options,
-            LongFunction<CompletableFuture<Boolean>> isUninterruptedSince, InstantSource clock,
+            Reachability reachability, InstantSource clock,
             Incident.Recorder incidents) {
         this.incidents = incidents;
-        this.review = new CompletionReview(options, clock, isUninterruptedSince);
+        this.review = new CompletionReview(options, clock, reachability);
         this.options = options;
         this.transport = transport;
         this.clock = clock;

@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /** Executes the requests of all nodes on the leader. Thread-safe. */
@@ -35,13 +34,13 @@ public final class Translator {
     public Translator(Function<String, Coordinator> coordinators, Incident.Recorder incidents,
             TranslationOptions options,
             Supplier<String> otherCoordinator, Supplier<CompletableFuture<Boolean>> isSuspended,
-            LongFunction<CompletableFuture<Boolean>> isUninterruptedSince, InstantSource clock,
+            Reachability reachability, InstantSource clock,
             MeterRegistry registry) {
         this.coordinators = coordinators;
         this.isSuspended = isSuspended;
         this.global = new GlobalRequests(options, incidents, clock);
         this.machines = new MachineRequests(options, incidents,
-                new MachineReview(options, clock, isUninterruptedSince));
+                new MachineReview(options, clock, reachability));
         this.abandoned = new AbandonedRequests(incidents);
         this.reports = new BranchReports(options, incidents, clock);
         this.branches = new BranchRequests(options, incidents, otherCoordinator, registry);

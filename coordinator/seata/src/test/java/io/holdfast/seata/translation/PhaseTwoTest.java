@@ -173,11 +173,22 @@ class PhaseTwoTest {
         assertThat(incidents).containsExactly(Incident.LOST_CONTEXT);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 3600, LATE_CONFIRM", "true, 3599,", "false, 3600,"})
+    void aConfirmMayBeRepeatedAfterTheCleanupOfItsFence(boolean isRepetition, long seconds,
+            @Nullable Incident expected) {
+        context = "{\"actionContext\":{\"useTCCFence\":true}}";
+        call(decided(ResourceType.TCC, "stock", Decision.CONFIRM), Decision.CONFIRM,
+                new Delivery(Delivery.End.RESPONSE, BranchStatus.COMMITTED, true, 206, ""), isRepetition, seconds);
+
+        assertThat(incidents).isEqualTo(Stream.ofNullable(expected).toList());
+    }
+
     private String call(Transaction transaction, Decision decision, Delivery delivery, boolean isRepetition,
             long seconds, Risk... accepted) {
         PhaseTwo phaseTwo = new PhaseTwo(call -> CompletableFuture.completedFuture(delivery),
                 new TranslationOptions(DatabaseAliases.NONE, 0, true, Set.of(accepted)),
-                since -> CompletableFuture.completedFuture(isUninterrupted),
+                (application, since) -> CompletableFuture.completedFuture(isUninterrupted),
                 InstantSource.fixed(Instant.ofEpochSecond(seconds)), (incident, xid, branchId, client,
                         evidence) -> CompletableFuture.completedFuture(incidents.add(incident)));
         Result result = phaseTwo.call(transaction,

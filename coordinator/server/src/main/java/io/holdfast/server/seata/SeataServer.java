@@ -78,16 +78,16 @@ public final class SeataServer implements AutoCloseable {
         RestoreGuard restores = new RestoreGuard(host.engine(), host.figures(),
                 new RestoreMarker(new DataDirectory(server.data())));
         Incident.Recorder incidents = Incident.recorder(host.engine());
-        Availability availability = new Availability(cluster, clock.millis());
+        Availability availability = new Availability(cluster, clock);
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
                 incidents, config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended,
-                availability::isUninterruptedSince, clock,
+                availability, clock,
                 host.registry());
         service = new SeataService(config.advertised(), cluster, availability, translator,
                 host.participants()::reachable, clock,
                 host.registry());
         host.participants()
-                .start(new PhaseTwo(service::deliver, config.translation(), availability::isUninterruptedSince, clock,
+                .start(new PhaseTwo(service::deliver, config.translation(), availability, clock,
                         incidents),
                         new MachineRecovery(service::deliver, host.engine(), config.translation(),
                                 availability::isUninterruptedSince, clock),
@@ -102,6 +102,7 @@ public final class SeataServer implements AutoCloseable {
                 () -> UndoLogRetention.run(host.engine(), restores, service.connections(), clock),
                 UNDO_LOG_DELAY_MINUTES,
                 UNDO_LOG_PERIOD_MINUTES, TimeUnit.MINUTES);
+        unused = scheduler.scheduleWithFixedDelay(availability::observeMembers, 1, 1, TimeUnit.SECONDS);
         unused = scheduler.scheduleWithFixedDelay(restores::check, 0, 1, TimeUnit.SECONDS);
         if (registration != null) {
             registration.start(() -> cluster.leader() != null);

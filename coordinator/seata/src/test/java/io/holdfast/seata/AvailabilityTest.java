@@ -1,0 +1,65 @@
+package io.holdfast.seata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class AvailabilityTest {
+
+    private long nowMillis;
+    private boolean isFrozen;
+    private List<String> others = List.of("follower");
+    private final InstantSource clock = () -> Instant.ofEpochMilli(nowMillis);
+    private final Availability follower = new Availability(Cluster.NONE, clock);
+    private final Availability leader = new Availability(new Cluster() {
+        @Override
+        public String self() {
+            return "leader";
+        }
+
+        @Override
+        public String leader() {
+            return self();
+        }
+
+        @Override
+        public List<String> others() {
+            return others;
+        }
+
+        @Override
+        public CompletableFuture<byte[]> send(String node, Relay relay, byte[] body) {
+            return isFrozen ? new CompletableFuture<>() : CompletableFuture.completedFuture(follower.opened(body));
+        }
+    }, clock);
+
+    @Test
+    void closedConnectionAtAnotherNodeInterruptsOnlyItsApplication() {
+        nowMillis = 10;
+        follower.disconnected("orders");
+
+        assertThat(leader.isConnectedSince("orders", 5)).isCompletedWithValue(false);
+        assertThat(leader.isConnectedSince("orders", 15)).isCompletedWithValue(true);
+        assertThat(leader.isConnectedSince("payments", 5)).isCompletedWithValue(true);
+        assertThat(leader.isUninterruptedSince(5)).isCompletedWithValue(true);
+    }
+
+    @Test
+    void removedNodeCountsUntilClientsHaveNoticedIt() {
+        others = List.of();
+
+        assertThat(leader.isConnectedSince("orders", 70_000)).isCompletedWithValue(false);
+        assertThat(leader.isConnectedSince("orders", 130_000)).isCompletedWithValue(true);
+    }
+
+    @Test
+    void frozenNodeIsAnInterruption() {
+        isFrozen = true;
+
+        assertThat(leader.isConnectedSince("orders", 5).join()).isFalse();
+    }
+}
