@@ -54,6 +54,13 @@ record Database(DatabaseUrl url, Connection connection) {
         return findings;
     }
 
+    boolean showsTable(String name) throws SQLException {
+        return !column(url.isPostgres()
+                ? "select 1 from pg_class where relname = ?"
+                : "select 1 from information_schema.tables where table_schema = database() and table_name = ?", name)
+                .isEmpty();
+    }
+
     private List<String> inEverySchema(String name) throws SQLException {
         List<String> tables = column("select format('%I.%I', nspname, relname) from pg_class c"
                 + " join pg_namespace n on n.oid = relnamespace where relkind in ('r', 'p', 'v', 'f')"

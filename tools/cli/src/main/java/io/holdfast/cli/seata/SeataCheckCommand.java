@@ -62,11 +62,14 @@ final class SeataCheckCommand implements Callable<Integer> {
             + PASSWORD_VARIABLE + ".")
     private List<String> databases = new ArrayList<>();
 
-    @Option(names = "--non-at-database", paramLabel = "JDBC_URL", description = "A business database without an undo log table, which is checked only for XA branches. Repeatable.")
+    @Option(names = "--non-at-database", paramLabel = "JDBC_URL", description = "A business database without an undo log table, which is checked only for XA and TCC branches. Repeatable.")
     private List<String> nonAtDatabases = new ArrayList<>();
 
     @Option(names = "--undo-table", paramLabel = "TABLE", description = "The undo log table (default: undo_log, on PostgreSQL in every schema).")
     private String undoTable = "undo_log";
+
+    @Option(names = "--fence-table", paramLabel = "TABLE", description = "The TCC fence table of every database (default: tcc_fence_log, where it exists).")
+    private @Nullable String fenceTable;
 
     @Option(names = "--seata-store", paramLabel = "JDBC_URL", description = "The database of a Seata server with store.mode=db. Reads the password from "
             + STORE_PASSWORD_VARIABLE + ".")
@@ -124,13 +127,16 @@ final class SeataCheckCommand implements Callable<Integer> {
             checks.add(() -> Database.inspect(url, store::check));
         }
         Database.requireTableName("--undo-table", undoTable);
+        if (fenceTable != null) {
+            Database.requireTableName("--fence-table", fenceTable);
+        }
         for (String text : databases) {
             DatabaseUrl url = new DatabaseUrl("--database", PASSWORD_VARIABLE, text);
             checks.add(() -> Database.inspect(url, this::checkAtDatabase));
         }
         for (String text : nonAtDatabases) {
             DatabaseUrl url = new DatabaseUrl("--non-at-database", PASSWORD_VARIABLE, text);
-            checks.add(() -> Database.inspect(url, database -> List.of(PreparedBranches.check(database))));
+            checks.add(() -> Database.inspect(url, this::checkAnyDatabase));
         }
         return checks;
     }
@@ -158,6 +164,12 @@ final class SeataCheckCommand implements Callable<Integer> {
 
     private List<Finding> checkAtDatabase(Database database) throws SQLException {
         List<Finding> findings = new ArrayList<>(UndoLogs.check(database, undoTable));
+        findings.addAll(checkAnyDatabase(database));
+        return findings;
+    }
+
+    private List<Finding> checkAnyDatabase(Database database) throws SQLException {
+        List<Finding> findings = new ArrayList<>(FenceLogs.check(database, fenceTable));
         findings.add(PreparedBranches.check(database));
         return findings;
     }
@@ -183,8 +195,10 @@ final class SeataCheckCommand implements Callable<Integer> {
         findings.forEach(finding -> out.println(finding.line()));
         boolean seesAllModes = target == Target.SEATA || storeUrl != null;
         if (!seesAllModes) {
-            out.println(new Finding(Status.NOTE, "TCC and Saga transactions were not checked: they show only in Seata's"
-                    + " store. Add --seata-store, or look in Seata's console").line());
+            out.println(new Finding(Status.NOTE,
+                    "Unfenced TCC and Saga transactions were not checked: they show only in Seata's"
+                            + " store. Add --seata-store, or look in Seata's console")
+                    .line());
         }
         Status worst = worst(findings);
         if (worst == Status.ERROR) {

@@ -77,6 +77,7 @@ class SeataCheckIT {
 
     private void checksTablesAndServers() throws Exception {
         checksUndoLogs();
+        checksFences();
         checksStore();
         try (ServerSocket running = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             String option = " --old-server 127.0.0.1:" + running.getLocalPort();
@@ -102,6 +103,15 @@ class SeataCheckIT {
         }
         execute("delete from undo_log where log_status = 0");
         assertThat(waiting.get().output()).contains("Waiting", "Safe");
+    }
+
+    private void checksFences() throws Exception {
+        expect(0, "sees no tcc_fence_log", "");
+        expect(3, "doesn't exist", " --fence-table other");
+        execute("create table tcc_fence_log (xid varchar(128), status int)",
+                "insert into tcc_fence_log values ('tried', 1), ('confirmed', 2), ('cancelled', 3), ('suspended', 4)");
+        expect(1, "await phase 2: tried\n", "");
+        execute("drop table tcc_fence_log");
     }
 
     private void checksStore() throws Exception {
