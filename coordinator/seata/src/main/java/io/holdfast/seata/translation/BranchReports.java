@@ -5,6 +5,7 @@ import io.holdfast.api.Operation;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
+import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
@@ -45,6 +46,14 @@ final class BranchReports {
         Command.Report command = new Command.Report(report.xid(), Long.toString(report.branchId()), outcome,
                 BranchRequests.payload(report.data()));
         return Failures.submit(coordinator, command).thenCompose(reply -> {
+            Transaction transaction = GlobalRequests.ownTransaction(reply);
+            if (transaction != null && transaction.branch(command.branchId()) == null
+                    && MachineReview.isResumed(transaction, options)) {
+                return incidents
+                        .record(Incident.RECOVERED_MACHINE, report.xid(), MachineRecovery.RECOVERY, invocation.origin(),
+                                Payload.EMPTY)
+                        .thenApply(recorded -> response(report, reply));
+            }
             Incident incident = hasMissedPhaseTwo(command, reply)
                     ? Incident.LATE_CONTEXT
                     : doubtAboutFailure(command, reply);

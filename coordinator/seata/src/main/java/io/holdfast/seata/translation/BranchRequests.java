@@ -5,7 +5,6 @@ import io.holdfast.api.State;
 import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
-import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
 import io.holdfast.core.Resource;
@@ -69,11 +68,8 @@ final class BranchRequests {
             case TCC -> ResourceType.TCC;
             case XA -> ResourceType.XA;
             case SAGA_ANNOTATION -> ResourceType.SAGA;
-            case SAGA -> null;
+            case SAGA -> throw new IllegalStateException("a state is not a branch");
         };
-        if (type == null) {
-            return registerState(coordinator, invocation, request.xid());
-        }
         return CompletableFuture.completedFuture(type)
                 .thenCompose(known -> enlist(coordinator, invocation, request, known))
                 .exceptionallyCompose(failure -> Failures.isRefusal(failure)
@@ -160,16 +156,6 @@ final class BranchRequests {
         return options.aliases().locks(storedId,
                 options.accepts(Risk.ROW_SPELLINGS) ? rows : RowSpellings.withCommonNames(rows),
                 options.accepts(Risk.UNLISTED_ALIASES));
-    }
-
-    /** A state machine needs only an id for its own log. Another transaction would never compensate the state. */
-    private static CompletableFuture<byte[]> registerState(Coordinator coordinator, Invocation invocation, String xid) {
-        return coordinator.find(xid)
-                .thenApply(view -> view != null
-                        && view.transaction().terms().kindTerms() instanceof KindTerms.StateMachine
-                                ? Messages.branchRegistered(invocation.newId())
-                                : Failures.of(invocation, "no state machine has begun this transaction. Start the"
-                                        + " state machine outside other global transactions"));
     }
 
     private CompletableFuture<byte[]> afterWait(Coordinator coordinator, Invocation invocation, ConflictPolicy policy,

@@ -38,7 +38,7 @@ public enum Incident {
     LATE_CONTEXT(
             "phase 2 may have missed the latest context of an action, so its reservation may remain. The payload is"
                     + " that context. Check the business data, then settle this transaction"),
-    RECOVERED_MACHINE("a state machine has ended after a recovery, which can skip states or use outdated variables."
+    RECOVERED_MACHINE("a state machine has run after a recovery, which can skip states or use outdated variables."
             + " Check each attempt in seata_state_inst against the business data, then settle this transaction"),
     FAILED_AT_BRANCH(
             "a transaction has committed although the local commit of an AT branch threw an exception. Its writes may"
@@ -80,7 +80,7 @@ public enum Incident {
             + " reported context, if any. Check the business data, then settle this transaction"),
     LOST_CONTEXT(
             "a node or the connection of an action was down, so phase 2 may have missed a delayed report of its context, and"
-                    + " its reservation may remain. Check the business data, then settle this transaction"),
+                    + " its reservation may remain. Check the business data, then settle this transaction. See the risk delayed-contexts"),
     RETRIED_ACTION("a transaction has committed several branches of one Saga action, so a retry may have repeated its"
             + " effect. Check the business data, then settle this transaction"),
     UNREPORTED_RECOVERY(

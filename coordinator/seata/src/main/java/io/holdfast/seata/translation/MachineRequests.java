@@ -18,6 +18,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.seata.codec.FieldWriter;
 import io.holdfast.seata.codec.GlobalStatus;
 import io.holdfast.seata.codec.MessageType;
+import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
@@ -26,7 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the begin and the reported end of a state machine. Thread-safe. */
+/** Translates the begin, the states and the reported end of a state machine. Thread-safe. */
 final class MachineRequests {
 
     private static final Set<GlobalStatus> ENDS = Set.of(GlobalStatus.COMMITTED, GlobalStatus.ROLLBACKED,
@@ -53,6 +54,22 @@ final class MachineRequests {
 
     private static String address(Client client) {
         return Addresses.of(ResourceType.SAGA, client.application(), resourceId(client));
+    }
+
+    /** A state machine needs only an id for its own log. Another transaction would never compensate the state. */
+    CompletableFuture<byte[]> registerState(Coordinator coordinator, Invocation invocation, String xid) {
+        return coordinator.find(xid).thenCompose(view -> {
+            if (view == null || !(view.transaction().terms().kindTerms() instanceof KindTerms.StateMachine)
+                    || tracksAnother(view.transaction(), invocation.client())
+                            && !options.accepts(Risk.UNTRACKED_STATE_MACHINES)) {
+                return CompletableFuture.completedFuture(Failures.of(invocation, "this state machine has not begun the"
+                        + " transaction. Start the state machine outside other global transactions"));
+            }
+            byte[] response = Messages.branchRegistered(invocation.newId());
+            return MachineReview.isResumed(view.transaction(), options)
+                    ? record(Incident.RECOVERED_MACHINE, invocation, xid).thenApply(recorded -> response)
+                    : CompletableFuture.completedFuture(response);
+        });
     }
 
     CompletableFuture<byte[]> report(Coordinator coordinator, Invocation invocation, Request.Report report) {

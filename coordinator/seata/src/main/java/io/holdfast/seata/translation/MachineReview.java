@@ -54,6 +54,12 @@ final class MachineReview {
                 : null;
     }
 
+    /** Whether a state that runs now needs an incident. No timeout would notice a crash of a state machine that has ended before. */
+    static boolean isResumed(Transaction transaction, TranslationOptions options) {
+        return transaction.terms().kindTerms() instanceof KindTerms.StateMachine && !transaction.isPrepared()
+                && !options.accepts(Risk.STATE_MACHINE_RECOVERIES);
+    }
+
     private boolean endsRecovery(Transaction before, KindTerms.StateMachine machine, GlobalStatus end) {
         if (!before.isPrepared()) {
             // The application has continued or compensated it, so the stored outcome is outdated.

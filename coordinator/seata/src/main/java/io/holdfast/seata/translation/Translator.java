@@ -1,6 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.engine.Coordinator;
+import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.Invocation;
@@ -87,7 +88,9 @@ public final class Translator {
             case Request.Report report -> machines.report(coordinator, invocation, report);
             case Request.OfResource request -> request.type() == MessageType.LOCK_QUERY
                     ? branches.queryLocks(coordinator, invocation, request)
-                    : branches.register(coordinator, invocation, request);
+                    : request.branchType() == BranchType.SAGA
+                            ? machines.registerState(coordinator, invocation, request.xid())
+                            : branches.register(coordinator, invocation, request);
             case Request.BranchReport report -> reports.report(coordinator, invocation, report);
         };
     }

@@ -9,6 +9,7 @@ final class Requests {
 
     static final byte AT = 0;
     static final byte TCC = 1;
+    static final byte STATE = 2;
     static final byte XA = 3;
     static final byte SAGA_ACTION = 4;
 

@@ -160,6 +160,26 @@ class SeataMachineGuardsIT {
         assertThat(openIncidents(xid).contains("RETRIED_ACTION")).isEqualTo(second.equals("debit"));
     }
 
+    @Test
+    void onlyTheOwnerOfAMachineRegistersStates() throws Exception {
+        byte[] state = Requests.branch(beginMachine(), Requests.STATE, "order#pay", "");
+
+        assertThat(orders.call(state).isSuccess()).isTrue();
+        assertThat(payments.call(state).isSuccess()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void stateAfterTheEndOfItsMachineIsAnIncident(boolean isRegistration) throws Exception {
+        String xid = beginMachine();
+        orders.call(Requests.report(xid, Received.COMMITTED));
+        orders.call(isRegistration
+                ? Requests.branch(xid, Requests.STATE, "order#pay", "")
+                : Requests.branchFailure(xid, 7));
+
+        assertThat(openIncidents(xid)).containsExactly("RECOVERED_MACHINE");
+    }
+
     private String beginMachine() throws Exception {
         return orders.call(Requests.beginStateMachine(300_000)).xid();
     }
