@@ -154,13 +154,8 @@ final class MachineRequests {
             return enlistNested(coordinator, invocation, transaction, reported)
                     .thenApply(reply -> reply instanceof Reply.Done || bothSucceeded(reported, transaction));
         }
-        return CompletableFuture.completedFuture(repeatsEnd(reported, nested) || !transaction.state().isFinished()
+        return CompletableFuture.completedFuture(!transaction.state().isFinished()
                 && (nested.forward() == Branch.Progress.OWED || nested.backward() == Branch.Progress.OWED));
-    }
-
-    private static boolean repeatsEnd(Command reported, Branch nested) {
-        return reported instanceof Command.Resolve ended && nested.forwardUrl().isEmpty()
-                && Objects.requireNonNull(nested.resource()).hasFailed() == (ended.decision() == Decision.CANCEL);
     }
 
     /** A state machine that starts within another transaction takes its xid. Only its report reveals it. */

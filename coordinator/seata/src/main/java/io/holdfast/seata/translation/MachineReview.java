@@ -1,6 +1,5 @@
 package io.holdfast.seata.translation;
 
-import io.holdfast.api.Decision;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.RecoveryDirection;
@@ -43,7 +42,7 @@ final class MachineReview {
         if (!(before.terms().kindTerms() instanceof KindTerms.StateMachine machine)) {
             return hasXaBranch(before) && !options.accepts(Risk.XA_VISIBILITY) ? Incident.MACHINE_AFTER_XA : null;
         }
-        if (endsRecovery(before, machine, end) && !options.accepts(Risk.STATE_MACHINE_RECOVERIES)) {
+        if (endsRecovery(before, machine) && !options.accepts(Risk.STATE_MACHINE_RECOVERIES)) {
             return Incident.RECOVERED_MACHINE;
         }
         if (end == GlobalStatus.FINISHED && !options.accepts(Risk.UNCOMPENSATED_FAILURES)) {
@@ -60,12 +59,9 @@ final class MachineReview {
                 && !options.accepts(Risk.STATE_MACHINE_RECOVERIES);
     }
 
-    private boolean endsRecovery(Transaction before, KindTerms.StateMachine machine, GlobalStatus end) {
-        if (!before.isPrepared()) {
-            // The application has continued or compensated it, so the stored outcome is outdated.
-            return before.state().decision() != (end == GlobalStatus.COMMITTED ? Decision.CONFIRM : Decision.CANCEL);
-        }
-        return machine.direction() != RecoveryDirection.AFTER_TIMEOUT
+    /** Even a repeated outcome proves nothing: after a failed {@code forward()}, a client reports its earlier compensation again. */
+    private boolean endsRecovery(Transaction before, KindTerms.StateMachine machine) {
+        return !before.isPrepared() || machine.direction() != RecoveryDirection.AFTER_TIMEOUT
                 || clock.millis() - before.terms().createdWallMillis() >= machine.timeoutMillis()
                 || before.audit().stream().anyMatch(line -> line.action() == Command.OperatorAction.RETRY);
     }

@@ -50,16 +50,18 @@ final class CaseText {
 
     private void heading() {
         String key = text("businessKey");
-        lines.add("Transaction " + text("gid") + " (" + kindAndMode() + ")"
+        lines.add("Transaction " + text("gid") + " (" + (isIncident() ? "incident" : kindAndMode()) + ")"
                 + (key.isEmpty() ? "" : ", business key " + key));
         line("State", text("stateText"));
-        line("Decision", transaction.has("decision")
-                ? text("decision") + moment("decidedAt") + reason()
-                : isSettled() ? "none" : "none yet");
+        line("Decision", isIncident()
+                ? ""
+                : transaction.has("decision")
+                        ? text("decision") + moment("decidedAt") + reason()
+                        : isSettled() ? "none" : "none yet");
         line("Settled because", isSettled() ? text("reason") : "");
         line("Started",
                 text("createdAt") + ", " + Words.ago(transaction, "createdAt", now) + " ago, via " + text("wire"));
-        line("Deadline", deadline());
+        line("Deadline", isIncident() ? "" : deadline());
         line("Due", text("dueAt"));
         line("Result", Words.clipped(text("result"), MAX_ERROR_CHARS));
         line("Finished", transaction.has("finishedAt") ? text("finishedAt") + moment("finishedAt") : "");
@@ -73,6 +75,10 @@ final class CaseText {
     private String kindAndMode() {
         String kind = text("kind");
         return kind.isEmpty() || kind.equals(text("mode")) ? text("mode") : kind + ", mode " + text("mode");
+    }
+
+    private boolean isIncident() {
+        return transaction.path("incident").asBoolean();
     }
 
     private boolean isSettled() {
@@ -136,7 +142,7 @@ final class CaseText {
             line("Executed steps", String.join(", ", held) + " (no commit or rollback recorded)");
         } else if (text("wire").equals("seata") && isPrepared()) {
             line("Still reserved", "unknown; see the application's table seata_state_inst");
-        } else if (!transaction.has("remainingWork")) {
+        } else if (!transaction.has("remainingWork") && !isIncident()) {
             line("Still reserved", held.isEmpty() ? "nothing" : String.join(", ", held));
         }
         if (alike >= 0 && !isDelayed() && !isBlocked()) {
@@ -251,7 +257,7 @@ final class CaseText {
             return;
         }
         lines.add("Next");
-        if (transaction.path("incident").asBoolean()) {
+        if (isIncident()) {
             command("settle", " --reason TEXT --dry-run",
                     "after the review described above, close the incident; the dry run only previews it");
             return;

@@ -56,11 +56,11 @@ class SeataMachineGuardsIT {
         assertThat(openIncidents(xid)).containsExactly("UNTRACKED_MACHINE", "UNTRACKED_MACHINE");
     }
 
-    @Test
-    void changedOutcomeIsAnIncidentButARepeatedOneIsNot() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {Received.COMMITTED, Received.ROLLBACKED})
+    void secondEndIsAnIncident(int first) throws Exception {
         for (String xid : List.of(beginMachine(), orders.begin())) {
-            orders.call(Requests.report(xid, Received.COMMITTED));
-            orders.call(Requests.report(xid, Received.COMMITTED));
+            orders.call(Requests.report(xid, first));
             assertThat(openIncidents(xid)).isEmpty();
 
             orders.call(Requests.report(xid, Received.ROLLBACKED));
