@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
  * @param isJava      the Go client differs in how it registers, and in the responses that it can read
  * @param application empty if the client has not registered on this connection
  */
-public record Client(int version, boolean isJava, String application, String group, String host, int port) {
+public record Client(int version, boolean isJava, String application, String group, String host, int port,
+        boolean hasDuplicateDataSource) {
 
     public static final int VERSION_1_6 = 106;
     public static final int VERSION_2_0 = 200;
@@ -26,7 +27,7 @@ public record Client(int version, boolean isJava, String application, String gro
 
     /** The Go client may send its registration on another of its connections. */
     static Client unregistered(InetSocketAddress address) {
-        return new Client(0, false, "", "", address.getAddress().getHostAddress(), address.getPort());
+        return new Client(0, false, "", "", address.getAddress().getHostAddress(), address.getPort(), false);
     }
 
     /** @param awaitsResponse whether the frame is a request, and not a one-way message */
@@ -38,7 +39,12 @@ public record Client(int version, boolean isJava, String application, String gro
         Matcher number = VERSION.matcher(registration.version());
         return new Client(
                 number.matches() ? 100 * Integer.parseInt(number.group(1)) + Integer.parseInt(number.group(2)) : 0,
-                isJava(registration, awaitsResponse), registration.application(), registration.group(), host, port);
+                isJava(registration, awaitsResponse), registration.application(), registration.group(), host, port,
+                hasDuplicateDataSource);
+    }
+
+    Client withDuplicateDataSource() {
+        return new Client(version, isJava, application, group, host, port, true);
     }
 
     /** Only the Java client awaits the response to the registration of a transaction manager, and has no data source names. */
@@ -56,7 +62,7 @@ public record Client(int version, boolean isJava, String application, String gro
      */
     Client afterUnmergedRequestOfResourceManager() {
         return isJava && version == GO_RESOURCE_MANAGER_VERSION
-                ? new Client(version, false, application, group, host, port)
+                ? new Client(version, false, application, group, host, port, hasDuplicateDataSource)
                 : this;
     }
 }

@@ -20,6 +20,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.ReadTimeoutException;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +45,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     private final GoAdmission goAdmission;
     /** The ids as the client has sent them, by their form without credentials. */
     private final Map<String, String> resources = new ConcurrentHashMap<>();
+    private final Set<String> registeredDatabases = new HashSet<>();
     private volatile Client client;
     /** Whether the connection has registered as a transaction manager. */
     private boolean isTransactionManager;
@@ -168,7 +170,21 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         isTransactionManager |= registration.type() == MessageType.REGISTER_TM;
         if (!goAdmission.ignores(client, registration)) {
             registration.resourceIds().forEach(this::addResource);
+            detectDuplicateDataSource(registration.resourceIds());
             write(new Frame(Frame.Kind.RESPONSE, frame.id(), Messages.registered(registration.type())));
+        }
+    }
+
+    /** A Java client registers each new data source on its own. After a reconnect, it may repeat the list of all its resources. */
+    private void detectDuplicateDataSource(List<String> ids) {
+        for (String id : ids) {
+            if (client.isJava() && ResourceIds.isDatabase(id)
+                    && !registeredDatabases.add(ResourceIds.withoutCredentials(id))
+                    && ids.size() == 1) {
+                identify(client.withDuplicateDataSource());
+                rejections.logOnce(client.host(), "a Seata client has two data sources with one URL, and rolls back"
+                        + " only through the last one; see the risk duplicate-data-sources");
+            }
         }
     }
 

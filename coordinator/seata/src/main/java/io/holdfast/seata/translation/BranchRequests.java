@@ -110,6 +110,10 @@ final class BranchRequests {
             throw new IllegalArgumentException(
                     "an AT rollback would delete this fence row and skip its Cancel. Do not run a Try under @GlobalLock");
         }
+        if (isAt && invocation.client().hasDuplicateDataSource() && !options.accepts(Risk.DUPLICATE_DATA_SOURCES)) {
+            throw new IllegalArgumentException("two data sources of this process have one URL. See the server's risk "
+                    + Risk.DUPLICATE_DATA_SOURCES.key());
+        }
         String id = storedId(invocation, request);
         Resource resource = new Resource(type, id, invocation.origin(), isAt ? locks(id, request) : RowLocks.NONE,
                 false);
@@ -154,7 +158,9 @@ final class BranchRequests {
         }
         List<Row> rows = LockKeys.parse(request.lockKey(), options.accepts(Risk.BINARY_KEYS));
         return options.aliases().locks(storedId,
-                options.accepts(Risk.ROW_SPELLINGS) ? rows : RowSpellings.withCommonNames(rows),
+                options.accepts(Risk.ROW_SPELLINGS)
+                        ? rows
+                        : RowSpellings.withCommonNames(rows, storedId.startsWith("jdbc:postgresql:")),
                 options.accepts(Risk.UNLISTED_ALIASES));
     }
 

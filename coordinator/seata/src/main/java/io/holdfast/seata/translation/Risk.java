@@ -54,6 +54,8 @@ public enum Risk {
     ROW_SPELLINGS,
     /** Different addresses can lead to one database, and a statement can name another database than its URL. */
     UNLISTED_ALIASES,
+    /** A client completes all branches of a URL through its last data source, which may use another schema. */
+    DUPLICATE_DATA_SOURCES,
     /** A loopback URL can lead to a different database on each host. */
     LOOPBACK_DATABASES,
     /** On request, a client compensates a state machine that has succeeded, and continues one that is partly compensated. */

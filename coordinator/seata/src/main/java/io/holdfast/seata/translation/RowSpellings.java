@@ -20,16 +20,26 @@ final class RowSpellings {
     private RowSpellings() {
     }
 
-    /** The given names stay locked, so that a change of the configuration releases nothing. */
-    static List<Row> withCommonNames(List<Row> rows) {
+    /**
+     * The given names stay locked, so that a change of the configuration releases nothing.
+     *
+     * @param hasPartitionTables whether partitions are tables with any suffix, as in PostgreSQL
+     */
+    static List<Row> withCommonNames(List<Row> rows, boolean hasPartitionTables) {
         List<Row> all = new ArrayList<>(rows);
         for (Row row : rows) {
-            Row common = new Row(parentOf(row.table()), commonKey(row.key()));
+            Row common = new Row(hasPartitionTables ? firstWordOf(row.table()) : parentOf(row.table()),
+                    commonKey(row.key()));
             if (!common.equals(row)) {
                 all.add(common);
             }
         }
         return all;
+    }
+
+    private static String firstWordOf(String table) {
+        int end = table.indexOf('_', 1);
+        return end < 0 ? table : table.substring(0, end);
     }
 
     private static String parentOf(String table) {

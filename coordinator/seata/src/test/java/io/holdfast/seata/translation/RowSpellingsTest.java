@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RowSpellingsTest {
 
     private static List<Row> locked(String lockKey) {
-        return RowSpellings.withCommonNames(LockKeys.parse(lockKey, false));
+        return RowSpellings.withCommonNames(LockKeys.parse(lockKey, false), false);
     }
 
     @ParameterizedTest
@@ -36,5 +36,11 @@ class RowSpellingsTest {
             """)
     void otherRowsDoNot(String one, String other) {
         assertThat(locked(one)).doesNotContainAnyElementsOf(locked(other));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pos_eu:1", "pos_2027_jan:1"})
+    void partitionTableWithAnySuffixConflictsWithItsParent(String partition) {
+        assertThat(RowSpellings.withCommonNames(LockKeys.parse(partition, false), true)).containsAll(locked("pos:1"));
     }
 }

@@ -115,4 +115,16 @@ class SeataAccessIT {
                     .isSuccess();
         }
     }
+
+    @Test
+    void secondDataSourceWithTheSameUrlIsRefusedButARepeatedListIsNot() throws Exception {
+        String url = "jdbc:postgresql://db.invalid/bank";
+        try (Server strict = Server.launch("{}").awaitReady();
+                RawClient client = RawClient.java(strict, "bank").offer(url).offer(url + ",fee")) {
+            String xid = client.begin(Requests.AT, url, "account:1");
+
+            assertThat(client.offer(url).call(Requests.branch(xid, Requests.AT, url, "account:2")).isSuccess())
+                    .isFalse();
+        }
+    }
 }
