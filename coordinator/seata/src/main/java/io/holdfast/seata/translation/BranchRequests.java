@@ -84,7 +84,7 @@ final class BranchRequests {
         return Failures.submit(coordinator,
                 new Command.Enlist(xid, new BranchSpec(Long.toString(invocation.newId()), "", "", Payload.EMPTY),
                         new Resource(type, REFUSED_RESOURCE, invocation.origin(), RowLocks.NONE, true), 0))
-                .thenCompose(reply -> canStillSucceed(reply)
+                .thenCompose(reply -> canStillSucceed(reply) || isWithinSubMachine(reply, xid)
                         ? incidents.record(Incident.REFUSED_BRANCH, xid, "refused", invocation.origin(), Payload.EMPTY)
                                 .thenApply(recorded -> reply)
                         : CompletableFuture.completedFuture(reply));
@@ -95,6 +95,11 @@ final class BranchRequests {
         Transaction transaction = GlobalRequests.ownTransaction(toRefusedBranch);
         return transaction != null && transaction.state() == State.TRYING
                 && (transaction.isPrepared() || transaction.branches().stream().noneMatch(Branch::isRefused));
+    }
+
+    private static boolean isWithinSubMachine(Reply reply, String xid) {
+        return reply instanceof Reply.Refused refused && refused.code() == ErrorCode.NOT_FOUND
+                && GlobalRequests.isSubMachineId(xid);
     }
 
     /** Seata's server accepts such a branch. */
@@ -125,7 +130,7 @@ final class BranchRequests {
         return admission
                 .enlist(coordinator, invocation.client(),
                         new Command.Enlist(request.xid(), branch, resource, waitMillis))
-                .thenCompose(reply -> isUnexpected(reply)
+                .thenCompose(reply -> isUnexpected(reply) || isWithinSubMachine(reply, request.xid())
                         ? forbidCommit(coordinator, invocation, request.xid(), type).thenApply(recorded -> reply)
                         : CompletableFuture.completedFuture(reply))
                 .thenCompose(reply -> reply instanceof Reply.Done done

@@ -86,15 +86,16 @@ final class GlobalRequests {
         return label.toString();
     }
 
-    static boolean isXid(String text) {
-        return XID.matcher(text).matches();
+    /** A sub-machine binds its own id in place of the xid, and the services that it calls inherit that. */
+    static boolean isSubMachineId(String unknownId) {
+        return !XID.matcher(unknownId).matches();
     }
 
     /** The caller of a lost transaction assumes that its branches are rolled back. */
     private CompletableFuture<Reply> conclude(Coordinator coordinator, Invocation invocation, String xid,
             Decision decision) {
         return Failures.submit(coordinator, new Command.Conclude(xid, decision))
-                .thenCompose(reply -> ownTransaction(reply) == null && isXid(xid)
+                .thenCompose(reply -> ownTransaction(reply) == null && XID.matcher(xid).matches()
                         ? incidents
                                 .record(Incident.UNKNOWN_TRANSACTION, xid, "unknown", invocation.origin(),
                                         Payload.EMPTY)

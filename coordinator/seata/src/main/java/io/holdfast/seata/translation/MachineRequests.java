@@ -76,9 +76,12 @@ final class MachineRequests {
         return coordinator.find(report.xid()).thenCompose(view -> {
             Transaction before = view != null && view.transaction().hasResources() ? view.transaction() : null;
             if (before != null && tracksAnother(before, invocation.client())) {
-                return reportUntracked(invocation, before, report.status());
+                return reportUntracked(invocation, before, report);
             }
-            if (!ENDS.contains(report.status()) || !GlobalRequests.isXid(report.xid())) {
+            if (view == null && GlobalRequests.isSubMachineId(report.xid())) {
+                return reportUntracked(invocation, null, report);
+            }
+            if (!ENDS.contains(report.status()) || view != null && before == null) {
                 return apply(coordinator, invocation, report);
             }
             // The incident is stored first, because the report overwrites its evidence.
@@ -105,13 +108,13 @@ final class MachineRequests {
     }
 
     /** The report says nothing about the tracked state machine, so it must not change the transaction. */
-    private CompletableFuture<byte[]> reportUntracked(Invocation invocation, Transaction transaction,
-            GlobalStatus reported) {
+    private CompletableFuture<byte[]> reportUntracked(Invocation invocation, @Nullable Transaction transaction,
+            Request.Report report) {
         byte[] response = GlobalRequests.statusOf(MessageType.REPORT, transaction);
-        if (ENDS.contains(reported) && options.accepts(Risk.UNTRACKED_STATE_MACHINES)) {
+        if (ENDS.contains(report.status()) && options.accepts(Risk.UNTRACKED_STATE_MACHINES)) {
             return CompletableFuture.completedFuture(response);
         }
-        return incidents.record(Incident.UNTRACKED_MACHINE, transaction.gid(), "machine",
+        return incidents.record(Incident.UNTRACKED_MACHINE, report.xid(), "machine",
                 invocation.origin(), Payload.EMPTY).thenApply(recorded -> response);
     }
 
@@ -132,7 +135,7 @@ final class MachineRequests {
         return Failures.submit(coordinator, command).thenCompose(reply -> {
             Transaction transaction = GlobalRequests.ownTransaction(reply);
             if (transaction != null && tracksAnother(transaction, invocation.client())) {
-                return reportUntracked(invocation, transaction, report.status());
+                return reportUntracked(invocation, transaction, report);
             }
             byte[] response = GlobalRequests.statusOf(MessageType.REPORT, transaction);
             return isHandled(coordinator, invocation, transaction, command).thenCompose(isHandled -> isHandled

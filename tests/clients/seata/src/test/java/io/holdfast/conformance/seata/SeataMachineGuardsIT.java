@@ -180,6 +180,15 @@ class SeataMachineGuardsIT {
         assertThat(openIncidents(xid)).containsExactly("RECOVERED_MACHINE");
     }
 
+    @Test
+    void guardsCoverTheIdThatASubMachineForwards() throws Exception {
+        String id = "0123456789abcdef0123456789abcdef";
+        payments.call(Requests.report(id, Received.COMMITTED));
+        payments.call(Requests.branch(id, Requests.TCC, "ledger", ""));
+
+        assertThat(openIncidents(id)).containsExactlyInAnyOrder("UNTRACKED_MACHINE", "REFUSED_BRANCH");
+    }
+
     private String beginMachine() throws Exception {
         return orders.call(Requests.beginStateMachine(300_000)).xid();
     }
