@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 /** Finds the successful phase 2 calls that may still have left wrong data. Thread-safe. */
 final class CompletionReview {
 
-    /** The shortest supported clean period of a TCC fence. The default is one day. */
-    private static final long FENCE_CLEAN_MILLIS = 3_600_000;
+    /** A cleanup compares local times, so from another time zone it can delete a row at once. Ordinary calls complete sooner. */
+    private static final long FENCE_CLEAN_MILLIS = 10_000;
+    /** A Confirm fails without its row, so only an operator's repair can repeat it. */
+    private static final long FENCE_REPAIR_MILLIS = 3_600_000;
     private static final String USES_FENCE = "\"useTCCFence\":true";
 
     private final TranslationOptions options;
@@ -79,7 +81,8 @@ final class CompletionReview {
             return Incident.XA_FAILOVER;
         }
         if (call.operation().isForward()) {
-            if (call.mayBeRepetition() && outlastsFence(transaction, call) && !options.accepts(Risk.FENCE_CLEANUP)) {
+            if (call.mayBeRepetition() && isFencedAndOlder(transaction, call, FENCE_REPAIR_MILLIS)
+                    && !options.accepts(Risk.FENCE_CLEANUP)) {
                 return Incident.LATE_CONFIRM;
             }
             return resource.type() == ResourceType.TCC && !options.accepts(Risk.UNFENCED_CONFIRMS)
@@ -114,13 +117,13 @@ final class CompletionReview {
                 || transaction.audit().stream().anyMatch(line -> line.action() == Command.OperatorAction.CANCEL);
     }
 
-    private boolean outlastsFence(Transaction transaction, Call call) {
-        return clock.millis() - transaction.decidedWallMillis() >= FENCE_CLEAN_MILLIS && usesFence(call);
+    private boolean isFencedAndOlder(Transaction transaction, Call call, long millis) {
+        return clock.millis() - transaction.decidedWallMillis() >= millis && usesFence(call);
     }
 
     /** A client deletes all fence rows of an xid once any of its branches has been complete for the clean period. */
     private boolean mayHaveLostFence(Transaction transaction, Call call) {
-        return outlastsFence(transaction, call)
+        return isFencedAndOlder(transaction, call, FENCE_CLEAN_MILLIS)
                 && transaction.branches().stream().map(branch -> Objects.requireNonNull(branch.resource()).type())
                         .filter(type -> type == ResourceType.TCC).count() > 1;
     }

@@ -15,6 +15,7 @@ final class RowSpellings {
     /** A driver setting decides whether {@code TINYINT(1)} is a number. */
     private static final Pattern BOOLEAN = Pattern.compile("(?<![^_])(?:true|false)(?![^_])");
     private static final Pattern PARTITION = Pattern.compile("[a-z]*+\\d[a-z\\d]*+|default|part|p");
+    private static final Pattern AFTER_FIRST_WORD = Pattern.compile("(?<=\\p{L})\\P{L}.*");
     private static final int ZONE_STEP_MINUTES = 15;
 
     private RowSpellings() {
@@ -38,8 +39,7 @@ final class RowSpellings {
     }
 
     private static String firstWordOf(String table) {
-        int end = table.indexOf('_', 1);
-        return end < 0 ? table : table.substring(0, end);
+        return AFTER_FIRST_WORD.matcher(table).replaceFirst("");
     }
 
     private static String parentOf(String table) {

@@ -104,7 +104,7 @@ class PhaseTwoTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"TCC, true, false, 3600, LATE_CANCEL", "TCC, true, true, 3599,", "TCC, false, false, 3600,",
+    @CsvSource({"TCC, true, false, 10, LATE_CANCEL", "TCC, true, true, 9,", "TCC, false, false, 3600,",
             "SAGA, false, true, 0, UNFENCED_COMPENSATION", "SAGA, false, false, 3600,",
             "SAGA, true, false, 0, UNFENCED_COMPENSATION"})
     void aDoubtfulRollbackCompletesWithAnIncident(ResourceType type, boolean isFenced, boolean isRepetition,

@@ -39,7 +39,7 @@ class RowSpellingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"pos_eu:1", "pos_2027_jan:1"})
+    @CsvSource({"pos_eu:1", "pos2027:1", "pos$1:1", "pos_2027_jan:1"})
     void partitionTableWithAnySuffixConflictsWithItsParent(String partition) {
         assertThat(RowSpellings.withCommonNames(LockKeys.parse(partition, false), true)).containsAll(locked("pos:1"));
     }
