@@ -34,8 +34,7 @@ public final class AbandonedRequests {
         String xid = endangeredXid(invocation.request()).orElseThrow();
         return switch (invocation.request()) {
             case Request.OfResource _ -> failBranch(coordinator, invocation, xid);
-            case Request.BranchReport report -> incidents.record(Incident.LOST_REPORT, xid,
-                    Long.toString(report.branchId()), invocation.origin(), BranchRequests.payload(report.data()));
+            case Request.BranchReport report -> BranchReports.recordLoss(incidents, invocation, report);
             default -> incidents.record(Incident.LOST_REPORT, xid, "end", invocation.origin(), Payload.EMPTY);
         };
     }

@@ -10,6 +10,7 @@ import io.holdfast.core.Reply;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.engine.operations.Bounds;
 import io.holdfast.seata.codec.ExceptionCode;
 import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.Request;
@@ -38,6 +39,11 @@ final class BranchReports {
 
     CompletableFuture<byte[]> report(Coordinator coordinator, Invocation invocation,
             Request.BranchReport report) {
+        if (isOversized(report)) {
+            return recordLoss(incidents, invocation, report).thenApply(recorded -> Failures.of(invocation,
+                    "applicationData has " + report.data().length + " bytes; allowed: at most "
+                            + Bounds.MAX_PAYLOAD_BYTES));
+        }
         Command.PhaseOne outcome = switch (report.status()) {
             case PHASE_ONE_FAILED, PHASE_ONE_TIMEOUT, PHASE_ONE_PREPARE_FAILED -> Command.PhaseOne.FAILED;
             case PHASE_ONE_READ_ONLY -> Command.PhaseOne.READ_ONLY;
@@ -63,6 +69,18 @@ final class BranchReports {
                             .record(incident, report.xid(), command.branchId(), invocation.origin(), command.payload())
                             .thenApply(recorded -> response(report, reply));
         });
+    }
+
+    private static boolean isOversized(Request.BranchReport report) {
+        return report.data().length > Bounds.MAX_PAYLOAD_BYTES;
+    }
+
+    /** The action may already have committed the writes that its context describes. */
+    static CompletableFuture<?> recordLoss(Incident.Recorder incidents, Invocation invocation,
+            Request.BranchReport report) {
+        return incidents.record(Incident.LOST_REPORT, report.xid(), Long.toString(report.branchId()),
+                invocation.origin(),
+                isOversized(report) ? Payload.EMPTY : BranchRequests.payload(report.data()));
     }
 
     private @Nullable Incident doubtAboutFailure(Command.Report report, Reply reply) {

@@ -76,8 +76,9 @@ public enum Incident {
                     + " names the reason. Check the business data, then settle this transaction"),
     CONFIRM_WITHOUT_TRY("a transaction has committed with a TCC branch whose registration or Try may have failed, so a"
             + " retried action may be confirmed twice. Check the business data, then settle this transaction"),
-    LOST_REPORT("a report about a branch or state machine could not be stored during an outage. The payload is the"
-            + " reported context, if any. Check the business data, then settle this transaction"),
+    LOST_REPORT(
+            "a report about a branch or state machine was too large, or arrived during an outage. The payload is the"
+                    + " reported context, if it fits. Check the business data, then settle this transaction"),
     LOST_CONTEXT(
             "a node or the connection of an action was down, so phase 2 may have missed a delayed report of its context, and"
                     + " its reservation may remain. Check the business data, then settle this transaction. See the risk delayed-contexts"),

@@ -80,7 +80,7 @@ final class Requests {
     }
 
     static byte[] body(int type, Object... fields) {
-        ByteBuffer body = ByteBuffer.allocate(1_024).putShort((short) type);
+        ByteBuffer body = ByteBuffer.allocate(1_024 + Arrays.toString(fields).length()).putShort((short) type);
         for (Object field : fields) {
             switch (field) {
                 case Byte value -> body.put(value);

@@ -189,6 +189,15 @@ class SeataMachineGuardsIT {
         assertThat(openIncidents(id)).containsExactlyInAnyOrder("UNTRACKED_MACHINE", "REFUSED_BRANCH");
     }
 
+    @Test
+    void oversizedContextIsAnIncident() throws Exception {
+        String xid = orders.begin(Requests.SAGA_ACTION, "reserve", "");
+        long branchId = server.get("transactions/" + xid).at("/branches/0/branchId").asLong();
+
+        assertThat(orders.call(Requests.context(xid, branchId, "x".repeat(2 << 20))).isSuccess()).isFalse();
+        assertThat(openIncidents(xid)).containsExactly("LOST_REPORT");
+    }
+
     private String beginMachine() throws Exception {
         return orders.call(Requests.beginStateMachine(300_000)).xid();
     }
