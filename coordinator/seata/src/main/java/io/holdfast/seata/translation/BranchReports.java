@@ -7,6 +7,7 @@ import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
+import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
@@ -16,8 +17,10 @@ import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.IdGenerator;
 import io.holdfast.seata.session.Invocation;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -64,11 +67,23 @@ final class BranchReports {
                     ? Incident.LATE_CONTEXT
                     : doubtAboutFailure(command, reply);
             return incident == null
-                    ? CompletableFuture.completedFuture(response(report, reply))
+                    ? flagReportingAction(command, transaction).thenApply(recorded -> response(report, reply))
                     : incidents
                             .record(incident, report.xid(), command.branchId(), invocation.origin(), command.payload())
                             .thenApply(recorded -> response(report, reply));
         });
+    }
+
+    /** A client can crash between a Cancel and its report, which no single transaction reveals. So the usage itself is an incident. */
+    private CompletableFuture<?> flagReportingAction(Command.Report report, @Nullable Transaction transaction) {
+        Branch branch = transaction == null ? null : transaction.branch(report.branchId());
+        if (branch == null || report.payload().sizeBytes() == 0 || options.accepts(Risk.DELAYED_CONTEXTS)) {
+            return CompletableFuture.completedFuture(report);
+        }
+        Resource action = Objects.requireNonNull(branch.resource());
+        byte[] name = (action.client().application() + " " + action.id()).getBytes(StandardCharsets.UTF_8);
+        return incidents.record(Incident.REPORTING_ACTION, "action-" + UUID.nameUUIDFromBytes(name), "context",
+                action.client(), BranchRequests.payload(name));
     }
 
     private static boolean isOversized(Request.BranchReport report) {

@@ -41,7 +41,7 @@ final class CompletionReview {
         if (incident != null || !mayNeedDelayedContext(transaction, resource, call)) {
             return CompletableFuture.completedFuture(Optional.ofNullable(incident));
         }
-        CompletableFuture<Boolean> wasReachable = delivery.isFromOrigin()
+        CompletableFuture<Boolean> wasReachable = delivery.isFromOrigin() && !mayHaveRunningAction(transaction)
                 ? reachability.isConnectedSince(resource.client().application(),
                         transaction.terms().createdWallMillis())
                 : CompletableFuture.completedFuture(false);

@@ -80,13 +80,16 @@ public enum Incident {
             "a report about a branch or state machine was too large, or arrived during an outage. The payload is the"
                     + " reported context, if it fits. Check the business data, then settle this transaction"),
     LOST_CONTEXT(
-            "a node or the connection of an action was down, so phase 2 may have missed a delayed report of its context, and"
+            "an action was interrupted or may still be running, so phase 2 may have missed a delayed report of its context, and"
                     + " its reservation may remain. Check the business data, then settle this transaction. See the risk delayed-contexts"),
     RETRIED_ACTION("a transaction has committed several branches of one Saga action, so a retry may have repeated its"
             + " effect. Check the business data, then settle this transaction"),
     UNREPORTED_RECOVERY(
             "an earlier end of a state machine may be unknown, so this one may follow a forward() or compensate()."
                     + " If so, check each attempt in seata_state_inst against the business data. Then settle this transaction"),
+    REPORTING_ACTION(
+            "the action in the payload adds to its context. If it reports that after its writes, any rollback can"
+                    + " leave its reservation. Make it report first, accept the risk delayed-contexts, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
             + " seata_state_machine_inst, continue or compensate it, then settle this transaction");
 

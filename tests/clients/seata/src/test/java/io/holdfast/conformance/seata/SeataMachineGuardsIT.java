@@ -198,6 +198,18 @@ class SeataMachineGuardsIT {
         assertThat(openIncidents(xid)).containsExactly("LOST_REPORT");
     }
 
+    @Test
+    void actionThatReportsContextsHasOneIncident() throws Exception {
+        for (int call = 0; call < 2; call++) {
+            String xid = orders.begin(Requests.SAGA_ACTION, "hold", "");
+            long branchId = server.get("transactions/" + xid).at("/branches/0/branchId").asLong();
+            assertThat(orders.call(Requests.context(xid, branchId, "{}")).isSuccess()).isTrue();
+        }
+
+        assertThat(server.get("transactions?state=CANCELLING&limit=500").findValuesAsText("name"))
+                .containsOnlyOnce("REPORTING_ACTION");
+    }
+
     private String beginMachine() throws Exception {
         return orders.call(Requests.beginStateMachine(300_000)).xid();
     }
