@@ -65,6 +65,8 @@ public final class MariaDbServer {
     private static List<String> command(Path program, Site site, List<String> options) {
         List<String> command = new ArrayList<>(List.of(program.toString(), "--no-defaults",
                 "--datadir=" + site.directory().resolve("mariadb-data")));
+        // A starting server deletes the temporary tables in its directory, even those of other servers.
+        command.add("--tmpdir=" + site.directory());
         if (Programs.isUnpacked(program)) {
             command.add("--basedir=" + Programs.unpacked().resolve("usr"));
         }
