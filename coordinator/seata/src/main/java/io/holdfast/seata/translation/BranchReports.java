@@ -56,11 +56,10 @@ final class BranchReports {
                 BranchRequests.payload(report.data()));
         return Failures.submit(coordinator, command).thenCompose(reply -> {
             Transaction transaction = GlobalRequests.ownTransaction(reply);
-            if (transaction != null && transaction.branch(command.branchId()) == null
-                    && MachineReview.isResumed(transaction, options)) {
-                return incidents
-                        .record(Incident.RECOVERED_MACHINE, report.xid(), MachineRecovery.RECOVERY, invocation.origin(),
-                                Payload.EMPTY)
+            Incident ofState = transaction == null ? null : doubtAboutState(command, transaction);
+            if (ofState != null) {
+                String part = ofState == Incident.RECOVERED_MACHINE ? MachineRecovery.RECOVERY : "state";
+                return incidents.record(ofState, report.xid(), part, invocation.origin(), Payload.EMPTY)
                         .thenApply(recorded -> response(report, reply));
             }
             Incident incident = hasMissedPhaseTwo(command, reply)
@@ -72,6 +71,20 @@ final class BranchReports {
                             .record(incident, report.xid(), command.branchId(), invocation.origin(), command.payload())
                             .thenApply(recorded -> response(report, reply));
         });
+    }
+
+    /** States are not stored, so the end of their state machine cannot be checked against them. */
+    private @Nullable Incident doubtAboutState(Command.Report report, Transaction transaction) {
+        if (transaction.branch(report.branchId()) != null) {
+            return null;
+        }
+        if (MachineReview.isResumed(transaction, options)) {
+            return Incident.RECOVERED_MACHINE;
+        }
+        return transaction.isPrepared() && report.outcome() == Command.PhaseOne.FAILED
+                && !options.accepts(Risk.FAILED_STATES)
+                        ? Incident.FAILED_STATE
+                        : null;
     }
 
     /** A client can crash between a Cancel and its report, which no single transaction reveals. So the usage itself is an incident. */

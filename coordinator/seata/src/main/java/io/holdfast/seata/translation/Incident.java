@@ -90,6 +90,8 @@ public enum Incident {
     REPORTING_ACTION(
             "the action in the payload adds to its context. If it reports that after its writes, any rollback can"
                     + " leave its reservation. Make it report first, accept the risk delayed-contexts, then settle this transaction"),
+    FAILED_STATE("a state has failed, and a compensation can omit its earlier attempts or later states. Once the state"
+            + " machine has ended, check seata_state_inst against the business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
             + " seata_state_machine_inst, continue or compensate it, then settle this transaction");
 

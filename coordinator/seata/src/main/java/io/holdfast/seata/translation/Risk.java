@@ -66,6 +66,8 @@ public enum Risk {
     UNREPORTED_RECOVERIES,
     /** The retry of an annotated Saga action registers another branch, and a commit keeps the effects of both. */
     RETRIED_SAGA_ACTIONS,
+    /** A client reports a complete compensation although it has omitted an earlier attempt, or states after its trigger. */
+    FAILED_STATES,
     /** A client reports a failure without effects, although a sub-machine or an earlier attempt has taken effect. */
     UNCOMPENSATED_FAILURES,
     /** A state machine inherits a forwarded xid, but a transaction recovers only one state machine. */

@@ -210,6 +210,14 @@ class SeataMachineGuardsIT {
                 .containsOnlyOnce("REPORTING_ACTION");
     }
 
+    @Test
+    void failedStateIsAnIncident() throws Exception {
+        String xid = beginMachine();
+        orders.call(Requests.branchFailure(xid, 7));
+
+        assertThat(openIncidents(xid)).containsExactly("FAILED_STATE");
+    }
+
     private String beginMachine() throws Exception {
         return orders.call(Requests.beginStateMachine(300_000)).xid();
     }
