@@ -16,6 +16,8 @@ final class RowSpellings {
     private static final Pattern BOOLEAN = Pattern.compile("(?<![^_])(?:true|false)(?![^_])");
     private static final Pattern PARTITION = Pattern.compile("[a-z]*+\\d[a-z\\d]*+|default|part|p");
     private static final Pattern AFTER_FIRST_WORD = Pattern.compile("(?<=\\p{L})\\P{L}.*");
+    /** A driver setting decides whether {@code CHAR} values are padded. */
+    private static final Pattern PADDING = Pattern.compile("(?<=[^ ]) ++(?![^_])");
     private static final int ZONE_STEP_MINUTES = 15;
 
     private RowSpellings() {
@@ -52,7 +54,8 @@ final class RowSpellings {
     }
 
     private static String commonKey(String key) {
-        return BOOLEAN.matcher(TIMESTAMP.matcher(key).replaceAll(RowSpellings::inAnyZone))
+        return BOOLEAN
+                .matcher(TIMESTAMP.matcher(PADDING.matcher(key).replaceAll("")).replaceAll(RowSpellings::inAnyZone))
                 .replaceAll(value -> value.group().equals("true") ? "1" : "0");
     }
 
