@@ -74,13 +74,14 @@ final class CallerCommands {
         if (!problem.isEmpty()) {
             return Reply.refused(ErrorCode.INVALID, problem, null);
         }
-        if (ledger.unfinished() >= ledger.limits().maxUnfinished()) {
+        boolean isIncident = begin.kindTerms().isIncident();
+        if (!isIncident && ledger.unfinished() >= ledger.limits().maxUnfinished()) {
             return Reply.refused(ErrorCode.OVERLOADED,
                     "there are " + ledger.unfinished() + " unfinished transactions, and the limit is "
                             + ledger.limits().maxUnfinished() + ": retry later",
                     null);
         }
-        if (ledger.liveBytes() >= ledger.limits().maxLiveBytes()) {
+        if (isIncident ? ledger.isFullForIncidents() : ledger.liveBytes() >= ledger.limits().maxLiveBytes()) {
             return Reply.refused(ErrorCode.OVERLOADED,
                     "unfinished transactions take " + ledger.liveBytes() + " bytes, and the limit is "
                             + ledger.limits().maxLiveBytes() + ": retry later",

@@ -16,6 +16,11 @@ public sealed interface KindTerms {
 
     TransactionKind kind();
 
+    /** See {@link Managed}. */
+    default boolean isIncident() {
+        return false;
+    }
+
     /** The terms of a transaction that declares no kind. */
     static KindTerms of(Mode mode) {
         return mode == Mode.TCC ? TCC : SAGA;
@@ -50,8 +55,12 @@ public sealed interface KindTerms {
      * @param isSequential whether all branches are called one at a time, instead of only those that can affect each other
      * @param hasExpired   whether the deadline has decided it
      * @param waiting      the branches that wait for row locks
+     * @param isIncident   whether it records a doubt about accepted work, which waits for it. It may therefore exceed the limits for new work
      */
-    record Managed(boolean isSequential, boolean hasExpired, List<LockRequest> waiting) implements OfResources {
+    record Managed(boolean isSequential, boolean hasExpired, List<LockRequest> waiting,
+            boolean isIncident) implements OfResources {
+
+        public static final Managed INCIDENT = new Managed(true, false, List.of(), true);
 
         public Managed {
             waiting = List.copyOf(waiting);
@@ -59,7 +68,7 @@ public sealed interface KindTerms {
 
         /** For a begin. */
         public Managed(boolean isSequential) {
-            this(isSequential, false, List.of());
+            this(isSequential, false, List.of(), false);
         }
 
         @Override
@@ -68,11 +77,11 @@ public sealed interface KindTerms {
         }
 
         Managed withWaiting(List<LockRequest> requests) {
-            return new Managed(isSequential, hasExpired, requests);
+            return new Managed(isSequential, hasExpired, requests, isIncident);
         }
 
         Managed expired() {
-            return new Managed(isSequential, true, waiting);
+            return new Managed(isSequential, true, waiting, isIncident);
         }
     }
 

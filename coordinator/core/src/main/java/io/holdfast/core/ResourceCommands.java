@@ -99,7 +99,10 @@ final class ResourceCommands {
             return Reply.refused(ErrorCode.TOO_LARGE,
                     "the row locks of a transaction are limited to 64 MiB, about 300,000 rows", transaction);
         }
-        return ledger.isFullForBranches() ? overloaded(transaction) : null;
+        boolean isFull = transaction.terms().kindTerms().isIncident()
+                ? ledger.isFullForIncidents()
+                : ledger.isFullForBranches();
+        return isFull ? overloaded(transaction) : null;
     }
 
     private Reply overloaded(Transaction transaction) {

@@ -390,6 +390,11 @@ final class TransactionTable {
         return liveBytes - limits.maxLiveBytes() >= limits.maxLiveBytes() / 4;
     }
 
+    /** Incidents have a reserve beyond that of branches, because a transaction may need one to finish. */
+    boolean isFullForIncidents() {
+        return liveBytes - limits.maxLiveBytes() >= limits.maxLiveBytes() / 8 * 3;
+    }
+
     long evictedThrough() {
         return evictedThrough;
     }

@@ -313,7 +313,7 @@ class ResourcesTest {
     @Test
     void theDeadlineIsRecorded() {
         s.pass(60_000);
-        assertThat(s.transaction().terms().kindTerms()).isEqualTo(new KindTerms.Managed(false, true, List.of()));
+        assertThat(s.transaction().terms().kindTerms()).isEqualTo(new KindTerms.Managed(false, true, List.of(), false));
     }
 
     @Test
@@ -346,5 +346,19 @@ class ResourcesTest {
         Scenario earlier = new Scenario();
         earlier.apply(new Command.Activate(Resource.SINCE_VERSION - 1));
         assertRefused(earlier.apply(s.entries.getLast().commands().getFirst()), ErrorCode.UNSUPPORTED);
+    }
+
+    @Test
+    void incidentsHaveABoundedReserveBeyondTheLimits() {
+        Scenario full = new Scenario(new Limits(1, 80_000, 10, 10));
+        full.apply(new Command.Activate(Core.VERSION));
+        int accepted = 0;
+        while (accepted < 1_000 && full.apply(new Command.Begin("i" + accepted, Mode.TCC, 60_000, CallPolicy.NATIVE,
+                SagaOrder.SEQUENTIAL, Attributes.NONE, List.of(), Scenario.CERTAIN)
+                .as(KindTerms.Managed.INCIDENT)) instanceof Reply.Done) {
+            accepted++;
+        }
+
+        assertThat(full.core.liveBytes()).isBetween(110_000L, 112_000L);
     }
 }

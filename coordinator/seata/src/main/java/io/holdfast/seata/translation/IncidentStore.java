@@ -63,7 +63,7 @@ final class IncidentStore implements Incident.Recorder {
         String gid = Incident.gid(event.resource().id(), event.branchId() + (occurrence == 1 ? "" : "." + occurrence));
         Command begin = new Command.Begin(gid, Mode.TCC, DEADLINE_MILLIS, GlobalRequests.POLICY, SagaOrder.SEQUENTIAL,
                 GlobalRequests.attributes(event.application(), event.incident().name()), List.of())
-                .as(new KindTerms.Managed(true));
+                .as(KindTerms.Managed.INCIDENT);
         return submit(begin).thenCompose(begun -> submit(new Command.Enlist(gid, event.branch(), event.resource(), 0)))
                 .thenCompose(enlisted -> submit(new Command.Conclude(gid, Decision.CANCEL)))
                 .whenComplete((reply, failure) -> {
