@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 record Database(DatabaseUrl url, Connection connection) {
 
     private static final Pattern TABLE = Pattern.compile("[A-Za-z_]\\w*");
+    private static final String NO_SUCH_TABLE = "42S02";
     private static final int QUERY_TIMEOUT_SECONDS = 60;
 
     interface Inspection {
@@ -54,11 +55,20 @@ record Database(DatabaseUrl url, Connection connection) {
         return findings;
     }
 
-    boolean showsTable(String name) throws SQLException {
-        return !column(url.isPostgres()
-                ? "select 1 from pg_class where relname = ?"
-                : "select 1 from information_schema.tables where table_schema = database() and table_name = ?", name)
-                .isEmpty();
+    /** @throws SQLException if the user cannot tell, because MariaDB and MySQL hide the tables on which it has no privilege */
+    boolean hasTable(String name) throws SQLException {
+        if (url.isPostgres()) {
+            return !column("select 1 from pg_class where relname = ?", name).isEmpty();
+        }
+        try {
+            column("select 1 from `" + name + "` limit 0");
+            return true;
+        } catch (SQLException e) {
+            if (NO_SUCH_TABLE.equals(e.getSQLState())) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private List<String> inEverySchema(String name) throws SQLException {

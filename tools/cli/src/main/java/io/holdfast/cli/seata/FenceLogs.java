@@ -15,8 +15,8 @@ final class FenceLogs {
 
     /** @param table null for the default table, which a database need not have */
     static List<Finding> check(Database database, @Nullable String table) throws SQLException {
-        if (table == null && !database.showsTable(DEFAULT_TABLE)) {
-            return List.of(new Finding(Finding.Status.NOTE, database.url() + ": this user sees no " + DEFAULT_TABLE));
+        if (table == null && !database.hasTable(DEFAULT_TABLE)) {
+            return List.of(new Finding(Finding.Status.NOTE, database.url() + ": there is no " + DEFAULT_TABLE));
         }
         return database.findXids(table == null ? DEFAULT_TABLE : table, TRIED, "TCC branches that await phase 2");
     }

@@ -13,6 +13,6 @@ final class UndoLogs {
     }
 
     static List<Finding> check(Database database, String table) throws SQLException {
-        return database.findXids(table, UNFINISHED, "undo logs of unfinished AT branches");
+        return database.findXids(table, UNFINISHED, "remaining undo logs");
     }
 }

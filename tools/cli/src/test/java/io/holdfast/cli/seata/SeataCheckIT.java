@@ -41,6 +41,7 @@ class SeataCheckIT {
                 expect(1, "prepared XA branches on its server: " + XID + "\n", "");
                 execute("xa rollback " + id);
             }
+            checksHiddenFence();
             prepareOnMariaDb("'of-another-program'");
             expect(0, "Safe", "");
             execute("xa rollback 'of-another-program'", "set global read_only = 1");
@@ -63,7 +64,7 @@ class SeataCheckIT {
             execute("begin", "prepare transaction 'of-another-program'");
             expect(0, "Safe", "");
             execute("create schema east", "create table east.undo_log as select 'x' as xid, 0 as log_status");
-            expect(1, "east.undo_log: undo logs of unfinished AT branches: x", "");
+            expect(1, "east.undo_log: remaining undo logs: x", "");
             execute("create user reader", "grant select on undo_log to reader");
             String owner = url;
             url = owner.replace("user=postgres", "user=reader");
@@ -93,7 +94,7 @@ class SeataCheckIT {
         expect(0, "Safe to switch AT and XA to Holdfast.", "");
         expect(3, "doesn't exist", " --undo-table other");
         execute("insert into undo_log values ('" + XID + "', 0)");
-        expect(1, "undo logs of unfinished AT branches: " + XID + "\n", " --wait 300ms");
+        expect(1, "remaining undo logs: " + XID + "\n", " --wait 300ms");
 
         StringWriter output = new StringWriter();
         String arguments = arguments(" --wait 1min");
@@ -106,12 +107,20 @@ class SeataCheckIT {
     }
 
     private void checksFences() throws Exception {
-        expect(0, "sees no tcc_fence_log", "");
+        expect(0, "is no tcc_fence_log", "");
         expect(3, "doesn't exist", " --fence-table other");
         execute("create table tcc_fence_log (xid varchar(128), status int)",
                 "insert into tcc_fence_log values ('tried', 1), ('confirmed', 2), ('cancelled', 3), ('suspended', 4)");
         expect(1, "await phase 2: tried\n", "");
         execute("drop table tcc_fence_log");
+    }
+
+    private void checksHiddenFence() throws Exception {
+        String owner = url;
+        execute("create user reader@'127.0.0.1'", "grant select on undo_log to reader@'127.0.0.1'");
+        url = owner.substring(0, owner.indexOf('?')) + "?user=reader";
+        expect(3, "tcc_fence_log", "");
+        url = owner;
     }
 
     private void checksStore() throws Exception {
