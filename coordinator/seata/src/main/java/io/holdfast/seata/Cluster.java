@@ -41,7 +41,9 @@ public interface Cluster {
         /** Tell since when your port, and the connections of an application, have been open. */
         OPENED,
         /** An invocation that has failed with an unknown outcome, for the leader to review. */
-        ABANDONED
+        ABANDONED,
+        /** Record the hazard of a client as the leader. */
+        HAZARD
     }
 
     /** The other node has certainly not acted on a message. */

@@ -1,5 +1,6 @@
 package io.holdfast.seata;
 
+import io.holdfast.seata.session.Hazard;
 import io.holdfast.seata.session.Invocation;
 import io.holdfast.seata.translation.AbandonedRequests;
 import io.holdfast.seata.translation.Failures;
@@ -7,9 +8,8 @@ import io.holdfast.seata.translation.Translator;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,14 +21,10 @@ final class RequestRouter {
     private static final long RETRY_FOR_NANOS = TimeUnit.SECONDS.toNanos(12);
     private static final long WARN_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Executor SOON = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
-    private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
-    private static final int MAX_ABANDONED_BYTES = 64 << 20;
-    /** Also limits the rate of retries. */
-    private static final int MIN_BYTES_PER_REQUEST = 4_096;
 
     private final Cluster cluster;
     private final Translator translator;
-    private final Semaphore abandonedBytes = new Semaphore(MAX_ABANDONED_BYTES);
+    private final Outbox outbox = new Outbox(CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
     private volatile long warnedNanos = System.nanoTime() - WARN_EVERY_NANOS;
 
     RequestRouter(Cluster cluster, Translator translator) {
@@ -45,7 +41,7 @@ final class RequestRouter {
 
     private void attempt(Invocation invocation, long startNanos, CompletableFuture<byte[]> response) {
         var unused = CompletableFuture.completedFuture(invocation)
-                .thenCompose(each -> atLeader(each, Cluster.Relay.REQUEST, translator::execute))
+                .thenCompose(each -> atLeader(Cluster.Relay.REQUEST, each::encode, () -> translator.execute(each)))
                 .whenComplete((body, failure) -> {
                     if (failure == null) {
                         response.complete(body);
@@ -57,15 +53,15 @@ final class RequestRouter {
                 });
     }
 
-    private CompletableFuture<byte[]> atLeader(Invocation invocation, Cluster.Relay relay,
-            Function<Invocation, CompletableFuture<byte[]>> locally) {
+    private CompletableFuture<byte[]> atLeader(Cluster.Relay relay, Supplier<byte[]> body,
+            Supplier<CompletableFuture<byte[]>> locally) {
         String leader = cluster.leader();
         if (leader == null) {
             return CompletableFuture.failedFuture(new Cluster.NotSentException("the cluster has no leader"));
         }
         return leader.equals(cluster.self())
-                ? locally.apply(invocation)
-                : cluster.send(leader, relay, invocation.encode());
+                ? locally.get()
+                : cluster.send(leader, relay, body.get());
     }
 
     private byte[] giveUp(Invocation invocation, Throwable cause) {
@@ -79,23 +75,16 @@ final class RequestRouter {
             // Only this line remains if the node stops before the outage ends.
             LOG.atError().addKeyValue("gid", xid).addKeyValue("request", invocation.request().type())
                     .log("a Seata request has an unknown outcome: check the business data");
-            int bytes = Math.max(MIN_BYTES_PER_REQUEST, 2 * invocation.message().encoded().length);
-            if (abandonedBytes.tryAcquire(bytes)) {
-                reportAbandoned(invocation, bytes);
-            }
+            outbox.offer(2 * invocation.message().encoded().length,
+                    () -> atLeader(Cluster.Relay.ABANDONED, invocation::encode, () -> translator.abandon(invocation)));
         });
         return Failures.of(invocation, why);
     }
 
-    private void reportAbandoned(Invocation invocation, int bytes) {
-        var unused = CompletableFuture.completedFuture(invocation)
-                .thenCompose(each -> atLeader(each, Cluster.Relay.ABANDONED, translator::abandon))
-                .whenComplete((body, failure) -> {
-                    if (failure == null) {
-                        abandonedBytes.release(bytes);
-                    } else {
-                        LATER.execute(() -> reportAbandoned(invocation, bytes));
-                    }
-                });
+    void report(Hazard hazard) {
+        if (!outbox.offer(2 * hazard.resourceId().length(),
+                () -> atLeader(Cluster.Relay.HAZARD, hazard::encode, () -> translator.review(hazard)))) {
+            LOG.atError().addKeyValue("hazard", hazard).log("cannot record the unsafe setup of a Seata client");
+        }
     }
 }

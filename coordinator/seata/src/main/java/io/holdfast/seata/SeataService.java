@@ -8,6 +8,7 @@ import io.holdfast.seata.session.BranchCall;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Connections;
 import io.holdfast.seata.session.Delivery;
+import io.holdfast.seata.session.Hazard;
 import io.holdfast.seata.session.IdGenerator;
 import io.holdfast.seata.session.Invocation;
 import io.holdfast.seata.session.RequestHandler;
@@ -106,6 +107,11 @@ public final class SeataService implements RequestHandler {
         }
     }
 
+    @Override
+    public void hazardDetected(Hazard hazard) {
+        requests.report(hazard);
+    }
+
     /** The Go client responds on any of its connections. */
     @Override
     public void unmatched(Client client, byte[] response) {
@@ -121,6 +127,7 @@ public final class SeataService implements RequestHandler {
         return switch (relay) {
             case REQUEST -> translator.execute(Invocation.decode(body));
             case ABANDONED -> translator.abandon(Invocation.decode(body));
+            case HAZARD -> translator.review(Hazard.decode(body));
             case CALL -> connections.deliver(BranchCall.decode(body)).thenApply(Delivery::encode);
             case OPENED -> CompletableFuture.completedFuture(availability.opened(body));
             case RESPONSE -> {

@@ -43,6 +43,11 @@ public record Client(int version, boolean isJava, String application, String gro
                 hasDuplicateDataSource);
     }
 
+    /** The resource that a state machine engine registers. */
+    public String stateMachineResourceId() {
+        return application + "#" + group;
+    }
+
     Client withDuplicateDataSource() {
         return new Client(version, isJava, application, group, host, port, true);
     }

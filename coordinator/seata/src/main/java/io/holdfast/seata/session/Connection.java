@@ -20,7 +20,6 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.ReadTimeoutException;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,7 +44,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     private final GoAdmission goAdmission;
     /** The ids as the client has sent them, by their form without credentials. */
     private final Map<String, String> resources = new ConcurrentHashMap<>();
-    private final Set<String> registeredDatabases = new HashSet<>();
+    private final HazardDetector hazards = new HazardDetector(this::hazardDetected);
     private volatile Client client;
     /** Whether the connection has registered as a transaction manager. */
     private boolean isTransactionManager;
@@ -170,22 +169,16 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         isTransactionManager |= registration.type() == MessageType.REGISTER_TM;
         if (!goAdmission.ignores(client, registration)) {
             registration.resourceIds().forEach(this::addResource);
-            detectDuplicateDataSource(registration.resourceIds());
+            hazards.resourcesRegistered(client, registration.resourceIds());
             write(new Frame(Frame.Kind.RESPONSE, frame.id(), Messages.registered(registration.type())));
         }
     }
 
-    /** A Java client registers each new data source on its own. After a reconnect, it may repeat the list of all its resources. */
-    private void detectDuplicateDataSource(List<String> ids) {
-        for (String id : ids) {
-            if (client.isJava() && ResourceIds.isDatabase(id)
-                    && !registeredDatabases.add(ResourceIds.withoutCredentials(id))
-                    && ids.size() == 1) {
-                identify(client.withDuplicateDataSource());
-                rejections.logOnce(client.host(), "a Seata client has two data sources with one URL, and rolls back"
-                        + " only through the last one; see the risk duplicate-data-sources");
-            }
+    private void hazardDetected(Hazard hazard) {
+        if (hazard.kind() == Hazard.Kind.DUPLICATE_DATA_SOURCE) {
+            identify(client.withDuplicateDataSource());
         }
+        handler.hazardDetected(hazard);
     }
 
     private void identify(Client identified) {
@@ -233,6 +226,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         // The branches of a state machine name its states, which are no resources.
         if (single.request() instanceof Request.OfResource request && request.branchType() != BranchType.SAGA) {
             addResource(request.resourceId());
+            hazards.branchRequested(client, request);
         }
         return handler.handle(client, single, mayWait);
     }

@@ -19,6 +19,8 @@ public interface RequestHandler {
     /** A connection has named a resource for the first time. */
     void resourceAdded(Client client, String resourceId);
 
+    void hazardDetected(Hazard hazard);
+
     /** A response has arrived that no call of this node awaits. */
     void unmatched(Client client, byte[] response);
 }

@@ -47,7 +47,8 @@ public final class AbandonedRequests {
                     Transaction transaction = GlobalRequests.ownTransaction(reply);
                     return transaction != null && transaction.branch(branchId) != null
                             && Statuses.isCommitted(transaction)
-                                    ? incidents.record(Incident.CONFIRM_WITHOUT_TRY, xid, branchId, invocation.origin(),
+                                    ? incidents.record(Incident.CONFIRM_WITHOUT_TRY, xid,
+                                            Incident.CONFIRM_WITHOUT_TRY.partOf(branchId), invocation.origin(),
                                             Payload.EMPTY).thenApply(recorded -> reply)
                                     : CompletableFuture.completedFuture(reply);
                 });

@@ -17,10 +17,8 @@ import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.IdGenerator;
 import io.holdfast.seata.session.Invocation;
-import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -94,9 +92,7 @@ final class BranchReports {
             return CompletableFuture.completedFuture(report);
         }
         Resource action = Objects.requireNonNull(branch.resource());
-        byte[] name = (action.client().application() + " " + action.id()).getBytes(StandardCharsets.UTF_8);
-        return incidents.record(Incident.REPORTING_ACTION, "action-" + UUID.nameUUIDFromBytes(name), "context",
-                action.client(), BranchRequests.payload(name));
+        return new StandingIncident(Incident.REPORTING_ACTION, action.client(), action.id()).record(incidents);
     }
 
     private static boolean isOversized(Request.BranchReport report) {

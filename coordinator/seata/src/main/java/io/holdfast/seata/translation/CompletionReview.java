@@ -85,10 +85,9 @@ final class CompletionReview {
                     && !options.accepts(Risk.FENCE_CLEANUP)) {
                 return Incident.LATE_CONFIRM;
             }
-            return resource.type() == ResourceType.TCC && !options.accepts(Risk.UNFENCED_CONFIRMS)
-                    && mayHaveBeenRetried(transaction, resource) && !usesFence(call)
-                            ? Incident.CONFIRM_WITHOUT_TRY
-                            : null;
+            return resource.type() == ResourceType.TCC && mayHaveBeenRetried(transaction, resource)
+                    ? doubtAboutRetry(call)
+                    : null;
         }
         if (isAction(resource) && !options.accepts(Risk.XA_IN_ACTIONS)
                 && precedes(transaction, call, ResourceType.XA)) {
@@ -109,6 +108,14 @@ final class CompletionReview {
                     : null;
             case AT, XA -> null;
         };
+    }
+
+    /** A fence covers one branch, and each attempt has its own. */
+    private @Nullable Incident doubtAboutRetry(Call call) {
+        if (!options.accepts(Risk.UNFENCED_CONFIRMS) && !usesFence(call)) {
+            return Incident.CONFIRM_WITHOUT_TRY;
+        }
+        return options.accepts(Risk.RETRIED_ACTIONS) ? null : Incident.RETRIED_ACTION;
     }
 
     /** Only the launcher waits for its actions before it decides. */

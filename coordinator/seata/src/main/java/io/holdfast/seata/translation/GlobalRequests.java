@@ -60,6 +60,10 @@ final class GlobalRequests {
         Client client = invocation.client();
         long timeoutMillis = request.timeoutMillis() > 0 ? request.timeoutMillis() : DEFAULT_TIMEOUT_MILLIS;
         boolean isMachine = request.name().startsWith(STATE_MACHINE_PREFIX);
+        if (isMachine && !options.accepts(Risk.STATE_MACHINES)) {
+            throw new IllegalArgumentException("a state machine can report a wrong outcome. See the risk "
+                    + Risk.STATE_MACHINES.key() + " of the server's seata.acceptedRisks");
+        }
         Command begin = new Command.Begin(invocation.newXid(), Mode.TCC, isMachine ? 0 : timeoutMillis, POLICY,
                 SagaOrder.SEQUENTIAL, attributes(client.application(), request.name()), List.of())
                 .as(isMachine
@@ -132,7 +136,8 @@ final class GlobalRequests {
                     : doubtAboutRetry(transaction, resource);
             if (incident != null) {
                 reviewed = reviewed
-                        .thenCompose(previous -> incidents.record(incident, transaction.gid(), branch.branchId(),
+                        .thenCompose(previous -> incidents.record(incident, transaction.gid(),
+                                incident.partOf(branch.branchId()),
                                 resource.client(), Payload.EMPTY));
             }
         }
@@ -142,7 +147,7 @@ final class GlobalRequests {
     /** A commit does not call Saga actions, so no {@link CompletionReview} sees them. */
     private @Nullable Incident doubtAboutRetry(Transaction transaction, Resource resource) {
         return resource.type() == ResourceType.SAGA && Statuses.isCommitted(transaction)
-                && !options.accepts(Risk.RETRIED_SAGA_ACTIONS)
+                && !options.accepts(Risk.RETRIED_ACTIONS)
                 && CompletionReview.mayHaveBeenRetried(transaction, resource)
                         ? Incident.RETRIED_ACTION
                         : null;

@@ -82,22 +82,45 @@ public enum Incident {
     LOST_CONTEXT(
             "an action was interrupted or may still be running, so phase 2 may have missed a delayed report of its context, and"
                     + " its reservation may remain. Check the business data, then settle this transaction. See the risk delayed-contexts"),
-    RETRIED_ACTION("a transaction has committed several branches of one Saga action, so a retry may have repeated its"
-            + " effect. Check the business data, then settle this transaction"),
+    RETRIED_ACTION("a transaction has committed several branches of one action, so a retry may have repeated its"
+            + " effect. Check the business data, then settle this transaction. See the risk retried-actions"),
     UNREPORTED_RECOVERY(
             "an earlier end of a state machine may be unknown, so this one may follow a forward() or compensate()."
                     + " If so, check each attempt in seata_state_inst against the business data. Then settle this transaction"),
     REPORTING_ACTION(
             "the action in the payload adds to its context. If it reports that after its writes, any rollback can"
-                    + " leave its reservation. Make it report first, accept the risk delayed-contexts, then settle this transaction"),
+                    + " leave its reservation. Check its earlier rollbacks, make it report first, accept the risk"
+                    + " delayed-contexts, then settle this transaction"),
+    INTERRUPTED_ACTION(
+            "an action was interrupted, which can lose a delayed report of its context. It is not known to send any."
+                    + " If it adds to its context, check the transactions that the log names for this incident. Then settle"
+                    + " this transaction. See the risk delayed-contexts"),
+    INTERRUPTED_ENGINE(
+            "state machines have ended after an interruption, which can hide a recovery. If this application calls"
+                    + " forward() or compensate(), check the transactions that the log names for this incident. Then settle"
+                    + " this transaction. See the risk unreported-recoveries"),
+    DUPLICATE_DATA_SOURCE(
+            "a process has two data sources with one URL, and rolls back only through the last one. Give each its"
+                    + " own URL, look for remaining undo logs, then settle this transaction. See the risk duplicate-data-sources"),
+    SHARED_ACTION_NAME(
+            "two actions of a process have one name, so one is completed by the methods of the other. Rename it,"
+                    + " check its business data, then settle this transaction. See the risk shared-action-names"),
+    STATE_MACHINE_ENGINE(
+            "an application has a state machine engine. Its state machines are refused, except within other"
+                    + " transactions, where no server sees them start. Remove it or accept the risk state-machines, then settle"
+                    + " this transaction"),
     FAILED_STATE("a state has failed, and a compensation can omit its earlier attempts or later states. Once the state"
             + " machine has ended, check seata_state_inst against the business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
             + " seata_state_machine_inst, continue or compensate it, then settle this transaction");
 
-    /** Stores an incident, unless the same one is open for that branch. The future fails unless it is stored. */
-    @FunctionalInterface
+    /** The stored incidents. */
     public interface Recorder {
+
+        /** Whether an incident with that gid is open, or was settled within the retention period. */
+        CompletableFuture<Boolean> contains(String gid);
+
+        /** Stores an incident, unless the same one is open for that branch. The future fails unless it is stored. */
         CompletableFuture<?> record(Incident incident, String xid, String branchId, ResourceClient client,
                 Payload evidence);
     }
@@ -140,6 +163,11 @@ public enum Incident {
     /** What may have happened, and what an operator has to do. */
     public String advice() {
         return advice;
+    }
+
+    /** The last part of the gid. The branches of a repeated action share one incident. */
+    String partOf(String branchId) {
+        return this == RETRIED_ACTION || this == CONFIRM_WITHOUT_TRY ? "retry" : branchId;
     }
 
     /** The ids of other branches are numbers. */

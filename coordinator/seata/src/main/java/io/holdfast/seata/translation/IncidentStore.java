@@ -3,6 +3,7 @@ package io.holdfast.seata.translation;
 import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
+import io.holdfast.api.State;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
@@ -32,15 +33,18 @@ final class IncidentStore implements Incident.Recorder {
 
     private record Event(Incident incident, String branchId, BranchSpec branch, Resource resource) {
 
+        String gid(int occurrence) {
+            return Incident.gid(resource.id(), branchId + (occurrence == 1 ? "" : "." + occurrence));
+        }
+
         String application() {
             return resource.client().application();
         }
 
-        boolean isDisplaced(Reply concluded) {
-            Transaction stored = GlobalRequests.ownTransaction(concluded);
-            return stored != null && (stored.state().isFinished() || Incident.of(stored).orElse(null) != incident
-                    || !Objects.requireNonNull(stored.branches().getFirst().resource()).client().application()
-                            .equals(application()));
+        boolean isRecordedBy(Transaction stored) {
+            return !stored.state().isFinished() && Incident.of(stored).orElse(null) == incident
+                    && Objects.requireNonNull(stored.branches().getFirst().resource()).client().application()
+                            .equals(application());
         }
     }
 
@@ -51,6 +55,11 @@ final class IncidentStore implements Incident.Recorder {
     }
 
     @Override
+    public CompletableFuture<Boolean> contains(String gid) {
+        return engine.find(gid).thenApply(Objects::nonNull);
+    }
+
+    @Override
     public CompletableFuture<?> record(Incident incident, String xid, String branchId, ResourceClient client,
             Payload evidence) {
         String address = Addresses.of(ResourceType.TCC, "", incident.name());
@@ -58,21 +67,36 @@ final class IncidentStore implements Incident.Recorder {
                 new Resource(ResourceType.TCC, xid, client, RowLocks.NONE, false)), 1);
     }
 
-    /** Neither a settled incident nor a different one may absorb the event, even if it takes the gid concurrently. */
-    private CompletableFuture<Reply> store(Event event, int occurrence) {
-        String gid = Incident.gid(event.resource().id(), event.branchId() + (occurrence == 1 ? "" : "." + occurrence));
+    /** An open incident costs only a query. Neither a settled one nor a different one may absorb the event. */
+    private CompletableFuture<Event> store(Event event, int occurrence) {
+        return engine.find(event.gid(occurrence))
+                .thenCompose(view -> view == null
+                        || view.transaction().hasResources() && view.transaction().state() == State.TRYING
+                                ? create(event, event.gid(occurrence))
+                                : CompletableFuture.completedFuture(event.isRecordedBy(view.transaction())))
+                .thenCompose(isRecorded -> isRecorded
+                        ? CompletableFuture.completedFuture(event)
+                        : store(event, occurrence + 1));
+    }
+
+    /** Returns false if another event has taken the gid concurrently. */
+    private CompletableFuture<Boolean> create(Event event, String gid) {
         Command begin = new Command.Begin(gid, Mode.TCC, DEADLINE_MILLIS, GlobalRequests.POLICY, SagaOrder.SEQUENTIAL,
                 GlobalRequests.attributes(event.application(), event.incident().name()), List.of())
                 .as(KindTerms.Managed.INCIDENT);
         return submit(begin).thenCompose(begun -> submit(new Command.Enlist(gid, event.branch(), event.resource(), 0)))
                 .thenCompose(enlisted -> submit(new Command.Conclude(gid, Decision.CANCEL)))
-                .whenComplete((reply, failure) -> {
-                    if (failure != null || !event.isDisplaced(reply)) {
+                .thenApply(reply -> {
+                    Transaction stored = GlobalRequests.ownTransaction(reply);
+                    if (stored == null) {
+                        throw new Coordinator.EngineUnavailable("the incident " + gid + " was not stored");
+                    }
+                    return event.isRecordedBy(stored);
+                }).whenComplete((isRecorded, failure) -> {
+                    if (failure != null || isRecorded) {
                         LOG.atError().addKeyValue("gid", gid).log(event.incident().advice());
                     }
-                }).thenCompose(reply -> event.isDisplaced(reply)
-                        ? store(event, occurrence + 1)
-                        : CompletableFuture.completedFuture(reply));
+                });
     }
 
     private CompletableFuture<Reply> submit(Command command) {

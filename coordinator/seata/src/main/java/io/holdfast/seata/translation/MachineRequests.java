@@ -44,16 +44,12 @@ final class MachineRequests {
     }
 
     static KindTerms terms(Client client, long timeoutMillis) {
-        return new KindTerms.StateMachine(new Callback(address(client), timeoutMillis, resourceId(client)),
+        return new KindTerms.StateMachine(new Callback(address(client), timeoutMillis, client.stateMachineResourceId()),
                 RecoveryDirection.AFTER_TIMEOUT);
     }
 
-    private static String resourceId(Client client) {
-        return client.application() + "#" + client.group();
-    }
-
     private static String address(Client client) {
-        return Addresses.of(ResourceType.SAGA, client.application(), resourceId(client));
+        return Addresses.of(ResourceType.SAGA, client.application(), client.stateMachineResourceId());
     }
 
     /** A state machine needs only an id for its own log. Another transaction would never compensate the state. */
@@ -94,6 +90,10 @@ final class MachineRequests {
     }
 
     private CompletableFuture<?> record(Incident incident, Invocation invocation, String xid) {
+        if (incident == Incident.INTERRUPTED_ENGINE) {
+            return new StandingIncident(incident, invocation.origin(), invocation.client().stateMachineResourceId())
+                    .recordFor(xid, incidents);
+        }
         String part = incident == Incident.RECOVERED_MACHINE ? MachineRecovery.RECOVERY : "end";
         return incidents.record(incident, xid, part, invocation.origin(), Payload.EMPTY);
     }
@@ -101,10 +101,11 @@ final class MachineRequests {
     /** The xid is the primary key of a state machine, so each application has at most one for it. */
     private static boolean tracksAnother(Transaction transaction, Client reporter) {
         if (transaction.terms().kindTerms() instanceof KindTerms.StateMachine machine) {
-            return !machine.callback().owner().equals(resourceId(reporter));
+            return !machine.callback().owner().equals(reporter.stateMachineResourceId());
         }
         Branch nested = transaction.branch(MachineRecovery.NESTED_BRANCH);
-        return nested != null && !Objects.requireNonNull(nested.resource()).id().equals(resourceId(reporter));
+        return nested != null
+                && !Objects.requireNonNull(nested.resource()).id().equals(reporter.stateMachineResourceId());
     }
 
     /** The report says nothing about the tracked state machine, so it must not change the transaction. */
@@ -169,7 +170,8 @@ final class MachineRequests {
                 ? new BranchSpec(MachineRecovery.NESTED_BRANCH, address, address,
                         BranchRequests.payload(new FieldWriter().constant(unfinished.direction()).toBytes()))
                 : new BranchSpec(MachineRecovery.NESTED_BRANCH, "", address, Payload.EMPTY);
-        Resource resource = new Resource(ResourceType.SAGA, resourceId(invocation.client()), invocation.origin(),
+        Resource resource = new Resource(ResourceType.SAGA, invocation.client().stateMachineResourceId(),
+                invocation.origin(),
                 RowLocks.NONE, reported instanceof Command.Resolve ended && ended.decision() == Decision.CANCEL);
         return Failures.submit(coordinator, new Command.Enlist(outer.gid(), branch, resource, 0));
     }

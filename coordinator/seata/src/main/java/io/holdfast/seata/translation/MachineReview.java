@@ -32,10 +32,10 @@ final class MachineReview {
         if (incident != null || options.accepts(Risk.UNREPORTED_RECOVERIES)) {
             return CompletableFuture.completedFuture(Optional.ofNullable(incident));
         }
-        CompletableFuture<Boolean> isFirstEnd = before == null
-                ? CompletableFuture.completedFuture(false)
-                : reachability.isConnectedSince(application, before.terms().createdWallMillis());
-        return isFirstEnd.thenApply(isSafe -> isSafe ? Optional.empty() : Optional.of(Incident.UNREPORTED_RECOVERY));
+        return before == null
+                ? CompletableFuture.completedFuture(Optional.of(Incident.UNREPORTED_RECOVERY))
+                : reachability.isConnectedSince(application, before.terms().createdWallMillis())
+                        .thenApply(isSafe -> isSafe ? Optional.empty() : Optional.of(Incident.INTERRUPTED_ENGINE));
     }
 
     private @Nullable Incident doubtAboutEnd(Transaction before, GlobalStatus end) {

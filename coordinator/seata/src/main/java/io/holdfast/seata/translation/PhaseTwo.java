@@ -83,7 +83,9 @@ public final class PhaseTwo {
             return review.doubt(transaction, resource, call, delivery).thenCompose(incident -> {
                 CompletableFuture<?> reviewed = incident.isEmpty()
                         ? confirmDurability(sent, delivery, call)
-                        : record(incident.get(), sent, call);
+                        : incident.get() == Incident.LOST_CONTEXT
+                                ? recordInterruption(sent, call)
+                                : record(incident.get(), sent, call);
                 return reviewed.thenApply(done -> result);
             });
         });
@@ -102,8 +104,20 @@ public final class PhaseTwo {
                         : record(Incident.UNSYNCED_XA_ROLLBACK, sent, call).thenApply(recorded -> second));
     }
 
+    /** Most actions never report a context. An incident for each of their rollbacks during an outage would hide the real ones. */
+    private CompletableFuture<?> recordInterruption(BranchCall sent, Call call) {
+        String reporting = new StandingIncident(Incident.REPORTING_ACTION, sent.origin(), sent.resourceId()).gid();
+        return incidents.contains(reporting).thenCompose(hasReported -> {
+            CompletableFuture<?> recorded = hasReported
+                    ? record(Incident.LOST_CONTEXT, sent, call)
+                    : new StandingIncident(Incident.INTERRUPTED_ACTION, sent.origin(), sent.resourceId())
+                            .recordFor(call.gid(), incidents);
+            return recorded.thenApply(done -> hasReported);
+        });
+    }
+
     private CompletableFuture<?> record(Incident incident, BranchCall sent, Call call) {
-        return incidents.record(incident, call.gid(), call.branchId(), sent.origin(), call.body());
+        return incidents.record(incident, call.gid(), incident.partOf(call.branchId()), sent.origin(), call.body());
     }
 
     private Result resultOf(Transaction transaction, Resource resource, Call call, BranchCall sent, Delivery delivery) {

@@ -58,14 +58,18 @@ public enum Risk {
     DUPLICATE_DATA_SOURCES,
     /** A loopback URL can lead to a different database on each host. */
     LOOPBACK_DATABASES,
+    /** A client keeps one Confirm and Cancel per action name. */
+    SHARED_ACTION_NAMES,
+    /** The engine can report an outcome that its states do not have, and the server never sees its definition. */
+    STATE_MACHINES,
     /** On request, a client compensates a state machine that has succeeded, and continues one that is partly compensated. */
     STATE_MACHINE_TIMEOUTS,
     /** The recovery of a state machine can use outdated variables, skip states, and forget the effect of an earlier attempt. */
     STATE_MACHINE_RECOVERIES,
     /** If the first end of a state machine is lost or has expired, a recovery by its application looks like the first run. */
     UNREPORTED_RECOVERIES,
-    /** The retry of an annotated Saga action registers another branch, and a commit keeps the effects of both. */
-    RETRIED_SAGA_ACTIONS,
+    /** The retry of an action registers another branch, and a commit keeps the effects of both. */
+    RETRIED_ACTIONS,
     /** A client reports a complete compensation although it has omitted an earlier attempt, or states after its trigger. */
     FAILED_STATES,
     /** A client reports a failure without effects, although a sub-machine or an earlier attempt has taken effect. */

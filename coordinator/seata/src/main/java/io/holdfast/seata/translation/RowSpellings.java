@@ -1,6 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.core.lock.Row;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +19,8 @@ final class RowSpellings {
     private static final Pattern AFTER_FIRST_WORD = Pattern.compile("(?<=\\p{L})\\P{L}.*");
     /** A driver setting decides whether {@code CHAR} values are padded. */
     private static final Pattern PADDING = Pattern.compile("(?<=[^ ]) ++(?![^_])");
+    /** An INSERT names a decimal key as the application has written it, and an UPDATE with the scale of its column. */
+    private static final Pattern DECIMAL = Pattern.compile("(?<![^_])-?\\d{1,65}\\.\\d{1,40}(?![^_])");
     private static final int ZONE_STEP_MINUTES = 15;
 
     private RowSpellings() {
@@ -54,8 +57,9 @@ final class RowSpellings {
     }
 
     private static String commonKey(String key) {
-        return BOOLEAN
-                .matcher(TIMESTAMP.matcher(PADDING.matcher(key).replaceAll("")).replaceAll(RowSpellings::inAnyZone))
+        String unscaled = DECIMAL.matcher(PADDING.matcher(key).replaceAll(""))
+                .replaceAll(number -> new BigDecimal(number.group()).stripTrailingZeros().toPlainString());
+        return BOOLEAN.matcher(TIMESTAMP.matcher(unscaled).replaceAll(RowSpellings::inAnyZone))
                 .replaceAll(value -> value.group().equals("true") ? "1" : "0");
     }
 

@@ -4,6 +4,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.Request;
+import io.holdfast.seata.session.Hazard;
 import io.holdfast.seata.session.Invocation;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.InstantSource;
@@ -21,6 +22,8 @@ public final class Translator {
 
     private final Supplier<CompletableFuture<Boolean>> isSuspended;
     private final Function<String, Coordinator> coordinators;
+    private final Incident.Recorder incidents;
+    private final TranslationOptions options;
     private final GlobalRequests global;
     private final BranchRequests branches;
     private final BranchReports reports;
@@ -38,6 +41,8 @@ public final class Translator {
             Reachability reachability, InstantSource clock,
             MeterRegistry registry) {
         this.coordinators = coordinators;
+        this.incidents = incidents;
+        this.options = options;
         this.isSuspended = isSuspended;
         this.global = new GlobalRequests(options, incidents, clock);
         this.machines = new MachineRequests(options, incidents,
@@ -68,6 +73,22 @@ public final class Translator {
                     }
                     return new byte[0];
                 });
+    }
+
+    /** Fails if it should be tried again. */
+    public CompletableFuture<byte[]> review(Hazard hazard) {
+        return switch (hazard.kind()) {
+            case DUPLICATE_DATA_SOURCE -> guard(hazard, Risk.DUPLICATE_DATA_SOURCES, Incident.DUPLICATE_DATA_SOURCE);
+            case SHARED_ACTION_NAME -> guard(hazard, Risk.SHARED_ACTION_NAMES, Incident.SHARED_ACTION_NAME);
+            case STATE_MACHINE_ENGINE -> guard(hazard, Risk.STATE_MACHINES, Incident.STATE_MACHINE_ENGINE);
+        };
+    }
+
+    private CompletableFuture<byte[]> guard(Hazard hazard, Risk risk, Incident incident) {
+        return options.accepts(risk)
+                ? CompletableFuture.completedFuture(new byte[0])
+                : new StandingIncident(incident, hazard.client(), hazard.resourceId()).record(incidents)
+                        .thenApply(recorded -> new byte[0]);
     }
 
     private CompletableFuture<byte[]> admit(Invocation invocation) {

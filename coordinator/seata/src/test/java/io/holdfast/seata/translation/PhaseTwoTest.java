@@ -41,6 +41,7 @@ class PhaseTwoTest {
 
     private final List<Incident> incidents = new ArrayList<>();
     private String context = "";
+    private boolean hasReportedContexts = true;
     private boolean isUninterrupted = true;
 
     private static Transaction decided(ResourceType type, String resourceId, Decision decision) {
@@ -158,23 +159,26 @@ class PhaseTwoTest {
         Delivery delivery = new Delivery(Delivery.End.RESPONSE,
                 decision == Decision.CONFIRM ? BranchStatus.COMMITTED : BranchStatus.ROLLBACKED, isFromOrigin, 206, "");
 
-        call(transaction, decision, delivery, false, 0, Risk.UNFENCED_CONFIRMS, Risk.DELAYED_CONTEXTS);
+        call(transaction, decision, delivery, false, 0, Risk.UNFENCED_CONFIRMS, Risk.RETRIED_ACTIONS,
+                Risk.DELAYED_CONTEXTS);
         assertThat(incidents).isEmpty();
-        assertThat(call(transaction, decision, delivery, false, 0)).isEqualTo("Success");
+        assertThat(call(transaction, decision, delivery, false, 0, Risk.RETRIED_ACTIONS)).isEqualTo("Success");
         assertThat(incidents).isEqualTo(Stream.ofNullable(expected).toList());
     }
 
-    @Test
-    void aContextMayHaveBeenSentToAnotherNodeThatWasDown() {
+    @ParameterizedTest
+    @CsvSource({"true, LOST_CONTEXT", "false, INTERRUPTED_ACTION"})
+    void aContextMayHaveBeenSentToAnotherNodeThatWasDown(boolean hasReported, Incident expected) {
+        hasReportedContexts = hasReported;
         isUninterrupted = false;
         call(decided(ResourceType.TCC, "stock", Decision.CANCEL), Decision.CANCEL,
                 new Delivery(Delivery.End.RESPONSE, BranchStatus.ROLLBACKED, true, 206, ""), false, 0);
 
-        assertThat(incidents).containsExactly(Incident.LOST_CONTEXT);
+        assertThat(incidents).containsExactly(expected);
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 3600, LATE_CONFIRM", "true, 3599,", "false, 3600,"})
+    @CsvSource({"true, 3600, LATE_CONFIRM", "true, 3599, RETRIED_ACTION", "false, 3600, RETRIED_ACTION"})
     void aConfirmMayBeRepeatedAfterTheCleanupOfItsFence(boolean isRepetition, long seconds,
             @Nullable Incident expected) {
         context = "{\"actionContext\":{\"useTCCFence\":true}}";
@@ -189,8 +193,7 @@ class PhaseTwoTest {
         PhaseTwo phaseTwo = new PhaseTwo(call -> CompletableFuture.completedFuture(delivery),
                 new TranslationOptions(DatabaseAliases.NONE, 0, true, Set.of(accepted)),
                 (application, since) -> CompletableFuture.completedFuture(isUninterrupted),
-                InstantSource.fixed(Instant.ofEpochSecond(seconds)), (incident, xid, branchId, client,
-                        evidence) -> CompletableFuture.completedFuture(incidents.add(incident)));
+                InstantSource.fixed(Instant.ofEpochSecond(seconds)), new RecordedIncidents());
         Result result = phaseTwo.call(transaction,
                 new Participants.Call("x", Mode.TCC, "7",
                         decision == Decision.CONFIRM ? Operation.CONFIRM : Operation.CANCEL,
@@ -203,5 +206,18 @@ class PhaseTwoTest {
     private static Command enlist(String branchId, ResourceType type, String resourceId) {
         return new Command.Enlist("x", new BranchSpec(branchId, "seata:x", "seata:x", Payload.EMPTY),
                 new Resource(type, resourceId, new ResourceClient("shop", "", "host", 1), RowLocks.NONE, false), 0);
+    }
+
+    private final class RecordedIncidents implements Incident.Recorder {
+        @Override
+        public CompletableFuture<Boolean> contains(String gid) {
+            return CompletableFuture.completedFuture(hasReportedContexts);
+        }
+
+        @Override
+        public CompletableFuture<?> record(Incident incident, String xid, String branchId, ResourceClient client,
+                Payload evidence) {
+            return CompletableFuture.completedFuture(incidents.add(incident));
+        }
     }
 }

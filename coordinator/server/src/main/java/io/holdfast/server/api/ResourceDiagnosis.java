@@ -44,7 +44,7 @@ final class ResourceDiagnosis {
     Optional<String> stateText(int branchesDone) {
         if (isIncident() && !transaction.state().isFinished()) {
             return Optional.of("an incident of " + resourceOf(transaction.branches().getFirst()).id()
-                    + ", which has its own outcome");
+                    + "; settling it changes no other transaction");
         }
         if (machine != null) {
             return machineText(machine.direction());

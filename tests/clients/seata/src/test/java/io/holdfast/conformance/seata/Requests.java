@@ -55,6 +55,12 @@ final class Requests {
         return body(11, xid, type, resource, new LongText(lockKey), new LongText(""));
     }
 
+    static byte[] action(String xid, String name, String rollbackMethod) {
+        return body(11, xid, TCC, name, new LongText(""),
+                new LongText(
+                        "{\"actionContext\":{\"useTCCFence\":true,\"sys::rollback\":\"" + rollbackMethod + "\"}}"));
+    }
+
     static byte[] context(Received.Call call, String context) {
         return context(call.xid(), call.branchId(), context);
     }

@@ -3,12 +3,24 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The capacity for incidents, and those that concern an application instead of one transaction. */
 @Tag("nightly")
 class SeataIncidentsIT {
+
+    @AutoClose
+    private static Server server;
+
+    @BeforeAll
+    static void startServer() throws Exception {
+        server = Server.launch("{}").awaitReady();
+    }
 
     @Test
     void rollbackThatNeedsAnIncidentFinishesAtTheLimit() throws Exception {
@@ -25,5 +37,82 @@ class SeataIncidentsIT {
             eventually(() -> assertThat(client.call(Requests.status(xid)).status()).isEqualTo(Received.ROLLBACKED));
             assertThat(full.get("transactions?parent=" + xid).findValuesAsText("name")).containsExactly("AT_IN_ACTION");
         }
+    }
+
+    @Test
+    void stateMachineIsRefusedAndItsEngineIsAnIncident() throws Exception {
+        try (RawClient client = RawClient.java(server, "saga").offer("saga#default_tx_group")) {
+            assertThat(client.call(Requests.beginStateMachine(300_000)).isSuccess()).isFalse();
+            awaitIncidents("usage-saga-saga-default_tx_group", "STATE_MACHINE_ENGINE");
+        }
+    }
+
+    @Test
+    void duplicateDataSourceOutlastsItsConnection() throws Exception {
+        String url = "jdbc:mysql://db.invalid/bank";
+        RawClient.java(server, "pools").offer(url).offer(url).close();
+        awaitIncidents("usage-pools-jdbc-mysql-db-invalid-bank", "DUPLICATE_DATA_SOURCE");
+    }
+
+    @Test
+    void actionNameWithTwoRollbackMethodsIsAnIncident() throws Exception {
+        try (RawClient client = RawClient.java(server, "names")) {
+            for (String method : List.of("refund", "release")) {
+                client.call(Requests.action(client.begin(), "unique", "refund"));
+                client.call(Requests.action(client.begin(), "shared", method));
+            }
+            awaitIncidents("usage-names-shared", "SHARED_ACTION_NAME");
+            awaitIncidents("usage-names-unique");
+        }
+    }
+
+    @Test
+    void commitOfARetriedFencedTryIsOneIncident() throws Exception {
+        try (RawClient client = RawClient.java(server, "retries")) {
+            String xid = client.begin();
+            client.call(Requests.action(xid, "pay", "refund"));
+            client.call(Requests.action(xid, "pay", "refund"));
+            int commit = client.send(Requests.commit(xid));
+            client.complete(client.nextCall());
+            client.complete(client.nextCall());
+            client.response(commit);
+            awaitIncidents(xid, "RETRIED_ACTION");
+        }
+    }
+
+    @Test
+    void interruptedRollbacksShareAnIncidentUntilTheActionReportsAContext() throws Exception {
+        List<String> xids = new ArrayList<>();
+        try (RawClient crashed = RawClient.java(server, "crash")) {
+            for (int i = 0; i < 3; i++) {
+                xids.add(crashed.begin(Requests.TCC, "hold", ""));
+            }
+        }
+        try (RawClient client = RawClient.java(server, "crash").offer("hold")) {
+            for (String xid : xids.subList(0, 2)) {
+                rollBack(client, xid);
+                awaitIncidents(xid);
+                eventually(() -> assertThat(server.output()).contains(xid));
+            }
+            awaitIncidents("usage-crash-hold", "INTERRUPTED_ACTION");
+
+            String last = xids.getLast();
+            client.call(Requests.context(last, server.get("transactions/" + last).at("/branches/0/branchId").asLong(),
+                    "{}"));
+            rollBack(client, last);
+            awaitIncidents(last, "LOST_CONTEXT");
+        }
+    }
+
+    private static void rollBack(RawClient client, String xid) throws Exception {
+        int request = client.send(Requests.rollback(xid));
+        client.complete(client.nextCall());
+        client.response(request);
+    }
+
+    private static void awaitIncidents(String subject, String... expected) {
+        eventually(
+                () -> assertThat(server.get("transactions?state=CANCELLING&parent=" + subject).findValuesAsText("name"))
+                        .containsExactly(expected));
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.conformance.seata;
 
+import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -31,7 +32,8 @@ class SeataMachineGuardsIT {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = Server.launch("seata.acceptedRisks: [xa-prepare-on-close, at-in-state-machines]").awaitReady();
+        server = Server.launch("seata.acceptedRisks: [xa-prepare-on-close, state-machines, at-in-state-machines]")
+                .awaitReady();
     }
 
     @ParameterizedTest
@@ -121,7 +123,8 @@ class SeataMachineGuardsIT {
 
     @Test
     void atBranchIsRefusedByDefault() throws Exception {
-        try (Server strict = Server.launch("{}").awaitReady(); RawClient client = RawClient.java(strict, "orders")) {
+        try (Server strict = Server.launch("seata.acceptedRisks: [state-machines]").awaitReady();
+                RawClient client = RawClient.java(strict, "orders")) {
             String xid = client.call(Requests.beginStateMachine(300_000)).xid();
 
             assertThat(client.call(Requests.branch(xid, Requests.AT, DATABASE, "account:1")).isSuccess()).isFalse();
@@ -145,8 +148,10 @@ class SeataMachineGuardsIT {
             for (String xid : List.of(interrupted, "127.0.0.1:8091:1")) {
                 client.call(Requests.report(xid, Received.ROLLBACKED));
 
-                assertThat(openIncidents(xid)).containsExactly("UNREPORTED_RECOVERY");
             }
+            assertThat(openIncidents("127.0.0.1:8091:1")).containsExactly("UNREPORTED_RECOVERY");
+            assertThat(openIncidents("usage-orders-orders-default_tx_group")).contains("INTERRUPTED_ENGINE");
+            eventually(() -> assertThat(server.output()).contains(interrupted));
         }
     }
 

@@ -116,7 +116,8 @@ class SeataStateMachineIT {
 
     @Test
     void machineIsRecoveredOnlyByAnOperatorIfItsReportMayBeLost() throws Exception {
-        try (Server server = Server.launch("seata.acceptedRisks: [state-machine-timeouts]").awaitReady()) {
+        try (Server server = Server.launch("seata.acceptedRisks: [state-machines, state-machine-timeouts]")
+                .awaitReady()) {
             String xid;
             try (RawClient client = RawClient.java(server, "unheard")) {
                 xid = client.call(Requests.beginStateMachine(5_000)).xid();
@@ -134,7 +135,8 @@ class SeataStateMachineIT {
 
     @Test
     void machineIsContinuedAutomaticallyOnlyWhileItsClientWouldRefuseACrashedOne() throws Exception {
-        try (Server strict = Server.launch("{}").awaitReady(); RawClient client = RawClient.java(strict, "forward")) {
+        try (Server strict = Server.launch("seata.acceptedRisks: [state-machines]").awaitReady();
+                RawClient client = RawClient.java(strict, "forward")) {
             String old = client.call(Requests.beginStateMachine(10_000)).xid();
             client.call(Requests.report(old, Received.COMMIT_RETRYING));
             eventually(
@@ -158,7 +160,7 @@ class SeataStateMachineIT {
     @Test
     void machineThatSucceedsAfterItsTimeoutIsNotCompensated() throws Exception {
         trip.exceedTimeoutAt("book car");
-        try (Server strict = Server.launch("{}");
+        try (Server strict = Server.launch("seata.acceptedRisks: [state-machines]");
                 Application slow = new Application(ClientVersion.SELECTED, "slow", dialect, List.of(strict),
                         properties(10_000, false))) {
             String xid = slow.runStateMachine("compensating", trip);
