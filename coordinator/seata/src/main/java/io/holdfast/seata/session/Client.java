@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 public record Client(int version, boolean isJava, String application, String group, String host, int port,
         boolean hasDuplicateDataSource) {
 
+    public static final int VERSION_1_5 = 105;
     public static final int VERSION_1_6 = 106;
     public static final int VERSION_2_0 = 200;
     public static final int VERSION_2_3 = 203;

@@ -15,13 +15,14 @@ import java.util.function.Consumer;
 /** Reports each {@link Hazard} of one connection once. Owned by its event loop, and bounded by its limit of resources. */
 final class HazardDetector {
 
-    /** The entries of a context that name the methods of phase 2. */
-    private static final List<String> METHOD_KEYS = List.of("\"sys::commit\":\"", "\"sys::rollback\":\"");
+    /** The entries of a context that name the methods of its action. */
+    private static final List<String> METHOD_KEYS = List.of("\"sys::prepare\":\"", "\"sys::commit\":\"",
+            "\"sys::rollback\":\"");
 
     private record Reported(Hazard.Kind kind, String resourceId) {}
 
     private final Consumer<Hazard> listener;
-    private final Set<String> databases = new HashSet<>();
+    private final Set<String> registered = new HashSet<>();
     private final Map<String, Integer> methodsByAction = new HashMap<>();
     private final Set<Reported> reported = new HashSet<>();
 
@@ -29,14 +30,14 @@ final class HazardDetector {
         this.listener = listener;
     }
 
-    /** A Java client registers each new data source on its own. After a reconnect, it may repeat the list of all its resources. */
+    /** A Java client registers each new data source or action on its own. After a reconnect, it may repeat the list of all its resources. */
     void resourcesRegistered(Client client, List<String> ids) {
         for (String id : ids) {
             if (id.equals(client.stateMachineResourceId())) {
                 report(Hazard.Kind.STATE_MACHINE_ENGINE, client, id);
-            } else if (client.isJava() && ResourceIds.isDatabase(id)
-                    && !databases.add(ResourceIds.withoutCredentials(id)) && ids.size() == 1) {
-                report(Hazard.Kind.DUPLICATE_DATA_SOURCE, client, id);
+            } else if (client.isJava() && !registered.add(ResourceIds.withoutCredentials(id)) && ids.size() == 1) {
+                report(ResourceIds.isDatabase(id) ? Hazard.Kind.DUPLICATE_DATA_SOURCE : Hazard.Kind.SHARED_ACTION_NAME,
+                        client, id);
             }
         }
     }

@@ -161,11 +161,9 @@ final class BranchRequests {
             throw new IllegalArgumentException(
                     "AT is suspended, because its locks are not shared with the coordinator at " + other);
         }
-        List<Row> rows = LockKeys.parse(request.lockKey(), options.accepts(Risk.BINARY_KEYS));
+        List<Row> rows = LockKeys.parse(request.lockKey(), options.acceptedRisks());
         return options.aliases().locks(storedId,
-                options.accepts(Risk.ROW_SPELLINGS)
-                        ? rows
-                        : RowSpellings.withCommonNames(rows, storedId.startsWith("jdbc:postgresql:")),
+                RowSpellings.withCommonNames(rows, !ResourceIds.isMysql(storedId), options.acceptedRisks()),
                 options.accepts(Risk.UNLISTED_ALIASES));
     }
 

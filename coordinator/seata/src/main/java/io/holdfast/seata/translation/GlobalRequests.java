@@ -60,9 +60,8 @@ final class GlobalRequests {
         Client client = invocation.client();
         long timeoutMillis = request.timeoutMillis() > 0 ? request.timeoutMillis() : DEFAULT_TIMEOUT_MILLIS;
         boolean isMachine = request.name().startsWith(STATE_MACHINE_PREFIX);
-        if (isMachine && !options.accepts(Risk.STATE_MACHINES)) {
-            throw new IllegalArgumentException("a state machine can report a wrong outcome. See the risk "
-                    + Risk.STATE_MACHINES.key() + " of the server's seata.acceptedRisks");
+        if (isMachine) {
+            MachineRequests.requireAccepted(client, options);
         }
         Command begin = new Command.Begin(invocation.newXid(), Mode.TCC, isMachine ? 0 : timeoutMillis, POLICY,
                 SagaOrder.SEQUENTIAL, attributes(client.application(), request.name()), List.of())

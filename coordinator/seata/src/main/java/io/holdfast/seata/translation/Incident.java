@@ -103,7 +103,7 @@ public enum Incident {
             "a process has two data sources with one URL, and rolls back only through the last one. Give each its"
                     + " own URL, look for remaining undo logs, then settle this transaction. See the risk duplicate-data-sources"),
     SHARED_ACTION_NAME(
-            "two actions of a process have one name, so one is completed by the methods of the other. Rename it,"
+            "a process uses one action name twice. If the actions differ, one is completed by the methods of the other. Rename it,"
                     + " check its business data, then settle this transaction. See the risk shared-action-names"),
     STATE_MACHINE_ENGINE(
             "an application has a state machine engine. Its state machines are refused, except within other"

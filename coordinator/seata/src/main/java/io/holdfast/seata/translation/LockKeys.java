@@ -1,12 +1,10 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.core.lock.Row;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -15,11 +13,9 @@ import java.util.regex.Pattern;
  */
 final class LockKeys {
 
-    private static final Pattern TABLE = Pattern
-            .compile("(?:[\\p{L}\\p{N}_$#-]++|`[^`]++`|\"[^\"]++\"|\\[[^]]++]|[. ])++:");
     private static final Pattern QUOTES = Pattern.compile("[`\"\\[\\]]");
 
-    private static final Pattern NUMBERS = Pattern.compile("[\\d_-]++");
+    private static final int MAX_TABLE_CHARS = 64;
     /** A byte array: its identity hash, or since 2.6 its elements. */
     private static final Pattern BINARY = Pattern.compile("\\[B@\\p{XDigit}++|\\[-?\\d{1,3}(?:, -?\\d{1,3})*+]");
     private static final String BRANCH_ID = "\\d{18,19}";
@@ -31,50 +27,56 @@ final class LockKeys {
     }
 
     /**
-     * @param trustsBinaryKeys false to lock all binary values of a key column together
+     * Separators are not escaped, so the text after a {@code ;} can begin a table or continue a key. This locks the rows of both readings, and
+     * identifies each key by its part before any {@code ;}.
+     *
      * @throws IllegalArgumentException if the text names no table, or too many rows
      */
-    static List<Row> parse(String text, boolean trustsBinaryKeys) {
-        return parse(text.indexOf('[') < 0
-                ? text
-                : BINARY.matcher(text).replaceAll(key -> trustsBinaryKeys ? key.group().replace(",", "") : ANY_BINARY));
-    }
-
-    /**
-     * {@code t:a;u:b,c} can also mean the keys {@code a;u:b} and {@code c} of {@code t}. The first one locks {@code u:b} in every branch alike.
-     * The second is locked under both tables, unless {@code a} and {@code c} are numbers, which tables commonly share.
-     */
-    private static List<Row> parse(String text) {
-        List<Row> rows = new ArrayList<>();
+    static List<Row> parse(String text, Set<Risk> accepted) {
+        Set<Row> rows = new LinkedHashSet<>();
         Set<String> tables = new LinkedHashSet<>();
-        Set<String> tablesWithText = new LinkedHashSet<>();
-        // The Go client ends each table with a separator. A key that really ends so loses it, in every branch alike.
-        for (int start = 0; start < text.length();) {
-            int colon = text.indexOf(':', start);
-            if (colon < 0) {
+        long count = 0;
+        for (String segment : withoutBinary(text, accepted).split(";", -1)) {
+            int colon = segment.indexOf(':');
+            if (colon < 0 && tables.isEmpty() && !segment.isEmpty()) {
                 throw new IllegalArgumentException("the lock key names no table");
             }
-            int end = endOfTable(text, colon);
-            String table = table(text.substring(start, colon));
-            String[] keys = text.substring(colon + 1, end).split(",", -1);
-            for (int i = 0; i < keys.length; i++) {
-                String key = withoutSeparators(keys[i]);
-                rows.add(new Row(table, key));
-                if (i > 0) {
-                    (NUMBERS.matcher(key).matches() ? tablesWithText : tables)
-                            .forEach(earlier -> rows.add(new Row(earlier, key)));
-                }
-                if (rows.size() > MAX_ROWS) {
-                    throw new IllegalArgumentException("the lock key names more than " + MAX_ROWS + " rows");
+            String[] parts = segment.split(",", -1);
+            boolean mayContinue = colon < 0 || !accepted.contains(Risk.KEY_SEPARATORS);
+            count += parts.length + (mayContinue ? (parts.length - 1L) * tables.size() : 0);
+            if (count > MAX_ROWS) {
+                throw new IllegalArgumentException("the lock key names more than " + MAX_ROWS + " rows");
+            }
+            for (int i = 1; mayContinue && i < parts.length; i++) {
+                for (String earlier : tables) {
+                    rows.add(new Row(earlier, parts[i]));
                 }
             }
-            tables.add(table);
-            if (!NUMBERS.matcher(keys[keys.length - 1]).matches()) {
-                tablesWithText.add(table);
+            if (colon >= 0) {
+                String table = table(segment.substring(0, colon));
+                addKeys(rows, table, segment.substring(colon + 1).split(",", -1));
+                tables.add(table);
             }
-            start = end + 1;
         }
-        return rows;
+        return List.copyOf(rows);
+    }
+
+    private static String withoutBinary(String text, Set<Risk> accepted) {
+        return text.indexOf('[') < 0
+                ? text
+                : BINARY.matcher(text).replaceAll(
+                        key -> accepted.contains(Risk.BINARY_KEYS) ? key.group().replace(",", "") : ANY_BINARY);
+    }
+
+    /** If the name of the table contains a colon, its remainder looks like a part of the first key. */
+    private static void addKeys(Set<Row> rows, String table, String[] keys) {
+        String remainder = keys[0].substring(0, keys[0].lastIndexOf(':', MAX_TABLE_CHARS) + 1);
+        for (String key : keys) {
+            rows.add(new Row(table, key));
+            if (!remainder.isEmpty() && key.indexOf(':') < 0) {
+                rows.add(new Row(table, remainder + key));
+            }
+        }
     }
 
     /** Whether a primary key consists of the xid and a branch id, in either order. */
@@ -82,25 +84,6 @@ final class LockKeys {
         return text.contains(xid)
                 && Pattern.compile(Pattern.quote(xid) + "_" + BRANCH_ID + "|" + BRANCH_ID + "_" + Pattern.quote(xid))
                         .matcher(text).find();
-    }
-
-    /** A separator that no table name follows is part of a key. */
-    private static int endOfTable(String text, int from) {
-        Matcher table = TABLE.matcher(text);
-        for (int at = text.indexOf(';', from); at >= 0; at = text.indexOf(';', at + 1)) {
-            if (table.region(at + 1, text.length()).lookingAt()) {
-                return at;
-            }
-        }
-        return text.length();
-    }
-
-    private static String withoutSeparators(String key) {
-        int end = key.length();
-        while (end > 0 && key.charAt(end - 1) == ';') {
-            end--;
-        }
-        return key.substring(0, end);
     }
 
     /** Clients spell a table as the statement does, with or without quotes and schema. */

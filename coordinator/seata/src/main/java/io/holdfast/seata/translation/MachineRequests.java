@@ -43,6 +43,17 @@ final class MachineRequests {
         this.review = review;
     }
 
+    /** @throws IllegalArgumentException if the client may not begin a state machine */
+    static void requireAccepted(Client client, TranslationOptions options) {
+        Risk risk = client.version() < Client.VERSION_1_5 && options.accepts(Risk.STATE_MACHINES)
+                ? Risk.LEGACY_STATE_MACHINES
+                : Risk.STATE_MACHINES;
+        if (!options.accepts(risk)) {
+            throw new IllegalArgumentException("a state machine can leave wrong data. See the risk " + risk.key()
+                    + " of the server's seata.acceptedRisks");
+        }
+    }
+
     static KindTerms terms(Client client, long timeoutMillis) {
         return new KindTerms.StateMachine(new Callback(address(client), timeoutMillis, client.stateMachineResourceId()),
                 RecoveryDirection.AFTER_TIMEOUT);

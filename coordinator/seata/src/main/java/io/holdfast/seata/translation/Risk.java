@@ -50,7 +50,11 @@ public enum Risk {
     AT_IN_STATE_MACHINES,
     /** Clients before 2.6 send the identity hash of a binary primary key instead of its value. */
     BINARY_KEYS,
-    /** The name of a row depends on the driver, the time zone, and whether a statement names its partition. */
+    /** Lock keys do not escape their separators, so a primary key can look like the start of another table. */
+    KEY_SEPARATORS,
+    /** A partition or synonym leads to the rows of a table under another name. */
+    TABLE_ALIASES,
+    /** The name of a row depends on the driver and the time zone. */
     ROW_SPELLINGS,
     /** Different addresses can lead to one database, and a statement can name another database than its URL. */
     UNLISTED_ALIASES,
@@ -62,6 +66,8 @@ public enum Risk {
     SHARED_ACTION_NAMES,
     /** The engine can report an outcome that its states do not have, and the server never sees its definition. */
     STATE_MACHINES,
+    /** Before 1.5, an asynchronous start leaves its thread in Saga mode, where later transactions register no branches. */
+    LEGACY_STATE_MACHINES,
     /** On request, a client compensates a state machine that has succeeded, and continues one that is partly compensated. */
     STATE_MACHINE_TIMEOUTS,
     /** The recovery of a state machine can use outdated variables, skip states, and forget the effect of an earlier attempt. */

@@ -5,6 +5,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -16,7 +17,7 @@ final class RowSpellings {
     /** A driver setting decides whether {@code TINYINT(1)} is a number. */
     private static final Pattern BOOLEAN = Pattern.compile("(?<![^_])(?:true|false)(?![^_])");
     private static final Pattern PARTITION = Pattern.compile("[a-z]*+\\d[a-z\\d]*+|default|part|p");
-    private static final Pattern AFTER_FIRST_WORD = Pattern.compile("(?<=\\p{L})\\P{L}.*");
+    private static final String ANY_TABLE = "*";
     /** A driver setting decides whether {@code CHAR} values are padded. */
     private static final Pattern PADDING = Pattern.compile("(?<=[^ ]) ++(?![^_])");
     /** An INSERT names a decimal key as the application has written it, and an UPDATE with the scale of its column. */
@@ -29,22 +30,20 @@ final class RowSpellings {
     /**
      * The given names stay locked, so that a change of the configuration releases nothing.
      *
-     * @param hasPartitionTables whether partitions are tables with any suffix, as in PostgreSQL
+     * @param hasTableAliases whether a table can have unrelated names. In MySQL, a partition is no table, and there are no synonyms
      */
-    static List<Row> withCommonNames(List<Row> rows, boolean hasPartitionTables) {
+    static List<Row> withCommonNames(List<Row> rows, boolean hasTableAliases, Set<Risk> accepted) {
         List<Row> all = new ArrayList<>(rows);
         for (Row row : rows) {
-            Row common = new Row(hasPartitionTables ? firstWordOf(row.table()) : parentOf(row.table()),
-                    commonKey(row.key()));
+            String table = accepted.contains(Risk.TABLE_ALIASES)
+                    ? row.table()
+                    : hasTableAliases ? ANY_TABLE : parentOf(row.table());
+            Row common = new Row(table, accepted.contains(Risk.ROW_SPELLINGS) ? row.key() : commonKey(row.key()));
             if (!common.equals(row)) {
                 all.add(common);
             }
         }
         return all;
-    }
-
-    private static String firstWordOf(String table) {
-        return AFTER_FIRST_WORD.matcher(table).replaceFirst("");
     }
 
     private static String parentOf(String table) {

@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.holdfast.core.lock.Row;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RowSpellingsTest {
 
     private static List<Row> locked(String lockKey) {
-        return RowSpellings.withCommonNames(LockKeys.parse(lockKey, false), false);
+        return RowSpellings.withCommonNames(LockKeys.parse(lockKey, Set.of()), false, Set.of());
     }
 
     @ParameterizedTest
@@ -26,7 +27,7 @@ class RowSpellingsTest {
             stock:1,                     stock_default:1
             """)
     void spellingsOfOneRowConflict(String one, String other) {
-        assertThat(locked(one)).containsAnyElementsOf(locked(other)).containsAll(LockKeys.parse(one, false));
+        assertThat(locked(one)).containsAnyElementsOf(locked(other)).containsAll(LockKeys.parse(one, Set.of()));
     }
 
     @ParameterizedTest
@@ -41,8 +42,12 @@ class RowSpellingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"pos_eu:1", "pos2027:1", "pos$1:1", "pos_2027_jan:1"})
-    void partitionTableWithAnySuffixConflictsWithItsParent(String partition) {
-        assertThat(RowSpellings.withCommonNames(LockKeys.parse(partition, false), true)).containsAll(locked("pos:1"));
+    @CsvSource({"pos_eu:1", "pos2027:1", "archive:1"})
+    void partitionTableOfAnyNameConflictsWithItsParent(String partition) {
+        List<Row> rows = LockKeys.parse(partition, Set.of());
+        List<Row> parent = RowSpellings.withCommonNames(List.of(new Row("pos", "1")), true, Set.of());
+
+        assertThat(RowSpellings.withCommonNames(rows, true, Set.of())).containsAnyElementsOf(parent);
+        assertThat(RowSpellings.withCommonNames(rows, true, Set.of(Risk.TABLE_ALIASES))).isEqualTo(rows);
     }
 }

@@ -67,6 +67,12 @@ class SeataIncidentsIT {
     }
 
     @Test
+    void actionNameThatIsRegisteredTwiceIsAnIncident() throws Exception {
+        RawClient.java(server, "beans").offer("account").offer("account").close();
+        awaitIncidents("usage-beans-account", "SHARED_ACTION_NAME");
+    }
+
+    @Test
     void commitOfARetriedFencedTryIsOneIncident() throws Exception {
         try (RawClient client = RawClient.java(server, "retries")) {
             String xid = client.begin();

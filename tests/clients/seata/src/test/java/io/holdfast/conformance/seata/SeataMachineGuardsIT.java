@@ -223,6 +223,14 @@ class SeataMachineGuardsIT {
         assertThat(openIncidents(xid)).containsExactly("FAILED_STATE");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"1.4.2", "1.5.0"})
+    void clientThatLeavesItsThreadInSagaModeIsRefused(String version) throws Exception {
+        try (RawClient client = new RawClient(server).register(RawClient.REQUEST, version, "legacy")) {
+            assertThat(client.call(Requests.beginStateMachine(300_000)).isSuccess()).isEqualTo(version.equals("1.5.0"));
+        }
+    }
+
     private String beginMachine() throws Exception {
         return orders.call(Requests.beginStateMachine(300_000)).xid();
     }

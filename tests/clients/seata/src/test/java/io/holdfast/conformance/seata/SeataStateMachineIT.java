@@ -116,7 +116,8 @@ class SeataStateMachineIT {
 
     @Test
     void machineIsRecoveredOnlyByAnOperatorIfItsReportMayBeLost() throws Exception {
-        try (Server server = Server.launch("seata.acceptedRisks: [state-machines, state-machine-timeouts]")
+        try (Server server = Server
+                .launch("seata.acceptedRisks: [state-machines, legacy-state-machines, state-machine-timeouts]")
                 .awaitReady()) {
             String xid;
             try (RawClient client = RawClient.java(server, "unheard")) {
@@ -135,7 +136,7 @@ class SeataStateMachineIT {
 
     @Test
     void machineIsContinuedAutomaticallyOnlyWhileItsClientWouldRefuseACrashedOne() throws Exception {
-        try (Server strict = Server.launch("seata.acceptedRisks: [state-machines]").awaitReady();
+        try (Server strict = Server.launch("seata.acceptedRisks: [state-machines, legacy-state-machines]").awaitReady();
                 RawClient client = RawClient.java(strict, "forward")) {
             String old = client.call(Requests.beginStateMachine(10_000)).xid();
             client.call(Requests.report(old, Received.COMMIT_RETRYING));
@@ -160,7 +161,7 @@ class SeataStateMachineIT {
     @Test
     void machineThatSucceedsAfterItsTimeoutIsNotCompensated() throws Exception {
         trip.exceedTimeoutAt("book car");
-        try (Server strict = Server.launch("seata.acceptedRisks: [state-machines]");
+        try (Server strict = Server.launch("seata.acceptedRisks: [state-machines, legacy-state-machines]");
                 Application slow = new Application(ClientVersion.SELECTED, "slow", dialect, List.of(strict),
                         properties(10_000, false))) {
             String xid = slow.runStateMachine("compensating", trip);
