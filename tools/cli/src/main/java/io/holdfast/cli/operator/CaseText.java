@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Shows one transaction on one screen; the same text goes into a ticket. */
 final class CaseText {
@@ -73,7 +75,13 @@ final class CaseText {
 
     /** Earlier servers report no kind. */
     private String kindAndMode() {
+        String resourceTypes = transaction.path("branches").valueStream().filter(branch -> branch.has("resource"))
+                .map(branch -> Words.text(branch.path("resource"), "type")).distinct()
+                .collect(Collectors.joining(", "));
         String kind = text("kind");
+        if (!resourceTypes.isEmpty() && kind.equals(text("mode"))) {
+            return "Seata " + resourceTypes.toUpperCase(Locale.ROOT);
+        }
         return kind.isEmpty() || kind.equals(text("mode")) ? text("mode") : kind + ", mode " + text("mode");
     }
 

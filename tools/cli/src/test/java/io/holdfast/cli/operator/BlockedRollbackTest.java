@@ -70,8 +70,10 @@ class BlockedRollbackTest {
         assertThat(engine.figures().join().transactions().waitingLockRequests()).isOne();
         assertThat(run(0, "list --needs-attention")).contains("an operator: a write outside");
         assertThat(run(0, "list --group")).contains("an operator: blocked");
-        assertThat(run(0, "show a")).contains("AT " + DATABASE, "locks stock:1", "tx retry a", "after image",
-                "holdfast locks --gid=a").doesNotContain("participant is fixed");
+        assertThat(run(0, "show a"))
+                .contains("(Seata AT)", "AT " + DATABASE, "locks stock:1", "tx retry a", "after image",
+                        "holdfast locks --gid=a")
+                .doesNotContain("participant is fixed");
 
         run(1, "cancel a --reason r");
         assertThat(run(0, "pause a --reason r")).contains("releases no row locks");
