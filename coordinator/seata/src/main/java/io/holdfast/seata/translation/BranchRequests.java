@@ -44,6 +44,7 @@ final class BranchRequests {
     private final Supplier<String> otherCoordinator;
     private final Map<Reply.LockConflict.Cause, Counter> conflicts = new EnumMap<>(Reply.LockConflict.Cause.class);
     private final XaAdmission admission;
+    private final KeyColumns keyColumns;
     private final Counter waits;
 
     /** @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none */
@@ -52,6 +53,7 @@ final class BranchRequests {
         this.options = options;
         this.incidents = incidents;
         this.admission = new XaAdmission(options);
+        this.keyColumns = new KeyColumns(incidents);
         this.otherCoordinator = otherCoordinator;
         for (Reply.LockConflict.Cause cause : Reply.LockConflict.Cause.values()) {
             conflicts.put(cause, Counter.builder("holdfast.seata.lock.conflicts")
@@ -127,15 +129,21 @@ final class BranchRequests {
                 address, isAt ? Payload.EMPTY : payload(request.data()));
         ConflictPolicy policy = new ConflictPolicy(invocation, request, options);
         int waitMillis = isAt ? policy.waitMillis() : 0;
-        return admission
-                .enlist(coordinator, invocation.client(),
-                        new Command.Enlist(request.xid(), branch, resource, waitMillis))
+        return reviewKeys(invocation, request, resource.locks())
+                .thenCompose(reviewed -> admission.enlist(coordinator, invocation.client(),
+                        new Command.Enlist(request.xid(), branch, resource, waitMillis)))
                 .thenCompose(reply -> isUnexpected(reply) || isWithinSubMachine(reply, request.xid())
                         ? forbidCommit(coordinator, invocation, request.xid(), type).thenApply(recorded -> reply)
                         : CompletableFuture.completedFuture(reply))
                 .thenCompose(reply -> reply instanceof Reply.Done done
                         ? afterWait(coordinator, invocation, policy, done.transaction())
                         : CompletableFuture.completedFuture(refusal(policy, request, reply)));
+    }
+
+    private CompletableFuture<?> reviewKeys(Invocation invocation, Request.OfResource request, RowLocks locks) {
+        return locks.rows().isEmpty() || options.accepts(Risk.KEY_COLUMNS)
+                ? CompletableFuture.completedFuture(locks)
+                : keyColumns.review(invocation.origin(), locks.displayName(), request.lockKey());
     }
 
     static Payload payload(byte[] data) {
@@ -233,16 +241,19 @@ final class BranchRequests {
     CompletableFuture<byte[]> queryLocks(Coordinator coordinator, Invocation invocation, Request.OfResource request) {
         RowLocks rows = locks(storedId(invocation, request), request);
         ConflictPolicy policy = new ConflictPolicy(invocation, request, options);
-        return coordinator.lockHolders(request.xid(), rows).thenCompose(holders -> {
-            if (holders.isEmpty() || policy.waitMillis() == 0) {
-                return CompletableFuture.completedFuture(holders);
-            }
-            return CompletableFuture.allOf(holders.stream().map(holder -> decisionOf(coordinator, holder.gid(), policy))
-                    .toArray(CompletableFuture<?>[]::new))
-                    .thenCompose(decided -> coordinator.lockHolders(request.xid(), rows));
-        }).thenApply(holders -> holders.isEmpty()
-                ? Messages.lockable(true)
-                : policy.refusal(Reply.LockConflict.Cause.BUSY, "a row is locked by " + holders.getFirst().gid()));
+        return reviewKeys(invocation, request, rows)
+                .thenCompose(reviewed -> coordinator.lockHolders(request.xid(), rows)).thenCompose(holders -> {
+                    if (holders.isEmpty() || policy.waitMillis() == 0) {
+                        return CompletableFuture.completedFuture(holders);
+                    }
+                    return CompletableFuture
+                            .allOf(holders.stream().map(holder -> decisionOf(coordinator, holder.gid(), policy))
+                                    .toArray(CompletableFuture<?>[]::new))
+                            .thenCompose(decided -> coordinator.lockHolders(request.xid(), rows));
+                }).thenApply(holders -> holders.isEmpty()
+                        ? Messages.lockable(true)
+                        : policy.refusal(Reply.LockConflict.Cause.BUSY,
+                                "a row is locked by " + holders.getFirst().gid()));
     }
 
     private static CompletableFuture<?> decisionOf(Coordinator coordinator, String gid, ConflictPolicy policy) {

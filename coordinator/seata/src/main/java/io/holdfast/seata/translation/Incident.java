@@ -102,13 +102,16 @@ public enum Incident {
     DUPLICATE_DATA_SOURCE(
             "a process has two data sources with one URL, and rolls back only through the last one. Give each its"
                     + " own URL, look for remaining undo logs, then settle this transaction. See the risk duplicate-data-sources"),
+    CHANGED_KEY(
+            "the keys of a table differ in their number of columns, so its rows may not be locked. If its primary key has"
+                    + " changed, restart its clients and check the rollbacks since. If its values contain underscores, accept the"
+                    + " risk key-columns. Then settle this transaction"),
     SHARED_ACTION_NAME(
             "a process uses one action name twice. If the actions differ, one is completed by the methods of the other. Rename it,"
                     + " check its business data, then settle this transaction. See the risk shared-action-names"),
     STATE_MACHINE_ENGINE(
-            "an application has a state machine engine. Its state machines are refused, except within other"
-                    + " transactions, where no server sees them start. Remove it or accept the risk state-machines, then settle"
-                    + " this transaction"),
+            "an application has a state machine engine. Its state machines are refused, but nested and unpersisted"
+                    + " ones start without a request. Remove it or accept the risk state-machines, then settle this transaction"),
     FAILED_STATE("a state has failed, and a compensation can omit its earlier attempts or later states. Once the state"
             + " machine has ended, check seata_state_inst against the business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"

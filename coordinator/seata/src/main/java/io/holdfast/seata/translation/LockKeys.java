@@ -1,6 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.core.lock.Row;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -59,6 +60,20 @@ final class LockKeys {
             }
         }
         return List.copyOf(rows);
+    }
+
+    /** The first row of each statement. */
+    static List<Row> firstRows(String text) {
+        List<Row> rows = new ArrayList<>();
+        for (String segment : withoutBinary(text, Set.of()).split(";", -1)) {
+            int colon = segment.indexOf(':');
+            if (colon >= 0) {
+                int comma = segment.indexOf(',', colon);
+                rows.add(new Row(table(segment.substring(0, colon)),
+                        segment.substring(colon + 1, comma < 0 ? segment.length() : comma)));
+            }
+        }
+        return rows;
     }
 
     private static String withoutBinary(String text, Set<Risk> accepted) {

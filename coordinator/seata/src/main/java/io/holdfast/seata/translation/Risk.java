@@ -52,6 +52,8 @@ public enum Risk {
     BINARY_KEYS,
     /** Lock keys do not escape their separators, so a primary key can look like the start of another table. */
     KEY_SEPARATORS,
+    /** Clients that see different primary keys of a table do not lock its rows against each other. */
+    KEY_COLUMNS,
     /** A partition or synonym leads to the rows of a table under another name. */
     TABLE_ALIASES,
     /** The name of a row depends on the driver and the time zone. */

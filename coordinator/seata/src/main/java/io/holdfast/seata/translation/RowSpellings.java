@@ -46,7 +46,7 @@ final class RowSpellings {
         return all;
     }
 
-    private static String parentOf(String table) {
+    static String parentOf(String table) {
         int end = table.length();
         for (int at = table.lastIndexOf('_'); at > 0
                 && PARTITION.matcher(table).region(at + 1, end).matches(); at = table.lastIndexOf('_', at - 1)) {

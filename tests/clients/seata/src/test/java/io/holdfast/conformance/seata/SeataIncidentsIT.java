@@ -73,6 +73,20 @@ class SeataIncidentsIT {
     }
 
     @Test
+    void primaryKeyThatGainsAColumnIsAnIncident() throws Exception {
+        String url = "jdbc:mysql://db.invalid/bank";
+        String subject = "usage-keys-ledger-db-invalid-3306-bank";
+        try (RawClient client = RawClient.java(server, "keys")) {
+            client.begin(Requests.AT, url, "ledger:901;item:1_1,1_2");
+            client.begin(Requests.AT, url, "ledger:902");
+            awaitIncidents(subject);
+
+            client.begin(Requests.AT, url, "ledger_2027:2027_902");
+            awaitIncidents(subject, "CHANGED_KEY");
+        }
+    }
+
+    @Test
     void commitOfARetriedFencedTryIsOneIncident() throws Exception {
         try (RawClient client = RawClient.java(server, "retries")) {
             String xid = client.begin();
