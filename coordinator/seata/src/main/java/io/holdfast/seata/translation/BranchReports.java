@@ -12,6 +12,7 @@ import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.operations.Bounds;
+import io.holdfast.seata.codec.BranchStatus;
 import io.holdfast.seata.codec.ExceptionCode;
 import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.Request;
@@ -45,9 +46,12 @@ final class BranchReports {
                     "applicationData has " + report.data().length + " bytes; allowed: at most "
                             + Bounds.MAX_PAYLOAD_BYTES));
         }
+        if (report.status() == BranchStatus.PHASE_ONE_READ_ONLY) {
+            return Failures.submit(coordinator, ReadOnlyVote.report(report))
+                    .thenApply(reply -> response(report, reply));
+        }
         Command.PhaseOne outcome = switch (report.status()) {
             case PHASE_ONE_FAILED, PHASE_ONE_TIMEOUT, PHASE_ONE_PREPARE_FAILED -> Command.PhaseOne.FAILED;
-            case PHASE_ONE_READ_ONLY -> Command.PhaseOne.READ_ONLY;
             default -> Command.PhaseOne.UNCHANGED;
         };
         Command.Report command = new Command.Report(report.xid(), Long.toString(report.branchId()), outcome,

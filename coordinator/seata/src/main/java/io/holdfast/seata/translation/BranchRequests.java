@@ -45,6 +45,7 @@ final class BranchRequests {
     private final Map<Reply.LockConflict.Cause, Counter> conflicts = new EnumMap<>(Reply.LockConflict.Cause.class);
     private final XaAdmission admission;
     private final KeyColumns keyColumns;
+    private final RegistrationReview registrations;
     private final Counter waits;
 
     /** @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none */
@@ -54,6 +55,7 @@ final class BranchRequests {
         this.incidents = incidents;
         this.admission = new XaAdmission(options);
         this.keyColumns = new KeyColumns(incidents);
+        this.registrations = new RegistrationReview(options, incidents);
         this.otherCoordinator = otherCoordinator;
         for (Reply.LockConflict.Cause cause : Reply.LockConflict.Cause.values()) {
             conflicts.put(cause, Counter.builder("holdfast.seata.lock.conflicts")
@@ -134,10 +136,17 @@ final class BranchRequests {
                         new Command.Enlist(request.xid(), branch, resource, waitMillis)))
                 .thenCompose(reply -> isUnexpected(reply) || isWithinSubMachine(reply, request.xid())
                         ? forbidCommit(coordinator, invocation, request.xid(), type).thenApply(recorded -> reply)
-                        : CompletableFuture.completedFuture(reply))
+                        : review(reply, invocation, resource))
                 .thenCompose(reply -> reply instanceof Reply.Done done
                         ? afterWait(coordinator, invocation, policy, done.transaction())
                         : CompletableFuture.completedFuture(refusal(policy, request, reply)));
+    }
+
+    private CompletableFuture<Reply> review(Reply reply, Invocation invocation, Resource added) {
+        Transaction transaction = reply instanceof Reply.LockConflict ? null : GlobalRequests.ownTransaction(reply);
+        return transaction == null
+                ? CompletableFuture.completedFuture(reply)
+                : registrations.review(transaction, invocation.newId(), added).thenApply(reviewed -> reply);
     }
 
     private CompletableFuture<?> reviewKeys(Invocation invocation, Request.OfResource request, RowLocks locks) {

@@ -106,6 +106,14 @@ public enum Incident {
             "the keys of a table differ in their number of columns, so its rows may not be locked. If its primary key has"
                     + " changed, restart its clients and check the rollbacks since. If its values contain underscores, accept the"
                     + " risk key-columns. Then settle this transaction"),
+    RETRIED_WRITE(
+            "a called service has written the same tables twice in one transaction. If a retry can cause that, check the"
+                    + " transactions that the log names for this incident. Otherwise accept the risk retried-writes. Then settle"
+                    + " this transaction"),
+    LEAKED_XID(
+            "an application has used an xid after its decision. If a thread has kept it, as after an asynchronous controller,"
+                    + " other requests may have joined that transaction. Check those that the log names for this incident, then"
+                    + " settle this transaction. See the risk leaked-xids"),
     SHARED_ACTION_NAME(
             "a process uses one action name twice. If the actions differ, one is completed by the methods of the other. Rename it,"
                     + " check its business data, then settle this transaction. See the risk shared-action-names"),

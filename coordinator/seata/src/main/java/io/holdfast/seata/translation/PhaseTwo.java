@@ -154,6 +154,9 @@ public final class PhaseTwo {
     }
 
     private Result unknownToDatabase(Transaction transaction, Resource resource, Call call, Delivery delivery) {
+        if (ReadOnlyVote.isIn(call.body())) {
+            return new Result.Success(true);
+        }
         // Even the registering client can use another session of its pool, and that of a frozen process can last for hours.
         boolean mayBeHidden = ResourceIds.hidesPreparedBranches(resource.id());
         // A timeout can overtake a prepare that is still in progress.

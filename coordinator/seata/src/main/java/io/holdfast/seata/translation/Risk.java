@@ -54,6 +54,10 @@ public enum Risk {
     KEY_SEPARATORS,
     /** Clients that see different primary keys of a table do not lock its rows against each other. */
     KEY_COLUMNS,
+    /** The retry of a call registers another AT branch, and a commit keeps the writes of both. */
+    RETRIED_WRITES,
+    /** A thread that keeps an xid adds the writes of later requests to that transaction. */
+    LEAKED_XIDS,
     /** A partition or synonym leads to the rows of a table under another name. */
     TABLE_ALIASES,
     /** The name of a row depends on the driver and the time zone. */

@@ -73,6 +73,16 @@ final class Requests {
         return body(13, xid, branchId, (byte) 3, "", new LongText(""), AT);
     }
 
+    static byte[] readOnly(String xid, long branchId) {
+        return body(13, xid, branchId, (byte) 13, "", new LongText(""), XA);
+    }
+
+    /** The response if the database does not know an XA branch. */
+    static byte[] missing(Received.Call call) {
+        return body(call.isCommit() ? 4 : 6, (byte) 1, (byte) 0, call.xid(), call.branchId(),
+                (byte) (call.isCommit() ? 11 : 12));
+    }
+
     /** The response that asks for a retry. */
     static byte[] failed(Received.Call call) {
         return body(call.isCommit() ? 4 : 6, (byte) 1, (byte) 0, call.xid(), call.branchId(),

@@ -87,6 +87,27 @@ class SeataIncidentsIT {
     }
 
     @Test
+    void repeatedOrLateWriteOfACalledServiceIsAnIncident() throws Exception {
+        String url = "jdbc:mysql://db.invalid/bank";
+        String subject = "usage-callee-jdbc-mysql-db-invalid-bank";
+        try (RawClient caller = RawClient.java(server, "caller"); RawClient callee = RawClient.java(server, "callee")) {
+            String xid = caller.begin(Requests.AT, url, "debit:1");
+            caller.call(Requests.branch(xid, Requests.AT, url, "debit:1"));
+            callee.call(Requests.branch(xid, Requests.AT, url, "credit:1"));
+            callee.call(Requests.branch(xid, Requests.AT, url, "audit:1"));
+            awaitIncidents(subject);
+            awaitIncidents(subject.replace("callee", "caller"));
+
+            callee.call(Requests.branch(xid, Requests.AT, url, "credit:2"));
+            awaitIncidents(subject, "RETRIED_WRITE");
+
+            caller.call(Requests.commit(xid));
+            assertThat(callee.call(Requests.branch(xid, Requests.AT, url, "credit:3")).isSuccess()).isFalse();
+            awaitIncidents(subject, "RETRIED_WRITE", "LEAKED_XID");
+        }
+    }
+
+    @Test
     void commitOfARetriedFencedTryIsOneIncident() throws Exception {
         try (RawClient client = RawClient.java(server, "retries")) {
             String xid = client.begin();

@@ -139,4 +139,20 @@ class SeataXaGuardsIT {
             assertThat(admits(unguarded, TCC, "pay", XA, BANK)).isTrue();
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void branchThatVotesReadOnlyIsCommittedIfItIsPrepared(boolean isPrepared) throws Exception {
+        try (RawClient reader = RawClient.java(server, "reader")) {
+            String xid = reader.begin(Requests.XA, "jdbc:postgresql://db.invalid/reports", "");
+            reader.call(Requests.readOnly(xid, server.get("transactions/" + xid).at("/branches/0/branchId").asLong()));
+            int commit = reader.send(Requests.commit(xid));
+            Received.Call call = reader.nextCall();
+            reader.write(RawClient.frame(RawClient.RESPONSE, call.frameId(),
+                    isPrepared ? Requests.completed(call) : Requests.missing(call)));
+
+            assertThat(call.isCommit()).isTrue();
+            assertThat(reader.response(commit).status()).isEqualTo(Received.COMMITTED);
+        }
+    }
 }
