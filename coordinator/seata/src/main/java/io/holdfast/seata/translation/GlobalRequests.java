@@ -34,7 +34,6 @@ final class GlobalRequests {
 
     /** The value of {@link Attributes#wire}. */
     private static final String PROTOCOL = "seata";
-    private static final String APPLICATION_LABEL = "application";
     private static final String STATE_MACHINE_PREFIX = "$Saga_";
     private static final Pattern XID = Pattern.compile(".+:\\d{1,5}:\\d{1,19}");
     private static final int DEFAULT_TIMEOUT_MILLIS = 60_000;
@@ -79,13 +78,8 @@ final class GlobalRequests {
     }
 
     static Attributes attributes(String application, String name) {
-        return Attributes.NONE.over(PROTOCOL).withLabel(APPLICATION_LABEL, label(application)).withLabel("name",
+        return Attributes.NONE.over(PROTOCOL).withLabel("application", label(application)).withLabel("name",
                 label(name));
-    }
-
-    static boolean isLauncher(String application, Transaction transaction) {
-        return transaction.terms().attributes().labels()
-                .contains(new Attributes.Label(APPLICATION_LABEL, label(application)));
     }
 
     private static String label(String text) {

@@ -1,14 +1,13 @@
 package io.holdfast.seata.translation;
 
-import io.holdfast.core.Branch;
 import io.holdfast.core.Resource;
 import io.holdfast.core.Transaction;
-import io.holdfast.core.lock.Row;
 import io.holdfast.seata.session.IdGenerator;
+import java.util.Collections;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the registrations that suggest a defect in the calls between applications. Thread-safe. */
 final class RegistrationReview {
@@ -41,24 +40,18 @@ final class RegistrationReview {
                 || IdGenerator.issuedAtMillis(branchId) - decided.decidedWallMillis() >= LATE_CALL_MILLIS;
     }
 
-    /** The retry of an insert can have other keys, so this compares tables. */
+    /** A retry can use other keys, shards and instances, and overtake an attempt that waits for its locks. */
     private static boolean repeatsWrite(Transaction transaction, String branchId, Resource added) {
-        String application = added.client().application();
-        if (added.locks().rows().isEmpty() || GlobalRequests.isLauncher(application, transaction)) {
+        if (added.locks().rows().isEmpty()) {
             return false;
         }
-        Set<String> tables = tablesOf(added);
-        for (Branch branch : transaction.branches()) {
-            Resource earlier = Objects.requireNonNull(branch.resource());
-            if (!branch.branchId().equals(branchId) && earlier.client().application().equals(application)
-                    && earlier.id().equals(added.id()) && tablesOf(earlier).equals(tables)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static Set<String> tablesOf(Resource resource) {
-        return resource.locks().rows().stream().map(Row::table).collect(Collectors.toSet());
+        Set<String> tables = RowSpellings.logicalTables(added.locks().rows());
+        return Stream.concat(
+                transaction.branches().stream().filter(branch -> !branch.branchId().equals(branchId))
+                        .map(branch -> Objects.requireNonNull(branch.resource())),
+                transaction.lockRequests().stream().filter(request -> !request.branch().branchId().equals(branchId))
+                        .map(request -> request.resource()))
+                .filter(other -> other.client().application().equals(added.client().application()))
+                .anyMatch(other -> !Collections.disjoint(tables, RowSpellings.logicalTables(other.locks().rows())));
     }
 }

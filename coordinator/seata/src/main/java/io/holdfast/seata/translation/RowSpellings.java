@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Clients name a row as their statement, driver and time zone spell it. This adds a name that they share. Thread-safe: no state. */
 final class RowSpellings {
@@ -17,6 +18,7 @@ final class RowSpellings {
     /** A driver setting decides whether {@code TINYINT(1)} is a number. */
     private static final Pattern BOOLEAN = Pattern.compile("(?<![^_])(?:true|false)(?![^_])");
     private static final Pattern PARTITION = Pattern.compile("[a-z]*+\\d[a-z\\d]*+|default|part|p");
+    private static final Pattern DIGITS = Pattern.compile("\\d++");
     private static final String ANY_TABLE = "*";
     /** A driver setting decides whether {@code CHAR} values are padded. */
     private static final Pattern PADDING = Pattern.compile("(?<=[^ ]) ++(?![^_])");
@@ -44,6 +46,12 @@ final class RowSpellings {
             }
         }
         return all;
+    }
+
+    /** The tables of the rows, without the suffixes of shards. */
+    static Set<String> logicalTables(List<Row> rows) {
+        return rows.stream().map(Row::table).distinct().filter(table -> !table.equals(ANY_TABLE))
+                .map(table -> DIGITS.matcher(parentOf(table)).replaceAll("")).collect(Collectors.toSet());
     }
 
     static String parentOf(String table) {

@@ -43,8 +43,7 @@ final class ResourceDiagnosis {
     /** Empty if the text of the mode applies. */
     Optional<String> stateText(int branchesDone) {
         if (isIncident() && !transaction.state().isFinished()) {
-            return Optional.of("an incident of " + resourceOf(transaction.branches().getFirst()).id()
-                    + "; settling it changes no other transaction");
+            return Optional.of("an incident of a Seata client, which awaits a review");
         }
         if (machine != null) {
             return machineText(machine.direction());

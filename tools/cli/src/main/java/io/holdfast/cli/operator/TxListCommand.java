@@ -171,7 +171,7 @@ final class TxListCommand implements Callable<Integer> {
             table.row(one.path("needsAttention").asBoolean() ? "!" : "", Words.text(one, "gid"),
                     Words.text(one, "mode"), Words.orNothing(Words.text(one, "kind")),
                     Words.orNothing(Words.ago(one, "createdAt", now)), Words.text(one, "stateText"),
-                    one.has("decision") ? Words.text(one, "decision") : "undecided",
+                    decision(one),
                     Words.clipped(waitsFor(one), MAX_WAITS_CHARS));
         }
         table.lines().forEach(out::println);
@@ -182,6 +182,13 @@ final class TxListCommand implements Callable<Integer> {
         }
     }
 
+    private static String decision(JsonNode one) {
+        if (one.path("incident").asBoolean()) {
+            return Words.NOTHING;
+        }
+        return one.has("decision") ? Words.text(one, "decision") : "undecided";
+    }
+
     private static String waitsFor(JsonNode one) {
         if (one.path("finished").asBoolean()) {
             return Words.NOTHING;
@@ -189,7 +196,7 @@ final class TxListCommand implements Callable<Integer> {
         if (one.path("paused").asBoolean()) {
             return "an operator: " + Words.text(one, "pausedReason");
         }
-        if (one.path("blocked").asBoolean()) {
+        if (one.path("blocked").asBoolean() || one.path("incident").asBoolean()) {
             return "an operator: " + Words.text(one, "lastError");
         }
         String target = Words.text(one, "target");

@@ -16,7 +16,8 @@ final class FenceLogs {
     /** @param table null for the default table, which a database need not have */
     static List<Finding> check(Database database, @Nullable String table) throws SQLException {
         if (table == null && !database.hasTable(DEFAULT_TABLE)) {
-            return List.of(new Finding(Finding.Status.NOTE, database.url() + ": there is no " + DEFAULT_TABLE));
+            return List.of(new Finding(Finding.Status.NOTE,
+                    database.url() + ": there is no " + DEFAULT_TABLE + "; pass --fence-table if it has another name"));
         }
         return database.findXids(table == null ? DEFAULT_TABLE : table, TRIED, "TCC branches that await phase 2");
     }

@@ -9,10 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.holdfast.api.Decision;
 import io.holdfast.core.Command;
 import io.holdfast.engine.Participants.Result;
+import io.holdfast.seata.translation.Incident;
 import io.holdfast.server.RunningEngine;
 import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.Setting;
 import io.holdfast.server.node.Nodes;
+import io.holdfast.server.testing.SeataCommands;
 import io.holdfast.server.testing.TestServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -53,6 +55,14 @@ class BlockedRollbackTest {
     void stop() throws Exception {
         server.close();
         engine.close();
+    }
+
+    @Test
+    void incidentIsListedWithoutADecision() {
+        submit(begin("doubt"), SeataCommands.incident("doubt", Incident.RETRIED_WRITE),
+                new Command.Conclude("doubt", Decision.CANCEL));
+
+        assertThat(run(0, "list")).contains("awaits a review", "an operator").doesNotContain("cancel");
     }
 
     @Test

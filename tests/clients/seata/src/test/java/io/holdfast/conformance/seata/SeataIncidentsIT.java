@@ -92,18 +92,30 @@ class SeataIncidentsIT {
         String subject = "usage-callee-jdbc-mysql-db-invalid-bank";
         try (RawClient caller = RawClient.java(server, "caller"); RawClient callee = RawClient.java(server, "callee")) {
             String xid = caller.begin(Requests.AT, url, "debit:1");
-            caller.call(Requests.branch(xid, Requests.AT, url, "debit:1"));
+            caller.call(Requests.branch(xid, Requests.AT, url, "credit:9"));
             callee.call(Requests.branch(xid, Requests.AT, url, "credit:1"));
             callee.call(Requests.branch(xid, Requests.AT, url, "audit:1"));
             awaitIncidents(subject);
             awaitIncidents(subject.replace("callee", "caller"));
 
-            callee.call(Requests.branch(xid, Requests.AT, url, "credit:2"));
+            callee.call(Requests.branch(xid, Requests.AT, url, "daily:1;credit_1:2"));
             awaitIncidents(subject, "RETRIED_WRITE");
 
             caller.call(Requests.commit(xid));
             assertThat(callee.call(Requests.branch(xid, Requests.AT, url, "credit:3")).isSuccess()).isFalse();
             awaitIncidents(subject, "RETRIED_WRITE", "LEAKED_XID");
+        }
+    }
+
+    @Test
+    void retryThatOvertakesAWaitingWriteIsAnIncident() throws Exception {
+        String url = "jdbc:mysql://db.invalid/bank";
+        try (RawClient client = RawClient.java(server, "queue")) {
+            client.begin(Requests.AT, url, "slot:1");
+            String xid = client.begin();
+            client.send(Requests.branch(xid, Requests.AT, url, "slot:1"));
+            client.call(Requests.branch(xid, Requests.AT, url, "slot:2"));
+            awaitIncidents("usage-queue-jdbc-mysql-db-invalid-bank", "RETRIED_WRITE");
         }
     }
 
