@@ -67,6 +67,12 @@ final class BranchReports {
             Incident incident = hasMissedPhaseTwo(command, reply)
                     ? Incident.LATE_CONTEXT
                     : doubtAboutFailure(command, reply);
+            if (incident == Incident.FAILED_XA_BRANCHES) {
+                Branch branch = Objects.requireNonNull(Objects.requireNonNull(transaction).branch(command.branchId()));
+                return new StandingIncident(incident, invocation.origin(),
+                        Objects.requireNonNull(branch.resource()).id())
+                        .recordFor(report.xid(), incidents).thenApply(recorded -> response(report, reply));
+            }
             return incident == null
                     ? flagReportingAction(command, transaction).thenApply(recorded -> response(report, reply))
                     : incidents
@@ -122,9 +128,10 @@ final class BranchReports {
         }
         // The database can complete a prepare that its client has stopped waiting for, after the rollback has found nothing.
         long ageMillis = clock.millis() - IdGenerator.issuedAtMillis(Long.parseLong(report.branchId()));
-        return ageMillis >= SOCKET_TIMEOUT_MILLIS && !options.accepts(Risk.ABANDONED_PREPARES)
-                ? Incident.ABANDONED_PREPARE
-                : null;
+        if (options.accepts(Risk.ABANDONED_PREPARES)) {
+            return null;
+        }
+        return ageMillis >= SOCKET_TIMEOUT_MILLIS ? Incident.ABANDONED_PREPARE : Incident.FAILED_XA_BRANCHES;
     }
 
     /** A call with the previous context may be in progress, and the client's fence would ignore another one. */

@@ -27,6 +27,10 @@ public enum Incident {
     ABANDONED_PREPARE(
             "an XA branch has failed. If it has lost its connection, its prepare can still complete. Once no prepare"
                     + " is waiting in the database, roll the branch back there if it is listed, then settle this transaction"),
+    FAILED_XA_BRANCHES(
+            "a local XA rollback looks like a connection loss during the prepare, after which a branch keeps its locks."
+                    + " Roll back any prepared branch of the transactions that the log names for this incident, then settle this"
+                    + " transaction. See the risk abandoned-prepares"),
     XA_IN_ACTION("an action may have written through an XA data source, so it may be undone twice or not at all."
             + " Check the business data, then settle this transaction"),
     AT_IN_ACTION("an action may have written through an AT branch, so it may be undone twice or not at all."
@@ -107,7 +111,7 @@ public enum Incident {
                     + " changed, restart its clients and check the rollbacks since. If its values contain underscores, accept the"
                     + " risk key-columns. Then settle this transaction"),
     RETRIED_WRITE(
-            "an application has written one table in two branches of a transaction. If a retry can cause that, check the"
+            "an application may have written one table in two branches of a transaction. If a retry can cause that, check the"
                     + " transactions that the log names for this incident. Otherwise accept the risk retried-writes. Then settle"
                     + " this transaction"),
     LEAKED_XID(

@@ -1,6 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.seata.session.IdGenerator;
 import java.util.Collections;
@@ -40,9 +41,10 @@ final class RegistrationReview {
                 || IdGenerator.issuedAtMillis(branchId) - decided.decidedWallMillis() >= LATE_CALL_MILLIS;
     }
 
-    /** A retry can use other keys, shards and instances, and overtake an attempt that waits for its locks. */
+    /** A retry can use other keys, shards and instances, and overtake an attempt that waits for its locks. XA names no tables. */
     private static boolean repeatsWrite(Transaction transaction, String branchId, Resource added) {
-        if (added.locks().rows().isEmpty()) {
+        boolean isXa = added.type() == ResourceType.XA;
+        if (!isXa && added.locks().rows().isEmpty()) {
             return false;
         }
         Set<String> tables = RowSpellings.logicalTables(added.locks().rows());
@@ -52,6 +54,8 @@ final class RegistrationReview {
                 transaction.lockRequests().stream().filter(request -> !request.branch().branchId().equals(branchId))
                         .map(request -> request.resource()))
                 .filter(other -> other.client().application().equals(added.client().application()))
-                .anyMatch(other -> !Collections.disjoint(tables, RowSpellings.logicalTables(other.locks().rows())));
+                .anyMatch(other -> isXa
+                        ? other.id().equals(added.id())
+                        : !Collections.disjoint(tables, RowSpellings.logicalTables(other.locks().rows())));
     }
 }

@@ -54,7 +54,7 @@ public enum Risk {
     KEY_SEPARATORS,
     /** Clients that see different primary keys of a table do not lock its rows against each other. */
     KEY_COLUMNS,
-    /** The retry of a call registers another AT branch, and a commit keeps the writes of both. */
+    /** The retry of a call registers another AT or XA branch, and a commit keeps the writes of both. */
     RETRIED_WRITES,
     /** A thread that keeps an xid adds the writes of later requests to that transaction. */
     LEAKED_XIDS,

@@ -155,4 +155,21 @@ class SeataXaGuardsIT {
             assertThat(reader.response(commit).status()).isEqualTo(Received.COMMITTED);
         }
     }
+
+    @Test
+    void repeatedAndFailedBranchesAreIncidents() throws Exception {
+        String url = "jdbc:postgresql://db.invalid/bank";
+        try (Server lenient = Server.launch("seata.acceptedRisks: [xa-prepare-on-close, xa-visibility]").awaitReady();
+                RawClient bank = RawClient.java(lenient, "bank")) {
+            // Only a failure within a second of the registration looks like a local rollback.
+            eventually(() -> {
+                String xid = bank.begin(Requests.XA, url, "");
+                bank.call(Requests.branch(xid, Requests.XA, url, ""));
+                bank.call(Requests.branchFailure(xid,
+                        lenient.get("transactions/" + xid).at("/branches/1/branchId").asLong()));
+                assertThat(lenient.get("transactions?state=CANCELLING").findValuesAsText("name"))
+                        .contains("RETRIED_WRITE", "FAILED_XA_BRANCHES");
+            });
+        }
+    }
 }
