@@ -13,8 +13,13 @@ import java.util.stream.Collectors;
 /** Clients name a row as their statement, driver and time zone spell it. This adds a name that they share. Thread-safe: no state. */
 final class RowSpellings {
 
-    private static final Pattern TIMESTAMP = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:(?<minute>\\d\\d)"
-            + "(?::(?<second>\\d\\d)(?:\\.\\d++)?)?(?:Z|[+-]\\d\\d(?::\\d\\d)?)?");
+    private static final Pattern TIMESTAMP = Pattern
+            .compile("(?:\\d{4}-\\d\\d-\\d\\d[T ]|(?<![^_]))\\d\\d:(?<minute>\\d\\d)"
+                    + "(?::(?<second>\\d\\d)(?:\\.\\d++)?)?(?:Z|[+-]\\d\\d(?::\\d\\d)?)?");
+    /** A time zone can shift it to the previous day. */
+    private static final Pattern DATE = Pattern.compile("(?<![^_])\\d{4}-\\d\\d-\\d\\d(?![^_])");
+    /** A driver setting decides whether {@code YEAR} is a date. */
+    private static final Pattern NEW_YEAR = Pattern.compile("(?<![^_])(?<year>\\d{4})-(?:01-01|(?<eve>12-31))(?![^_])");
     /** A driver setting decides whether {@code TINYINT(1)} is a number. */
     private static final Pattern BOOLEAN = Pattern.compile("(?<![^_])(?:true|false)(?![^_])");
     private static final Pattern PARTITION = Pattern.compile("[a-z]*+\\d[a-z\\d]*+|default|part|p");
@@ -40,9 +45,11 @@ final class RowSpellings {
             String table = accepted.contains(Risk.TABLE_ALIASES)
                     ? row.table()
                     : hasTableAliases ? ANY_TABLE : parentOf(row.table());
-            Row common = new Row(table, accepted.contains(Risk.ROW_SPELLINGS) ? row.key() : commonKey(row.key()));
-            if (!common.equals(row)) {
-                all.add(common);
+            for (String key : accepted.contains(Risk.ROW_SPELLINGS) ? List.of(row.key()) : commonKeys(row.key())) {
+                Row common = new Row(table, key);
+                if (!common.equals(row)) {
+                    all.add(common);
+                }
             }
         }
         return all;
@@ -63,10 +70,18 @@ final class RowSpellings {
         return table.substring(0, end);
     }
 
+    private static List<String> commonKeys(String key) {
+        String withYears = NEW_YEAR.matcher(key).replaceAll(
+                date -> Integer.toString(Integer.parseInt(date.group("year")) + (date.group("eve") == null ? 0 : 1)));
+        return withYears.equals(key) ? List.of(commonKey(key)) : List.of(commonKey(key), commonKey(withYears));
+    }
+
     private static String commonKey(String key) {
         String unscaled = DECIMAL.matcher(PADDING.matcher(key).replaceAll(""))
                 .replaceAll(number -> new BigDecimal(number.group()).stripTrailingZeros().toPlainString());
-        return BOOLEAN.matcher(TIMESTAMP.matcher(unscaled).replaceAll(RowSpellings::inAnyZone))
+        return BOOLEAN
+                .matcher(TIMESTAMP.matcher(DATE.matcher(unscaled).replaceAll("00:00"))
+                        .replaceAll(RowSpellings::inAnyZone))
                 .replaceAll(value -> value.group().equals("true") ? "1" : "0");
     }
 
