@@ -114,6 +114,11 @@ public record Branch(String branchId, String forwardUrl, String backwardUrl, int
         return resource == null ? RowLocks.NONE : resource.locks();
     }
 
+    /** Spring only logs an exception in a transaction listener, or when it closes a connection, which prepares an XA branch. */
+    public boolean preventsCommit() {
+        return isRefused() || resource != null && resource.type() == ResourceType.XA && resource.hasFailed();
+    }
+
     /** Whether it records a resource that was not allowed to start. It is never called, and its transaction cannot commit. */
     public boolean isRefused() {
         return resource != null && resource.hasFailed() && forwardUrl().isEmpty() && backwardUrl().isEmpty();

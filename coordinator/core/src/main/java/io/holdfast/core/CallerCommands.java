@@ -94,6 +94,10 @@ final class CallerCommands {
         if (begin.imported() != null) {
             begin.imported().applyTo(draft, ledger.nowMillis(), ledger.wallMillis());
         }
+        if (begin.kindTerms() instanceof KindTerms.Managed managed && managed.incident() != null) {
+            draft.replaceBranch(0, draft.branch(0).withResource(managed.incident()));
+            cancel(draft, "it records an incident");
+        }
         Protocol.of(begin.mode()).advance(draft);
         return new Reply.Done(ledger.create(draft).now, true);
     }
@@ -360,8 +364,8 @@ final class CallerCommands {
             return "mode " + begin.mode() + " does not support the kind " + begin.kindTerms().kind().wireName();
         }
         if (begin.kindTerms() instanceof KindTerms.OfResources
-                && (!begin.branches().isEmpty() || begin.imported() != null)) {
-            return "a transaction of resources begins without branches";
+                && (begin.branches().size() != (begin.kindTerms().isIncident() ? 1 : 0) || begin.imported() != null)) {
+            return "a transaction of resources begins without branches, and an incident with one";
         }
         String twice = namedTwice(begin.branches());
         if (twice != null) {

@@ -3,6 +3,7 @@ package io.holdfast.core;
 import io.holdfast.api.Mode;
 import io.holdfast.api.TransactionKind;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The kind of a transaction, with the terms that only this kind has. */
 public sealed interface KindTerms {
@@ -33,7 +34,8 @@ public sealed interface KindTerms {
             case PreparedTcc tcc -> false;
             case Message message -> mode == Mode.TCC;
             case Workflow workflow -> mode == Mode.TCC;
-            case Managed managed -> mode == Mode.TCC && !managed.hasExpired() && managed.waiting().isEmpty();
+            case Managed managed -> mode == Mode.TCC && !managed.hasExpired() && managed.waiting().isEmpty()
+                    && (managed.incident() == null || managed.incident().locks().rows().isEmpty());
             case StateMachine machine -> mode == Mode.TCC && !machine.callback().url().isEmpty();
         };
     }
@@ -46,7 +48,7 @@ public sealed interface KindTerms {
         Callback callback();
     }
 
-    /** Every branch is a {@link Resource}, and only {@link Command.Enlist} adds one. */
+    /** Every branch is a {@link Resource}, and only {@link Command.Enlist} adds one after the begin. */
     sealed interface OfResources extends KindTerms {}
 
     /**
@@ -55,12 +57,11 @@ public sealed interface KindTerms {
      * @param isSequential whether all branches are called one at a time, instead of only those that can affect each other
      * @param hasExpired   whether the deadline has decided it
      * @param waiting      the branches that wait for row locks
-     * @param isIncident   whether it records a doubt about accepted work, which waits for it. It may therefore exceed the limits for new work
+     * @param incident     if it records a doubt about accepted work, the resource of its only branch. It then begins as cancelled, and may
+     *                     exceed the limits for new work, because the accepted work waits for it
      */
     record Managed(boolean isSequential, boolean hasExpired, List<LockRequest> waiting,
-            boolean isIncident) implements OfResources {
-
-        public static final Managed INCIDENT = new Managed(true, false, List.of(), true);
+            @Nullable Resource incident) implements OfResources {
 
         public Managed {
             waiting = List.copyOf(waiting);
@@ -68,7 +69,16 @@ public sealed interface KindTerms {
 
         /** For a begin. */
         public Managed(boolean isSequential) {
-            this(isSequential, false, List.of(), false);
+            this(isSequential, false, List.of(), null);
+        }
+
+        public static Managed ofIncident(Resource subject) {
+            return new Managed(true, false, List.of(), subject);
+        }
+
+        @Override
+        public boolean isIncident() {
+            return incident != null;
         }
 
         @Override
@@ -77,11 +87,11 @@ public sealed interface KindTerms {
         }
 
         Managed withWaiting(List<LockRequest> requests) {
-            return new Managed(isSequential, hasExpired, requests, isIncident);
+            return new Managed(isSequential, hasExpired, requests, incident);
         }
 
         Managed expired() {
-            return new Managed(isSequential, true, waiting, isIncident);
+            return new Managed(isSequential, true, waiting, incident);
         }
     }
 

@@ -99,10 +99,7 @@ final class ResourceCommands {
             return Reply.refused(ErrorCode.TOO_LARGE,
                     "the row locks of a transaction are limited to 64 MiB, about 300,000 rows", transaction);
         }
-        boolean isFull = transaction.terms().kindTerms().isIncident()
-                ? ledger.isFullForIncidents()
-                : ledger.isFullForBranches();
-        return isFull ? overloaded(transaction) : null;
+        return ledger.isFullForBranches() ? overloaded(transaction) : null;
     }
 
     private Reply overloaded(Transaction transaction) {
@@ -179,11 +176,9 @@ final class ResourceCommands {
         return new Reply.Done(live.now, true);
     }
 
-    /** Spring only logs an exception in a transaction listener, or when it closes a connection, which prepares an XA branch. */
     private static @Nullable Branch lostBranch(Transaction transaction) {
         for (Branch branch : transaction.branches()) {
-            Resource resource = Objects.requireNonNull(branch.resource());
-            if (branch.isRefused() || resource.type() == ResourceType.XA && resource.hasFailed()) {
+            if (branch.preventsCommit()) {
                 return branch;
             }
         }

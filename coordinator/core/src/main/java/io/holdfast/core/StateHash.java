@@ -158,7 +158,8 @@ final class StateHash {
             put(machine.timeoutMillis());
         } else if (terms instanceof KindTerms.Managed managed) {
             put(managed.isSequential() ? 1 : 0);
-            put((managed.hasExpired() ? 1 : 0) | (managed.isIncident() ? 2 : 0));
+            put(managed.hasExpired() ? 1 : 0);
+            resource(managed.incident());
             put(managed.waiting().size());
             managed.waiting().forEach(this::lockRequest);
         }

@@ -313,7 +313,7 @@ class ResourcesTest {
     @Test
     void theDeadlineIsRecorded() {
         s.pass(60_000);
-        assertThat(s.transaction().terms().kindTerms()).isEqualTo(new KindTerms.Managed(false, true, List.of(), false));
+        assertThat(s.transaction().terms().kindTerms()).isEqualTo(new KindTerms.Managed(false, true, List.of(), null));
     }
 
     @Test
@@ -353,12 +353,26 @@ class ResourcesTest {
         Scenario full = new Scenario(new Limits(1, 80_000, 10, 10));
         full.apply(new Command.Activate(Core.VERSION));
         int accepted = 0;
-        while (accepted < 1_000 && full.apply(new Command.Begin("i" + accepted, Mode.TCC, 60_000, CallPolicy.NATIVE,
-                SagaOrder.SEQUENTIAL, Attributes.NONE, List.of(), Scenario.CERTAIN)
-                .as(KindTerms.Managed.INCIDENT)) instanceof Reply.Done) {
+        while (accepted < 1_000 && full.apply(incident("i" + accepted)) instanceof Reply.Done) {
             accepted++;
         }
 
         assertThat(full.core.liveBytes()).isBetween(110_000L, 112_000L);
+    }
+
+    @Test
+    void oneCommandStoresACompleteIncident() {
+        Transaction stored = ((Reply.Done) s.apply(incident("doubt"))).transaction();
+
+        assertThat(stored.state()).isEqualTo(State.CANCELLING);
+        assertThat(stored.branches().getFirst().backward()).isEqualTo(Branch.Progress.OWED);
+        assertThat(stored.branches().getFirst().resource()).isNotNull();
+        assertThat(s.apply(incident("doubt"))).isEqualTo(new Reply.Done(stored, false));
+    }
+
+    private static Command incident(String gid) {
+        return new Command.Begin(gid, Mode.TCC, 0, CallPolicy.NATIVE, SagaOrder.SEQUENTIAL, Attributes.NONE,
+                List.of(new BranchSpec("CAUSE", "seata:x", "seata:x", Payload.EMPTY)), Scenario.CERTAIN)
+                .as(KindTerms.Managed.ofIncident(new Resource(ResourceType.TCC, GID, CLIENT, RowLocks.NONE, false)));
     }
 }

@@ -6,7 +6,9 @@ import io.holdfast.seata.translation.AbandonedRequests;
 import io.holdfast.seata.translation.Failures;
 import io.holdfast.seata.translation.Translator;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -25,6 +27,7 @@ final class RequestRouter {
     private final Cluster cluster;
     private final Translator translator;
     private final Outbox outbox = new Outbox(CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    private final Set<Hazard> pendingHazards = ConcurrentHashMap.newKeySet();
     private volatile long warnedNanos = System.nanoTime() - WARN_EVERY_NANOS;
 
     RequestRouter(Cluster cluster, Translator translator) {
@@ -81,10 +84,18 @@ final class RequestRouter {
         return Failures.of(invocation, why);
     }
 
+    /** Connections repeat their hazards, which must not fill the outbox during an outage. */
     void report(Hazard hazard) {
-        if (!outbox.offer(2 * hazard.resourceId().length(),
-                () -> atLeader(Cluster.Relay.HAZARD, hazard::encode, () -> translator.review(hazard)))) {
+        if (pendingHazards.add(hazard) && !outbox.offer(2 * hazard.resourceId().length(), () -> deliver(hazard))) {
+            pendingHazards.remove(hazard);
             LOG.atError().addKeyValue("hazard", hazard).log("cannot record the unsafe setup of a Seata client");
         }
+    }
+
+    private CompletableFuture<byte[]> deliver(Hazard hazard) {
+        return atLeader(Cluster.Relay.HAZARD, hazard::encode, () -> translator.review(hazard)).thenApply(body -> {
+            pendingHazards.remove(hazard);
+            return body;
+        });
     }
 }

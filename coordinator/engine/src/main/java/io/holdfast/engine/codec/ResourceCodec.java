@@ -122,7 +122,10 @@ final class ResourceCodec {
 
     static ManagedTerms encode(KindTerms.Managed terms) {
         ManagedTerms.Builder to = ManagedTerms.newBuilder().setSequential(terms.isSequential())
-                .setExpired(terms.hasExpired()).setIncident(terms.isIncident());
+                .setExpired(terms.hasExpired());
+        if (terms.incident() != null) {
+            to.setIncident(encode(terms.incident()));
+        }
         for (LockRequest request : terms.waiting()) {
             to.addWaitingBuilder().setTicket(request.ticket()).setUntilMillis(request.untilMillis())
                     .setBranch(CommandEncoder.branch(request.branch())).setResource(encode(request.resource()));
@@ -136,7 +139,8 @@ final class ResourceCodec {
             waiting.add(new LockRequest(request.getTicket(), request.getUntilMillis(), branch(request.getBranch()),
                     resource(request.getResource())));
         }
-        return new KindTerms.Managed(from.getSequential(), from.getExpired(), waiting, from.getIncident());
+        return new KindTerms.Managed(from.getSequential(), from.getExpired(), waiting,
+                from.hasIncident() ? resource(from.getIncident()) : null);
     }
 
     static io.holdfast.wire.log.v1.RecoveryDirection encode(RecoveryDirection direction) {

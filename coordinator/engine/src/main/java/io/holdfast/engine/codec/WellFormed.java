@@ -59,6 +59,9 @@ public final class WellFormed {
         if (problem == null && begin.kindTerms() instanceof KindTerms.Owned owned) {
             problem = first("callback URL", owned.callback().url(), "owner", owned.callback().owner());
         }
+        if (problem == null && begin.kindTerms() instanceof KindTerms.Managed managed && managed.incident() != null) {
+            problem = resource(managed.incident());
+        }
         if (problem == null && begin.imported() != null) {
             problem = first("reason", begin.imported().reason());
             for (var branch : begin.imported().branches()) {
@@ -103,14 +106,19 @@ public final class WellFormed {
     }
 
     private static @Nullable String enlist(Command.Enlist enlist) {
-        Resource resource = enlist.resource();
-        String problem = first("gid", enlist.gid(), "resource id", resource.id(), "application",
+        String problem = first("gid", enlist.gid());
+        problem = problem == null ? resource(enlist.resource()) : problem;
+        return problem == null ? branch(enlist.branch()) : problem;
+    }
+
+    private static @Nullable String resource(Resource resource) {
+        String problem = first("resource id", resource.id(), "application",
                 resource.client().application(), "node", resource.client().node(), "host", resource.client().host(),
                 "database", String.join(" ", resource.locks().names()));
         for (Row row : resource.locks().rows()) {
             problem = problem == null ? first("table", row.table(), "row key", row.key()) : problem;
         }
-        return problem == null ? branch(enlist.branch()) : problem;
+        return problem;
     }
 
     private static @Nullable String decide(Command.Decide decide) {

@@ -135,6 +135,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, Frame frame) {
+        hazards.repeatIfDue();
         if (frame.kind() == Frame.Kind.PING) {
             write(new Frame(Frame.Kind.PONG, frame.id(), frame.body()));
         } else if (frame.kind() == Frame.Kind.RESPONSE && frame.body().length == 0) {
@@ -226,7 +227,6 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         // The branches of a state machine name its states, which are no resources.
         if (single.request() instanceof Request.OfResource request && request.branchType() != BranchType.SAGA) {
             addResource(request.resourceId());
-            hazards.branchRequested(client, request);
         }
         return handler.handle(client, single, mayWait);
     }

@@ -124,7 +124,7 @@ final class BranchReports {
             return null;
         }
         if (Objects.requireNonNull(branch.resource()).type() != ResourceType.XA) {
-            return Incident.ofIgnoredFailure(transaction, branch, options);
+            return Incident.ofIgnoredFailure(Statuses.isCommitted(transaction), branch, options);
         }
         // The database can complete a prepare that its client has stopped waiting for, after the rollback has found nothing.
         long ageMillis = clock.millis() - IdGenerator.issuedAtMillis(Long.parseLong(report.branchId()));

@@ -44,7 +44,7 @@ final class BranchRequests {
     private final Supplier<String> otherCoordinator;
     private final Map<Reply.LockConflict.Cause, Counter> conflicts = new EnumMap<>(Reply.LockConflict.Cause.class);
     private final XaAdmission admission;
-    private final KeyColumns keyColumns;
+    private final ConsistencyReview consistency;
     private final RegistrationReview registrations;
     private final Counter waits;
 
@@ -54,7 +54,7 @@ final class BranchRequests {
         this.options = options;
         this.incidents = incidents;
         this.admission = new XaAdmission(options);
-        this.keyColumns = new KeyColumns(incidents);
+        this.consistency = new ConsistencyReview(incidents);
         this.registrations = new RegistrationReview(options, incidents);
         this.otherCoordinator = otherCoordinator;
         for (Reply.LockConflict.Cause cause : Reply.LockConflict.Cause.values()) {
@@ -131,7 +131,11 @@ final class BranchRequests {
                 address, isAt ? Payload.EMPTY : payload(request.data()));
         ConflictPolicy policy = new ConflictPolicy(invocation, request, options);
         int waitMillis = isAt ? policy.waitMillis() : 0;
-        return reviewKeys(invocation, request, resource.locks())
+        CompletableFuture<?> consistent = CompletionReview.isAction(resource)
+                && !options.accepts(Risk.SHARED_ACTION_NAMES)
+                        ? consistency.ofAction(resource.client(), id, request.data())
+                        : reviewKeys(invocation, request, resource.locks());
+        return consistent
                 .thenCompose(reviewed -> admission.enlist(coordinator, invocation.client(),
                         new Command.Enlist(request.xid(), branch, resource, waitMillis)))
                 .thenCompose(reply -> isUnexpected(reply) || isWithinSubMachine(reply, request.xid())
@@ -152,7 +156,7 @@ final class BranchRequests {
     private CompletableFuture<?> reviewKeys(Invocation invocation, Request.OfResource request, RowLocks locks) {
         return locks.rows().isEmpty() || options.accepts(Risk.KEY_COLUMNS)
                 ? CompletableFuture.completedFuture(locks)
-                : keyColumns.review(invocation.origin(), locks.displayName(), request.lockKey());
+                : consistency.ofKeys(invocation.origin(), locks.displayName(), request.lockKey());
     }
 
     static Payload payload(byte[] data) {

@@ -66,7 +66,7 @@ final class CompletionReview {
         return count > 1;
     }
 
-    private static boolean isAction(Resource resource) {
+    static boolean isAction(Resource resource) {
         return resource.type() == ResourceType.TCC || resource.type() == ResourceType.SAGA;
     }
 

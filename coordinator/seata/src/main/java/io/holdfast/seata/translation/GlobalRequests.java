@@ -10,7 +10,6 @@ import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Reply;
-import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.SagaOrder;
 import io.holdfast.core.Transaction;
@@ -48,11 +47,13 @@ final class GlobalRequests {
 
     private final TranslationOptions options;
     private final Incident.Recorder incidents;
+    private final CommitReview review;
     private final InstantSource clock;
 
     GlobalRequests(TranslationOptions options, Incident.Recorder incidents, InstantSource clock) {
         this.options = options;
         this.incidents = incidents;
+        this.review = new CommitReview(options, incidents);
         this.clock = clock;
     }
 
@@ -108,48 +109,23 @@ final class GlobalRequests {
 
     /** An unknown xid fails too: another coordinator may have begun it, and will roll it back. */
     CompletableFuture<byte[]> commit(Coordinator coordinator, Invocation invocation, String xid) {
-        return conclude(coordinator, invocation, xid, Decision.CONFIRM).thenCompose(reply -> {
-            Transaction transaction = ownTransaction(reply);
-            if (transaction == null) {
-                return CompletableFuture.completedFuture(Failures.unreadable(invocation));
-            }
-            if (!Statuses.isCommitted(transaction)) {
-                return reviewFailedBranches(transaction)
-                        .thenApply(reviewed -> Failures.unreadable(invocation));
-            }
-            return reviewFailedBranches(transaction)
-                    .thenCompose(reviewed -> phaseTwoOfCommit(coordinator, invocation, transaction))
-                    .thenApply(status -> status == GlobalStatus.COMMIT_FAILED
-                            ? Failures.unreadable(invocation)
-                            : Messages.status(MessageType.COMMIT, status));
-        });
-    }
-
-    /** The application has caught their exceptions, but cannot know what they have written. */
-    private CompletableFuture<?> reviewFailedBranches(Transaction transaction) {
-        CompletableFuture<?> reviewed = CompletableFuture.completedFuture(transaction);
-        for (Branch branch : transaction.branches()) {
-            Resource resource = Objects.requireNonNull(branch.resource());
-            Incident incident = resource.hasFailed()
-                    ? Incident.ofIgnoredFailure(transaction, branch, options)
-                    : doubtAboutRetry(transaction, resource);
-            if (incident != null) {
-                reviewed = reviewed
-                        .thenCompose(previous -> incidents.record(incident, transaction.gid(),
-                                incident.partOf(branch.branchId()),
-                                resource.client(), Payload.EMPTY));
-            }
-        }
-        return reviewed;
-    }
-
-    /** A commit does not call Saga actions, so no {@link CompletionReview} sees them. */
-    private @Nullable Incident doubtAboutRetry(Transaction transaction, Resource resource) {
-        return resource.type() == ResourceType.SAGA && Statuses.isCommitted(transaction)
-                && !options.accepts(Risk.RETRIED_ACTIONS)
-                && CompletionReview.mayHaveBeenRetried(transaction, resource)
-                        ? Incident.RETRIED_ACTION
-                        : null;
+        return coordinator.peek(xid).thenCompose(review::beforeDecision)
+                .thenCompose(reviewed -> conclude(coordinator, invocation, xid, Decision.CONFIRM))
+                .thenCompose(reply -> {
+                    Transaction transaction = ownTransaction(reply);
+                    if (transaction == null) {
+                        return CompletableFuture.completedFuture(Failures.unreadable(invocation));
+                    }
+                    if (!Statuses.isCommitted(transaction)) {
+                        return review.afterDecision(transaction)
+                                .thenApply(reviewed -> Failures.unreadable(invocation));
+                    }
+                    return review.afterDecision(transaction)
+                            .thenCompose(reviewed -> phaseTwoOfCommit(coordinator, invocation, transaction))
+                            .thenApply(status -> status == GlobalStatus.COMMIT_FAILED
+                                    ? Failures.unreadable(invocation)
+                                    : Messages.status(MessageType.COMMIT, status));
+                });
     }
 
     /** Phase 2 of an AT branch only deletes its undo log. */

@@ -119,7 +119,7 @@ public enum Incident {
                     + " other requests may have joined that transaction. Check those that the log names for this incident, then"
                     + " settle this transaction. See the risk leaked-xids"),
     SHARED_ACTION_NAME(
-            "a process uses one action name twice. If the actions differ, one is completed by the methods of the other. Rename it,"
+            "an application uses one action name twice. If the actions differ, one is completed by the methods of the other. Rename it,"
                     + " check its business data, then settle this transaction. See the risk shared-action-names"),
     STATE_MACHINE_ENGINE(
             "an application has a state machine engine. Its state machines are refused, but nested and unpersisted"
@@ -147,8 +147,7 @@ public enum Incident {
     }
 
     /** For a failed branch whose launcher has asked to commit; null if it needs none. */
-    static @Nullable Incident ofIgnoredFailure(Transaction transaction, Branch branch, TranslationOptions options) {
-        boolean isCommitted = Statuses.isCommitted(transaction);
+    static @Nullable Incident ofIgnoredFailure(boolean isCommitted, Branch branch, TranslationOptions options) {
         return switch (Objects.requireNonNull(branch.resource()).type()) {
             case AT -> isCommitted && !options.accepts(Risk.FAILED_AT_BRANCHES) ? FAILED_AT_BRANCH : null;
             case SAGA -> isCommitted && !options.accepts(Risk.NESTED_STATE_MACHINES) ? FAILED_NESTED_MACHINE : null;

@@ -1,9 +1,7 @@
 package io.holdfast.seata.translation;
 
-import io.holdfast.api.Decision;
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.Mode;
-import io.holdfast.api.State;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.KindTerms;
@@ -18,7 +16,6 @@ import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.Coordinator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,9 +24,6 @@ import org.slf4j.LoggerFactory;
 final class IncidentStore implements Incident.Recorder {
 
     private static final Logger LOG = LoggerFactory.getLogger(Incident.class);
-    private static final long DEADLINE_MILLIS = 60_000;
-    private static final Set<ErrorCode> NOT_STORED = Set.of(ErrorCode.OVERLOADED, ErrorCode.TOO_LARGE,
-            ErrorCode.INVALID);
 
     private record Event(Incident incident, String branchId, BranchSpec branch, Resource resource) {
 
@@ -69,42 +63,29 @@ final class IncidentStore implements Incident.Recorder {
 
     /** An open incident costs only a query. Neither a settled one nor a different one may absorb the event. */
     private CompletableFuture<Event> store(Event event, int occurrence) {
-        return engine.find(event.gid(occurrence))
-                .thenCompose(view -> view == null
-                        || view.transaction().hasResources() && view.transaction().state() == State.TRYING
-                                ? create(event, event.gid(occurrence))
-                                : CompletableFuture.completedFuture(event.isRecordedBy(view.transaction())))
+        return engine.peek(event.gid(occurrence))
+                .thenCompose(stored -> stored == null
+                        ? create(event, event.gid(occurrence))
+                        : CompletableFuture.completedFuture(event.isRecordedBy(stored)))
                 .thenCompose(isRecorded -> isRecorded
                         ? CompletableFuture.completedFuture(event)
                         : store(event, occurrence + 1));
     }
 
-    /** Returns false if another event has taken the gid concurrently. */
+    /** Returns false if another transaction has the gid. */
     private CompletableFuture<Boolean> create(Event event, String gid) {
-        Command begin = new Command.Begin(gid, Mode.TCC, DEADLINE_MILLIS, GlobalRequests.POLICY, SagaOrder.SEQUENTIAL,
-                GlobalRequests.attributes(event.application(), event.incident().name()), List.of())
-                .as(KindTerms.Managed.INCIDENT);
-        return submit(begin).thenCompose(begun -> submit(new Command.Enlist(gid, event.branch(), event.resource(), 0)))
-                .thenCompose(enlisted -> submit(new Command.Conclude(gid, Decision.CANCEL)))
-                .thenApply(reply -> {
-                    Transaction stored = GlobalRequests.ownTransaction(reply);
-                    if (stored == null) {
-                        throw new Coordinator.EngineUnavailable("the incident " + gid + " was not stored");
-                    }
-                    return event.isRecordedBy(stored);
-                }).whenComplete((isRecorded, failure) -> {
-                    if (failure != null || isRecorded) {
-                        LOG.atError().addKeyValue("gid", gid).log(event.incident().advice());
-                    }
-                });
-    }
-
-    private CompletableFuture<Reply> submit(Command command) {
-        return Failures.submit(engine, command).thenApply(reply -> {
-            if (reply instanceof Reply.Refused refused && NOT_STORED.contains(refused.code())) {
+        Command begin = new Command.Begin(gid, Mode.TCC, 0, GlobalRequests.POLICY, SagaOrder.SEQUENTIAL,
+                GlobalRequests.attributes(event.application(), event.incident().name()), List.of(event.branch()))
+                .as(KindTerms.Managed.ofIncident(event.resource()));
+        return engine.submit(begin).thenApply(reply -> {
+            if (reply instanceof Reply.Refused refused && refused.code() != ErrorCode.MODE_CONFLICT) {
                 throw new Coordinator.EngineUnavailable(refused.message());
             }
             return reply;
-        });
+        }).whenComplete((reply, failure) -> {
+            if (failure != null || reply instanceof Reply.Done done && done.changed()) {
+                LOG.atError().addKeyValue("gid", gid).log(event.incident().advice());
+            }
+        }).thenApply(reply -> reply instanceof Reply.Done done && event.isRecordedBy(done.transaction()));
     }
 }

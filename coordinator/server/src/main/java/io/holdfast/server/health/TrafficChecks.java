@@ -2,6 +2,7 @@ package io.holdfast.server.health;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.api.internal.Durations;
+import io.holdfast.seata.translation.Incident;
 import io.holdfast.server.api.Overview;
 import io.holdfast.server.settings.FlowRule;
 import io.holdfast.server.settings.Settings;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks what the leader has observed of begins and participant calls. */
@@ -36,7 +38,7 @@ final class TrafficChecks {
             unlisted -= count;
             if (cause.waitsFor() == Overview.Party.REPAIR) {
                 result.find("blocked", "Transactions that are blocked or record an incident: " + cause.count()
-                        + ". The oldest is " + cause.oldest().gid() + ".",
+                        + ". The oldest is " + cause.oldest().gid() + "." + incidentOf(cause),
                         "Check and repair the data of each, as its report describes. The command shows the oldest.",
                         ShellCommand.holdfast("tx", "show", cause.oldest().gid()));
             } else if (count > 0 && cause.waitsFor() != Overview.Party.OPERATOR) {
@@ -54,6 +56,13 @@ final class TrafficChecks {
                             : "See why with holdfast tx list --paused. Resume them when the reason no longer applies.",
                     ShellCommand.holdfast("tx", mayBeRestored ? "list" : "resume", "--paused"));
         }
+    }
+
+    /** Other errors can contain the response of a participant. */
+    private static String incidentOf(Overview.Cause cause) {
+        return Stream.of(Incident.values())
+                .filter(incident -> !cause.error().isEmpty() && incident.advice().startsWith(cause.error()))
+                .findFirst().map(incident -> " Cause: " + incident.advice() + ".").orElse("");
     }
 
     private static void needAttention(String target, long count, boolean mayBeRestored, CheckResult.Builder result) {

@@ -98,7 +98,7 @@ final class RestoreGuard {
                 return;
             }
             if (await(isSuspended())) {
-                review(await(restores()), 1);
+                review(await(restores()));
             }
         } catch (IOException e) {
             LOG.atError().addKeyValue("why", e.toString()).log("cannot delete the marker of a restore");
@@ -118,17 +118,14 @@ final class RestoreGuard {
         return true;
     }
 
-    private void review(long restores, int attempt) {
+    private void review(long restores) {
         String subject = "restore-" + restores;
-        String part = Integer.toString(attempt);
+        String part = "1";
         State state = await(coordinator.find(Incident.gid(subject, part))
                 .thenApply(view -> view == null ? State.TRYING : view.transaction().state()));
         if (state == State.TRYING) {
             await(Incident.recorder(coordinator).record(Incident.RESTORED_BACKUP, subject, part, SERVER,
                     Payload.EMPTY));
-        } else if (state == State.CANCELLED) {
-            // A crash has interrupted the recording.
-            review(restores, attempt + 1);
         } else if (state == State.SETTLED_BY_HAND && pauseUncommitted()) {
             store(REVIEWED, restores);
         }

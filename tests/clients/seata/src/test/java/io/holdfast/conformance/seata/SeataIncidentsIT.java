@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +60,9 @@ class SeataIncidentsIT {
         try (RawClient client = RawClient.java(server, "names")) {
             for (String method : List.of("refund", "release")) {
                 client.call(Requests.action(client.begin(), "unique", "refund"));
-                client.call(Requests.action(client.begin(), "shared", method));
+                try (RawClient instance = RawClient.java(server, "names")) {
+                    instance.call(Requests.action(instance.begin(), "shared", method));
+                }
             }
             awaitIncidents("usage-names-shared", "SHARED_ACTION_NAME");
             awaitIncidents("usage-names-unique");
@@ -116,6 +119,44 @@ class SeataIncidentsIT {
             client.send(Requests.branch(xid, Requests.AT, url, "slot:1"));
             client.call(Requests.branch(xid, Requests.AT, url, "slot:2"));
             awaitIncidents("usage-queue-jdbc-mysql-db-invalid-bank", "RETRIED_WRITE");
+        }
+    }
+
+    @Test
+    void settledHazardReturnsWhileItsConnectionLasts() throws Exception {
+        String open = "transactions?state=CANCELLING&parent=usage-again-account";
+        try (RawClient client = RawClient.java(server, "again").offer("account").offer("account")) {
+            awaitIncidents("usage-again-account", "SHARED_ACTION_NAME");
+            String gid = server.get(open).findPath("gid").asText();
+            assertThat(server.post("transactions/" + gid + "/operator/settle",
+                    Map.of("reason", "seen", "confirmGid", gid))).isEqualTo(200);
+
+            eventually(() -> {
+                client.call(Requests.status(gid));
+                assertThat(server.get(open).findValuesAsText("gid")).containsExactly(gid + ".2");
+            });
+        }
+    }
+
+    @Test
+    void crashDuringCommitsLosesNoIncident() throws Exception {
+        List<String> xids = new ArrayList<>();
+        try (RawClient client = RawClient.java(server, "doubled")) {
+            for (int i = 0; i < 200; i++) {
+                xids.add(client.begin(Requests.SAGA_ACTION, "debit", ""));
+                client.call(Requests.branch(xids.getLast(), Requests.SAGA_ACTION, "debit", ""));
+            }
+            int first = client.send(Requests.commit(xids.getFirst()));
+            for (String xid : xids) {
+                client.send(Requests.commit(xid));
+            }
+            assertThat(client.response(first).status()).isEqualTo(Received.COMMITTED);
+            server.killAndRestart();
+        }
+        for (String xid : xids) {
+            if (server.get("transactions/" + xid).path("state").asText().equals("CONFIRMED")) {
+                awaitIncidents(xid, "RETRIED_ACTION");
+            }
         }
     }
 
