@@ -53,6 +53,8 @@ class SeataIncidentsIT {
         String url = "jdbc:mysql://db.invalid/bank";
         RawClient.java(server, "pools").offer(url).offer(url).close();
         awaitIncidents("usage-pools-jdbc-mysql-db-invalid-bank", "DUPLICATE_DATA_SOURCE");
+        eventually(() -> assertThat(server.get("health-report").toString())
+                .contains("Cause: a process has two data sources"));
     }
 
     @Test
