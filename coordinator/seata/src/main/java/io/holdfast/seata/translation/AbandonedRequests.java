@@ -6,6 +6,7 @@ import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.seata.codec.BranchStatus;
 import io.holdfast.seata.codec.BranchType;
+import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.session.Invocation;
 import java.util.Optional;
@@ -23,7 +24,10 @@ public final class AbandonedRequests {
     /** Empty if either outcome of the request is safe. */
     public static Optional<String> endangeredXid(Request request) {
         return Optional.ofNullable(switch (request) {
-            case Request.OfResource branch -> branch.branchType() == BranchType.TCC ? branch.xid() : null;
+            case Request.OfResource branch ->
+                branch.type() == MessageType.BRANCH_REGISTER && branch.branchType() != BranchType.SAGA
+                        ? branch.xid()
+                        : null;
             case Request.BranchReport report -> report.status() == BranchStatus.PHASE_ONE_DONE ? null : report.xid();
             case Request.Report report -> report.xid();
             case Request.Begin _,Request.OfXid _ -> null;
@@ -33,7 +37,9 @@ public final class AbandonedRequests {
     CompletableFuture<?> review(Coordinator coordinator, Invocation invocation) {
         String xid = endangeredXid(invocation.request()).orElseThrow();
         return switch (invocation.request()) {
-            case Request.OfResource _ -> failBranch(coordinator, invocation, xid);
+            case Request.OfResource branch -> branch.branchType() == BranchType.TCC
+                    ? failBranch(coordinator, invocation, xid)
+                    : flagMissingWrite(coordinator, invocation, xid);
             case Request.BranchReport report -> BranchReports.recordLoss(incidents, invocation, report);
             default -> incidents.record(Incident.LOST_REPORT, xid, "end", invocation.origin(), Payload.EMPTY);
         };
@@ -52,5 +58,14 @@ public final class AbandonedRequests {
                                             Payload.EMPTY).thenApply(recorded -> reply)
                                     : CompletableFuture.completedFuture(reply);
                 });
+    }
+
+    /** Spring can discard the exception, so the launcher may commit without that write. */
+    private CompletableFuture<?> flagMissingWrite(Coordinator coordinator, Invocation invocation, String xid) {
+        return coordinator.find(xid).thenCompose(view -> view != null && view.transaction().hasResources()
+                && (view.transaction().state().isUndecided() || Statuses.isCommitted(view.transaction()))
+                        ? incidents.record(Incident.REFUSED_BRANCH, xid, "refused", invocation.origin(), Payload.EMPTY)
+                                .thenApply(recorded -> xid)
+                        : CompletableFuture.completedFuture(xid));
     }
 }

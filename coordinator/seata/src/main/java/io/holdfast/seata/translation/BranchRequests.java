@@ -97,7 +97,10 @@ final class BranchRequests {
     /** A state machine decides in its client, and a full transaction cannot store the refusal. */
     private static boolean canStillSucceed(Reply toRefusedBranch) {
         Transaction transaction = GlobalRequests.ownTransaction(toRefusedBranch);
-        return transaction != null && transaction.state() == State.TRYING
+        if (transaction == null) {
+            return toRefusedBranch instanceof Reply.Refused refused && refused.code() == ErrorCode.OVERLOADED;
+        }
+        return transaction.state() == State.TRYING
                 && (transaction.isPrepared() || transaction.branches().stream().noneMatch(Branch::isRefused));
     }
 
@@ -109,7 +112,8 @@ final class BranchRequests {
     /** Seata's server accepts such a branch. */
     private static boolean isUnexpected(Reply reply) {
         return reply instanceof Reply.Refused refused
-                && (refused.code() == ErrorCode.INVALID || refused.code() == ErrorCode.TOO_LARGE);
+                && (refused.code() == ErrorCode.INVALID || refused.code() == ErrorCode.TOO_LARGE
+                        || refused.code() == ErrorCode.OVERLOADED);
     }
 
     private CompletableFuture<byte[]> enlist(Coordinator coordinator, Invocation invocation, Request.OfResource request,

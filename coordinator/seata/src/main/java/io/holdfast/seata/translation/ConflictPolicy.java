@@ -31,7 +31,7 @@ final class ConflictPolicy {
     }
 
     int waitMillis() {
-        if (isFinal()) {
+        if (preventsCommit() || mayLoseBatch()) {
             return invocation.mayWait()
                     ? Math.max(options.lockWaitMillis(), FINAL_WAIT_MILLIS)
                     : FINAL_WAIT_IN_BATCH_MILLIS;
@@ -39,18 +39,32 @@ final class ConflictPolicy {
         return invocation.mayWait() ? options.lockWaitMillis() : 0;
     }
 
+    /** @throws IllegalArgumentException if it is the refusal of a guard, after which the transaction must not commit */
     byte[] refusal(Cause cause, String reason) {
-        if (isFinal()) {
-            return Failures.of(invocation,
-                    "LockKeyConflict, not retryable (" + Risk.BATCH_RETRIES.key() + "): " + reason);
+        if (preventsCommit()) {
+            throw new IllegalArgumentException(notRetryable(reason));
+        }
+        if (mayLoseBatch()) {
+            return Failures.of(invocation, notRetryable(reason));
         }
         return request.type() == MessageType.LOCK_QUERY
                 ? Messages.lockable(false)
                 : Messages.failure(request.type(), code(cause), reason);
     }
 
+    private String notRetryable(String reason) {
+        return "LockKeyConflict, not retryable (" + (mayLoseBatch() ? Risk.BATCH_RETRIES : Risk.IGNORED_CONFLICTS).key()
+                + "): " + reason;
+    }
+
+    /** Spring discards the exception of a write in a transaction listener. A later request for the same rows need not be its retry. */
+    private boolean preventsCommit() {
+        return request.type() == MessageType.BRANCH_REGISTER && invocation.client().isJava()
+                && !options.accepts(Risk.IGNORED_CONFLICTS);
+    }
+
     /** A Java client retries an auto-commit write by executing it again, when the driver has already emptied its JDBC batch. */
-    private boolean isFinal() {
+    private boolean mayLoseBatch() {
         if (!invocation.client().isJava() || options.accepts(Risk.BATCH_RETRIES)) {
             return false;
         }

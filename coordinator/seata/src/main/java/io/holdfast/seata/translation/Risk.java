@@ -58,6 +58,8 @@ public enum Risk {
     RETRIED_WRITES,
     /** A thread that keeps an xid adds the writes of later requests to that transaction. */
     LEAKED_XIDS,
+    /** Spring discards the lock conflict of a write that follows a local commit, so the global commit omits that write. */
+    IGNORED_CONFLICTS,
     /** A partition or synonym leads to the rows of a table under another name. */
     TABLE_ALIASES,
     /** The name of a row depends on the driver and the time zone. */

@@ -37,10 +37,14 @@ final class XaAdmission {
         if (!guardsVisibility) {
             return Failures.submit(coordinator, enlist);
         }
+        // A concurrent XA registration shows only afterwards, when the refusal leaves a branch that has not run.
         return coordinator.peek(enlist.gid())
                 .thenCompose(known -> known != null && known.hasResources() && conflicts(known, enlist)
                         ? refusal()
-                        : Failures.submit(coordinator, enlist));
+                        : Failures.submit(coordinator, enlist))
+                .thenCompose(reply -> reply instanceof Reply.Done done && conflicts(done.transaction(), enlist)
+                        ? refusal()
+                        : CompletableFuture.completedFuture(reply));
     }
 
     private void requireAccepted(Client client) {
@@ -83,7 +87,9 @@ final class XaAdmission {
     private boolean conflicts(Transaction transaction, Command.Enlist enlist) {
         return transaction.branches().stream()
                 .takeWhile(branch -> !branch.branchId().equals(enlist.branch().branchId()))
-                .anyMatch(branch -> conflicts(Objects.requireNonNull(branch.resource()), enlist.resource()));
+                .anyMatch(branch -> conflicts(Objects.requireNonNull(branch.resource()), enlist.resource()))
+                || transaction.lockRequests().stream()
+                        .anyMatch(waiting -> conflicts(waiting.resource(), enlist.resource()));
     }
 
     /** An action does not name its database, and runs again in phase 2. */

@@ -169,6 +169,19 @@ class SeataRowLocksIT {
         eventually(() -> assertThat(account.balance()).isEqualTo(100));
     }
 
+    @Test
+    void commitFailsAfterAnIgnoredLockConflict() throws Exception {
+        Account debited = orders.newAccount();
+        String holder = shop.begin(account.add(1));
+        String xid = shop.begin(debited.add(-10));
+        assertThatThrownBy(() -> shop.join(xid, Step.of("atTransaction", orders, account.update(10))))
+                .hasMessageContaining("Lock");
+        shop.commit(holder);
+
+        assertThatThrownBy(() -> shop.commit(xid)).isInstanceOf(ClientException.class);
+        eventually(() -> assertThat(debited.balance()).isEqualTo(100));
+    }
+
     // Scenario 21
     @Test
     void locksSurviveAServerKill() throws Exception {

@@ -172,4 +172,17 @@ class SeataXaGuardsIT {
             });
         }
     }
+
+    @Test
+    void concurrentXaBranchAndActionAreNeverBothAdmitted() throws Exception {
+        try (RawClient racer = RawClient.java(server, "racer")) {
+            for (int round = 0; round < 50; round++) {
+                String xid = racer.begin();
+                int xa = racer.send(Requests.branch(xid, Requests.XA, "jdbc:postgresql://db.invalid/race", ""));
+                int action = racer.send(Requests.branch(xid, Requests.SAGA_ACTION, "charge", ""));
+
+                assertThat(racer.response(xa).isSuccess()).isNotEqualTo(racer.response(action).isSuccess());
+            }
+        }
+    }
 }
