@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /** Tells whether a request of a client may have been lost because a node or a connection was down. Thread-safe. */
@@ -18,11 +19,13 @@ public final class Availability implements Reachability {
     private static final long REMOVAL_NOTICED_MILLIS = 120_000;
     /** Bounds the memory. Applications that share a slot only see additional interruptions. */
     private static final int SLOTS = 16_384;
+    private static final String ANY_APPLICATION = "*";
 
     private final Cluster cluster;
     private final InstantSource clock;
     private final AtomicLongArray disconnectedWallMillis = new AtomicLongArray(SLOTS);
     private List<String> knownNodes;
+    private final AtomicLong othersInterruptedWallMillis = new AtomicLong();
     private volatile long stableSinceWallMillis;
 
     public Availability(Cluster cluster, InstantSource clock) {
@@ -32,8 +35,32 @@ public final class Availability implements Reachability {
         this.stableSinceWallMillis = clock.millis();
     }
 
-    /** Notices removed nodes, and returns the other members. Call it periodically, so that it sees every member. */
-    public synchronized List<String> observeMembers() {
+    /** Observes the members and their interruptions. Call it every second. */
+    public void poll() {
+        for (String node : observeMembers()) {
+            var unused = CompletableFuture.completedFuture(queryOf(ANY_APPLICATION))
+                    .thenCompose(query -> cluster.send(node, Cluster.Relay.OPENED, query))
+                    .thenApply(body -> new FieldReader(body).int64()).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .exceptionally(unreachable -> clock.millis() + TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS))
+                    .thenAccept(wallMillis -> othersInterruptedWallMillis.accumulateAndGet(wallMillis, Math::max));
+        }
+    }
+
+    /** The last outage of a node or closed connection of any application. It sends no query, so it lags by one {@link #poll}. */
+    public long lastKnownInterruption() {
+        return Math.max(othersInterruptedWallMillis.get(), lastInterruptionOf(ANY_APPLICATION));
+    }
+
+    private long lastInterruptionOf(String application) {
+        return Math.max(stableSinceWallMillis, disconnectedWallMillis.get(slotOf(application)));
+    }
+
+    private static byte[] queryOf(String application) {
+        return new FieldWriter().text16(application).toBytes();
+    }
+
+    /** Notices removed nodes, and returns the other members. */
+    private synchronized List<String> observeMembers() {
         List<String> current = cluster.others();
         if (!current.containsAll(knownNodes)) {
             stableSinceWallMillis = clock.millis() + REMOVAL_NOTICED_MILLIS;
@@ -44,6 +71,10 @@ public final class Availability implements Reachability {
 
     void disconnected(String application) {
         disconnectedWallMillis.accumulateAndGet(slotOf(application), clock.millis(), Math::max);
+        // A health check closes its connection without a registration.
+        if (!application.isEmpty()) {
+            disconnectedWallMillis.accumulateAndGet(slotOf(ANY_APPLICATION), clock.millis(), Math::max);
+        }
     }
 
     private static int slotOf(String application) {
@@ -58,7 +89,7 @@ public final class Availability implements Reachability {
     private long lastInterruption(byte[] query) {
         return query.length == 0
                 ? stableSinceWallMillis
-                : Math.max(stableSinceWallMillis, disconnectedWallMillis.get(slotOf(new FieldReader(query).text16())));
+                : lastInterruptionOf(new FieldReader(query).text16());
     }
 
     /** Whether the port of every node has been open since that time. It never fails. */
@@ -68,7 +99,7 @@ public final class Availability implements Reachability {
 
     @Override
     public CompletableFuture<Boolean> isConnectedSince(String application, long wallMillis) {
-        return askAll(new FieldWriter().text16(application).toBytes(), wallMillis);
+        return askAll(queryOf(application), wallMillis);
     }
 
     private CompletableFuture<Boolean> askAll(byte[] query, long wallMillis) {

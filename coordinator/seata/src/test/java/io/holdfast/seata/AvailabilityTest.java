@@ -62,4 +62,15 @@ class AvailabilityTest {
 
         assertThat(leader.isConnectedSince("orders", 5).join()).isFalse();
     }
+
+    @Test
+    void pollLearnsOfClosedConnectionsButNotOfHealthChecks() {
+        nowMillis = 10;
+        follower.disconnected("orders");
+        nowMillis = 20;
+        follower.disconnected("");
+        leader.poll();
+
+        assertThat(leader.lastKnownInterruption()).isEqualTo(10);
+    }
 }

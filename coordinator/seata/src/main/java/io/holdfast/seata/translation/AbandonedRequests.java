@@ -15,9 +15,11 @@ import java.util.concurrent.CompletableFuture;
 /** Reviews requests that have failed with an unknown outcome. They are not repeated, because they could overwrite later ones. Thread-safe. */
 public final class AbandonedRequests {
 
+    private final TranslationOptions options;
     private final Incident.Recorder incidents;
 
-    AbandonedRequests(Incident.Recorder incidents) {
+    AbandonedRequests(TranslationOptions options, Incident.Recorder incidents) {
+        this.options = options;
         this.incidents = incidents;
     }
 
@@ -62,6 +64,9 @@ public final class AbandonedRequests {
 
     /** Spring can discard the exception, so the launcher may commit without that write. */
     private CompletableFuture<?> flagMissingWrite(Coordinator coordinator, Invocation invocation, String xid) {
+        if (options.accepts(Risk.LOST_REGISTRATIONS)) {
+            return CompletableFuture.completedFuture(xid);
+        }
         return coordinator.find(xid).thenCompose(view -> view != null && view.transaction().hasResources()
                 && (view.transaction().state().isUndecided() || Statuses.isCommitted(view.transaction()))
                         ? incidents.record(Incident.REFUSED_BRANCH, xid, "refused", invocation.origin(), Payload.EMPTY)

@@ -267,10 +267,11 @@ final class BranchRequests {
                             .allOf(holders.stream().map(holder -> decisionOf(coordinator, holder.gid(), policy))
                                     .toArray(CompletableFuture<?>[]::new))
                             .thenCompose(decided -> coordinator.lockHolders(request.xid(), rows));
-                }).thenApply(holders -> holders.isEmpty()
-                        ? Messages.lockable(true)
-                        : policy.refusal(Reply.LockConflict.Cause.BUSY,
-                                "a row is locked by " + holders.getFirst().gid()));
+                }).thenCompose(holders -> holders.isEmpty()
+                        ? CompletableFuture.completedFuture(Messages.lockable(true))
+                        : registrations.reviewRefusedQuery(request.xid(), invocation.origin())
+                                .thenApply(reviewed -> policy.refusal(Reply.LockConflict.Cause.BUSY,
+                                        "a row is locked by " + holders.getFirst().gid())));
     }
 
     private static CompletableFuture<?> decisionOf(Coordinator coordinator, String gid, ConflictPolicy policy) {

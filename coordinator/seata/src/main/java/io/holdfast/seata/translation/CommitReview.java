@@ -4,10 +4,12 @@ import io.holdfast.core.Branch;
 import io.holdfast.core.KindTerms;
 import io.holdfast.core.Payload;
 import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceClient;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Records the failed and repeated branches that a launcher asks to commit. Its futures fail unless they are stored. Thread-safe. */
@@ -15,18 +17,28 @@ final class CommitReview {
 
     private final TranslationOptions options;
     private final Incident.Recorder incidents;
+    private final LongSupplier lastInterruption;
 
-    CommitReview(TranslationOptions options, Incident.Recorder incidents) {
+    CommitReview(TranslationOptions options, Incident.Recorder incidents, LongSupplier lastInterruption) {
+        this.lastInterruption = lastInterruption;
         this.options = options;
         this.incidents = incidents;
     }
 
     /** After a crash, nothing would repeat a review that follows the decision. */
-    CompletableFuture<?> beforeDecision(@Nullable Transaction transaction) {
-        return transaction != null && transaction.terms().kindTerms() instanceof KindTerms.Managed
-                && transaction.state().isUndecided()
-                        ? review(transaction, transaction.branches().stream().noneMatch(Branch::preventsCommit))
-                        : CompletableFuture.completedFuture(null);
+    CompletableFuture<?> beforeDecision(@Nullable Transaction transaction, ResourceClient launcher) {
+        if (transaction == null || !(transaction.terms().kindTerms() instanceof KindTerms.Managed)
+                || !transaction.state().isUndecided()) {
+            return CompletableFuture.completedFuture(launcher);
+        }
+        boolean commits = transaction.branches().stream().noneMatch(Branch::preventsCommit);
+        CompletableFuture<?> reviewed = review(transaction, commits);
+        return commits && !options.accepts(Risk.LOST_REGISTRATIONS)
+                && lastInterruption.getAsLong() > transaction.terms().createdWallMillis()
+                        ? reviewed.thenCompose(
+                                done -> new StandingIncident(Incident.INTERRUPTED_COMMIT, launcher, "commits")
+                                        .recordFor(transaction.gid(), incidents))
+                        : reviewed;
     }
 
     /** Covers the requests that have raced with the commit. */

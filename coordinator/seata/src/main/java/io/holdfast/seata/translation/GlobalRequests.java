@@ -50,10 +50,10 @@ final class GlobalRequests {
     private final CommitReview review;
     private final InstantSource clock;
 
-    GlobalRequests(TranslationOptions options, Incident.Recorder incidents, InstantSource clock) {
+    GlobalRequests(TranslationOptions options, Incident.Recorder incidents, CommitReview review, InstantSource clock) {
         this.options = options;
         this.incidents = incidents;
-        this.review = new CommitReview(options, incidents);
+        this.review = review;
         this.clock = clock;
     }
 
@@ -109,7 +109,7 @@ final class GlobalRequests {
 
     /** An unknown xid fails too: another coordinator may have begun it, and will roll it back. */
     CompletableFuture<byte[]> commit(Coordinator coordinator, Invocation invocation, String xid) {
-        return coordinator.peek(xid).thenCompose(review::beforeDecision)
+        return coordinator.peek(xid).thenCompose(known -> review.beforeDecision(known, invocation.origin()))
                 .thenCompose(reviewed -> conclude(coordinator, invocation, xid, Decision.CONFIRM))
                 .thenCompose(reply -> {
                     Transaction transaction = ownTransaction(reply);

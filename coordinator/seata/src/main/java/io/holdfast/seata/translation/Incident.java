@@ -118,6 +118,14 @@ public enum Incident {
             "an application has used an xid after its decision. If a thread has kept it, as after an asynchronous controller,"
                     + " other requests may have joined that transaction. Check those that the log names for this incident, then"
                     + " settle this transaction. See the risk leaked-xids"),
+    INTERRUPTED_COMMIT(
+            "transactions have committed after an interruption, in which a write may have failed. If the applications"
+                    + " write in transaction listeners or catch such failures, check those that the log names for this incident."
+                    + " Then settle this transaction. See the risk lost-registrations"),
+    REFUSED_QUERY(
+            "a FOR UPDATE or @GlobalLock has met a locked row. In a transaction listener, Spring discards that failure with"
+                    + " the writes. If the application writes there, check its business data. Then settle this transaction. See"
+                    + " the risk ignored-conflicts"),
     SHARED_ACTION_NAME(
             "an application uses one action name twice. If the actions differ, one is completed by the methods of the other. Rename it,"
                     + " check its business data, then settle this transaction. See the risk shared-action-names"),

@@ -1,6 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.core.Resource;
+import io.holdfast.core.ResourceClient;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.seata.session.IdGenerator;
@@ -10,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Finds the registrations that suggest a defect in the calls between applications. Thread-safe. */
+/** Finds the registrations and lock queries that suggest a repeated, misplaced or lost write. Thread-safe. */
 final class RegistrationReview {
 
     /** A call that has timed out in its caller can still register soon after the rollback. */
@@ -34,6 +35,13 @@ final class RegistrationReview {
                 ? new StandingIncident(isOpen ? Incident.RETRIED_WRITE : Incident.LEAKED_XID, added.client(),
                         added.id()).recordFor(transaction.gid(), incidents)
                 : CompletableFuture.completedFuture(transaction);
+    }
+
+    /** A query need not have a transaction, and one that meets a rollback relies on its retries. So it cannot prevent a commit. */
+    CompletableFuture<?> reviewRefusedQuery(String xid, ResourceClient client) {
+        return options.accepts(Risk.IGNORED_CONFLICTS)
+                ? CompletableFuture.completedFuture(xid)
+                : new StandingIncident(Incident.REFUSED_QUERY, client, "locks").recordFor(xid, incidents);
     }
 
     private static boolean outlivesTransaction(Transaction decided, long branchId) {

@@ -60,6 +60,8 @@ public enum Risk {
     LEAKED_XIDS,
     /** Spring discards the lock conflict of a write that follows a local commit, so the global commit omits that write. */
     IGNORED_CONFLICTS,
+    /** If the exception of a request that has reached no leader is discarded, the commit omits its write. */
+    LOST_REGISTRATIONS,
     /** A partition or synonym leads to the rows of a table under another name. */
     TABLE_ALIASES,
     /** The name of a row depends on the driver and the time zone. */

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Executes the requests of all nodes on the leader. Thread-safe. */
@@ -34,20 +35,22 @@ public final class Translator {
      * @param coordinators     the coordinator for an application, with its flow rules
      * @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none
      * @param isSuspended      whether a restore still awaits its review
+     * @param lastInterruption the latest time at which any request may have been lost
      */
     public Translator(Function<String, Coordinator> coordinators, Incident.Recorder incidents,
             TranslationOptions options,
             Supplier<String> otherCoordinator, Supplier<CompletableFuture<Boolean>> isSuspended,
-            Reachability reachability, InstantSource clock,
+            Reachability reachability, LongSupplier lastInterruption, InstantSource clock,
             MeterRegistry registry) {
         this.coordinators = coordinators;
         this.incidents = incidents;
         this.options = options;
         this.isSuspended = isSuspended;
-        this.global = new GlobalRequests(options, incidents, clock);
+        this.global = new GlobalRequests(options, incidents, new CommitReview(options, incidents, lastInterruption),
+                clock);
         this.machines = new MachineRequests(options, incidents,
                 new MachineReview(options, clock, reachability));
-        this.abandoned = new AbandonedRequests(incidents);
+        this.abandoned = new AbandonedRequests(options, incidents);
         this.reports = new BranchReports(options, incidents, clock);
         this.branches = new BranchRequests(options, incidents, otherCoordinator, registry);
     }

@@ -81,7 +81,7 @@ public final class SeataServer implements AutoCloseable {
         Availability availability = new Availability(cluster, clock);
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
                 incidents, config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended,
-                availability, clock,
+                availability, availability::lastKnownInterruption, clock,
                 host.registry());
         service = new SeataService(config.advertised(), cluster, availability, translator,
                 host.participants()::reachable, clock,
@@ -102,7 +102,7 @@ public final class SeataServer implements AutoCloseable {
                 () -> UndoLogRetention.run(host.engine(), restores, service.connections(), clock),
                 UNDO_LOG_DELAY_MINUTES,
                 UNDO_LOG_PERIOD_MINUTES, TimeUnit.MINUTES);
-        unused = scheduler.scheduleWithFixedDelay(availability::observeMembers, 1, 1, TimeUnit.SECONDS);
+        unused = scheduler.scheduleWithFixedDelay(availability::poll, 1, 1, TimeUnit.SECONDS);
         unused = scheduler.scheduleWithFixedDelay(restores::check, 0, 1, TimeUnit.SECONDS);
         if (registration != null) {
             registration.start(() -> cluster.leader() != null);

@@ -163,6 +163,22 @@ class SeataIncidentsIT {
     }
 
     @Test
+    void onlyACommitThatSpansAnOutageIsAnIncident() throws Exception {
+        String interrupted;
+        try (RawClient client = RawClient.java(server, "outage")) {
+            interrupted = client.begin();
+            server.killAndRestart();
+        }
+        try (RawClient client = RawClient.java(server, "outage")) {
+            client.call(Requests.commit(client.begin()));
+            awaitIncidents("usage-outage-commits");
+
+            assertThat(client.call(Requests.commit(interrupted)).status()).isEqualTo(Received.COMMITTED);
+            awaitIncidents("usage-outage-commits", "INTERRUPTED_COMMIT");
+        }
+    }
+
+    @Test
     void commitOfARetriedFencedTryIsOneIncident() throws Exception {
         try (RawClient client = RawClient.java(server, "retries")) {
             String xid = client.begin();

@@ -97,6 +97,8 @@ class SeataRowLocksIT {
         String xid = shop.begin(account.add(5));
 
         assertThatThrownBy(() -> shop.lockedBalance(account)).hasMessageContaining("Lock");
+        assertThat(deployment.server.get("transactions?parent=usage-shop-locks").findValuesAsText("name"))
+                .contains("REFUSED_QUERY");
         shop.commit(xid);
 
         assertThat(shop.lockedBalance(account)).isEqualTo(105);
