@@ -14,6 +14,8 @@ public enum Risk {
     LEGACY_XA,
     /** Recent clients prepare when the connection is closed. A decision before that can commit half a branch, or leave it in the pool. */
     XA_PREPARE_ON_CLOSE,
+    /** Since 2.6, the rollback of a running branch succeeds on MariaDB, and its remaining statements commit on their own. */
+    XA_RUNNING_ROLLBACKS,
     /** The other branches of a transaction cannot see the writes of an XA branch. */
     XA_VISIBILITY,
     /** A caller assumes that it can read the writes of its XA branches once the commit has returned. */

@@ -8,6 +8,7 @@ import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
+import io.holdfast.seata.codec.ResourceIds;
 import io.holdfast.seata.session.Client;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,10 @@ final class XaAdmission {
     /** Submits the command. A refusal by a guard is an {@link IllegalArgumentException}. */
     CompletableFuture<Reply> enlist(Coordinator coordinator, Client client, Command.Enlist enlist) {
         if (enlist.resource().type() == ResourceType.XA) {
-            requireAccepted(client);
+            requireAccepted(riskOf(client));
+            if (client.version() >= Client.VERSION_2_6 && ResourceIds.isMysql(enlist.resource().id())) {
+                requireAccepted(Risk.XA_RUNNING_ROLLBACKS);
+            }
             return enlistXa(coordinator, enlist);
         }
         if (!guardsVisibility) {
@@ -47,10 +51,13 @@ final class XaAdmission {
                         : CompletableFuture.completedFuture(reply));
     }
 
-    private void requireAccepted(Client client) {
-        Risk risk = !client.isJava() || client.version() < Client.VERSION_2_3
+    private static Risk riskOf(Client client) {
+        return !client.isJava() || client.version() < Client.VERSION_2_3
                 ? Risk.LEGACY_XA
                 : client.version() > Client.VERSION_2_3 ? Risk.XA_PREPARE_ON_CLOSE : Risk.XA_DRIVERS;
+    }
+
+    private void requireAccepted(Risk risk) {
         if (!options.accepts(risk)) {
             throw new IllegalArgumentException("XA can lose writes with this client. See the risk " + risk.key()
                     + " of the server's seata.acceptedRisks");

@@ -127,4 +127,18 @@ class SeataAccessIT {
                     .isFalse();
         }
     }
+
+    @Test
+    void clientThatCommitsAfterAnXaRollbackIsRefusedOnMariaDb() throws Exception {
+        try (Server accepting = Server.launch("seata.acceptedRisks: [xa-prepare-on-close]").awaitReady()) {
+            for (String version : List.of("2.5.0", "2.6.0")) {
+                try (RawClient client = new RawClient(accepting).register(RawClient.REQUEST, version, "bank")) {
+                    assertThat(client
+                            .call(Requests.branch(client.begin(), Requests.XA, "jdbc:mariadb://db.invalid/bank", ""))
+                            .isSuccess()).isEqualTo(version.equals("2.5.0"));
+                }
+                assertThat(admitsXa(accepting, version)).isTrue();
+            }
+        }
+    }
 }

@@ -32,7 +32,8 @@ class SeataMachineGuardsIT {
 
     @BeforeAll
     static void startServer() throws Exception {
-        server = Server.launch("seata.acceptedRisks: [xa-prepare-on-close, state-machines, at-in-state-machines]")
+        server = Server.launch(
+                "seata.acceptedRisks: [xa-prepare-on-close, xa-running-rollbacks, state-machines, at-in-state-machines]")
                 .awaitReady();
     }
 

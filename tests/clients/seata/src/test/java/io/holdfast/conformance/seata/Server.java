@@ -62,7 +62,7 @@ final class Server implements Endpoint, AutoCloseable {
         List<Server> nodes = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             nodes.add(new Server(ports.get(i),
-                    "seata.acceptedRisks: [go-clients, legacy-xa, xa-prepare-on-close, xa-visibility, state-machines, legacy-state-machines, state-machine-timeouts]\n"
+                    "seata.acceptedRisks: [go-clients, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-visibility, state-machines, legacy-state-machines, state-machine-timeouts]\n"
                             + "cluster:\n  node: n" + i + "\n  members:\n" + members));
         }
         return nodes;
