@@ -126,6 +126,10 @@ public enum Incident {
             "a FOR UPDATE or @GlobalLock has met a locked row. In a transaction listener, Spring discards that failure with"
                     + " the writes. If the application writes there, check its business data. Then settle this transaction. See"
                     + " the risk ignored-conflicts"),
+    FORWARDED_ACTION(
+            "two applications have registered one action name in a transaction. If one forwards to the other, phase 2 runs"
+                    + " twice. Check the transactions that the log names for this incident, then settle this transaction. See the"
+                    + " risk forwarded-actions"),
     SHARED_ACTION_NAME(
             "an application uses one action name twice. If the actions differ, one is completed by the methods of the other. Rename it,"
                     + " check its business data, then settle this transaction. See the risk shared-action-names"),

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the registrations and lock queries that suggest a repeated, misplaced or lost write. Thread-safe. */
 final class RegistrationReview {
@@ -27,14 +28,32 @@ final class RegistrationReview {
 
     /** Fails unless any incident is stored. */
     CompletableFuture<?> review(Transaction transaction, long branchId, Resource added) {
-        boolean isOpen = transaction.state().isUndecided();
-        boolean isSuspect = isOpen
-                ? !options.accepts(Risk.RETRIED_WRITES) && repeatsWrite(transaction, Long.toString(branchId), added)
-                : !options.accepts(Risk.LEAKED_XIDS) && outlivesTransaction(transaction, branchId);
-        return isSuspect
-                ? new StandingIncident(isOpen ? Incident.RETRIED_WRITE : Incident.LEAKED_XID, added.client(),
-                        added.id()).recordFor(transaction.gid(), incidents)
-                : CompletableFuture.completedFuture(transaction);
+        Incident incident = doubt(transaction, branchId, added);
+        return incident == null
+                ? CompletableFuture.completedFuture(transaction)
+                : new StandingIncident(incident, added.client(), added.id()).recordFor(transaction.gid(), incidents);
+    }
+
+    private @Nullable Incident doubt(Transaction transaction, long branchId, Resource added) {
+        if (!transaction.state().isUndecided()) {
+            return !options.accepts(Risk.LEAKED_XIDS) && outlivesTransaction(transaction, branchId)
+                    ? Incident.LEAKED_XID
+                    : null;
+        }
+        if (CompletionReview.isAction(added)) {
+            return !options.accepts(Risk.FORWARDED_ACTIONS) && isRegisteredByAnother(transaction, added)
+                    ? Incident.FORWARDED_ACTION
+                    : null;
+        }
+        return !options.accepts(Risk.RETRIED_WRITES) && repeatsWrite(transaction, Long.toString(branchId), added)
+                ? Incident.RETRIED_WRITE
+                : null;
+    }
+
+    private static boolean isRegisteredByAnother(Transaction transaction, Resource action) {
+        return transaction.branches().stream().map(branch -> Objects.requireNonNull(branch.resource()))
+                .anyMatch(other -> other.id().equals(action.id())
+                        && !other.client().application().equals(action.client().application()));
     }
 
     /** A query need not have a transaction, and one that meets a rollback relies on its retries. So it cannot prevent a commit. */

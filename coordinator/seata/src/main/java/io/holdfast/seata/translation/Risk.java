@@ -74,6 +74,8 @@ public enum Risk {
     DUPLICATE_DATA_SOURCES,
     /** A loopback URL can lead to a different database on each host. */
     LOOPBACK_DATABASES,
+    /** A caller and a provider that share an annotated interface can each register a branch for one Try. */
+    FORWARDED_ACTIONS,
     /** A client keeps one Confirm and Cancel per action name. */
     SHARED_ACTION_NAMES,
     /** The engine can report an outcome that its states do not have, and the server never sees its definition. */

@@ -179,6 +179,19 @@ class SeataIncidentsIT {
     }
 
     @Test
+    void actionThatCallerAndProviderBothRegisterIsAnIncident() throws Exception {
+        try (RawClient caller = RawClient.java(server, "order");
+                RawClient provider = RawClient.java(server, "wallet")) {
+            String xid = caller.begin(Requests.TCC, "pay", "");
+            provider.call(Requests.branch(xid, Requests.TCC, "fee", ""));
+            provider.call(Requests.branch(xid, Requests.TCC, "pay", ""));
+
+            awaitIncidents("usage-wallet-pay", "FORWARDED_ACTION");
+            awaitIncidents("usage-wallet-fee");
+        }
+    }
+
+    @Test
     void commitOfARetriedFencedTryIsOneIncident() throws Exception {
         try (RawClient client = RawClient.java(server, "retries")) {
             String xid = client.begin();
