@@ -74,14 +74,14 @@ final class CallerCommands {
         if (!problem.isEmpty()) {
             return Reply.refused(ErrorCode.INVALID, problem, null);
         }
-        boolean isIncident = begin.kindTerms().isIncident();
-        if (!isIncident && ledger.unfinished() >= ledger.limits().maxUnfinished()) {
+        boolean usesReserve = begin.kindTerms().usesReserve();
+        if (!usesReserve && ledger.unfinished() >= ledger.limits().maxUnfinished()) {
             return Reply.refused(ErrorCode.OVERLOADED,
                     "there are " + ledger.unfinished() + " unfinished transactions, and the limit is "
                             + ledger.limits().maxUnfinished() + ": retry later",
                     null);
         }
-        if (isIncident ? ledger.isFullForIncidents() : ledger.liveBytes() >= ledger.limits().maxLiveBytes()) {
+        if (usesReserve ? ledger.isFullForIncidents() : ledger.liveBytes() >= ledger.limits().maxLiveBytes()) {
             return Reply.refused(ErrorCode.OVERLOADED,
                     "unfinished transactions take " + ledger.liveBytes() + " bytes, and the limit is "
                             + ledger.limits().maxLiveBytes() + ": retry later",

@@ -286,7 +286,7 @@ public sealed interface Command {
         UNCHANGED,
         /** For an XA branch, a later confirm becomes a cancel. */
         FAILED,
-        /** The XA branch has ended without a write, and needs no phase 2. */
+        /** The branch has written nothing, and needs no phase 2. An AT branch still does, for its locks. */
         READ_ONLY
     }
 

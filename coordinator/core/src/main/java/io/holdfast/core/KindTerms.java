@@ -22,6 +22,11 @@ public sealed interface KindTerms {
         return false;
     }
 
+    /** Whether it may begin beyond the limits for new work. */
+    default boolean usesReserve() {
+        return false;
+    }
+
     /** The terms of a transaction that declares no kind. */
     static KindTerms of(Mode mode) {
         return mode == Mode.TCC ? TCC : SAGA;
@@ -35,7 +40,9 @@ public sealed interface KindTerms {
             case Message message -> mode == Mode.TCC;
             case Workflow workflow -> mode == Mode.TCC;
             case Managed managed -> mode == Mode.TCC && !managed.hasExpired() && managed.waiting().isEmpty()
-                    && (managed.incident() == null || managed.incident().locks().rows().isEmpty());
+                    && (managed.incident() == null
+                            ? !managed.usesReserve()
+                            : managed.incident().locks().rows().isEmpty());
             case StateMachine machine -> mode == Mode.TCC && !machine.callback().url().isEmpty();
         };
     }
@@ -57,11 +64,11 @@ public sealed interface KindTerms {
      * @param isSequential whether all branches are called one at a time, instead of only those that can affect each other
      * @param hasExpired   whether the deadline has decided it
      * @param waiting      the branches that wait for row locks
-     * @param incident     if it records a doubt about accepted work, the resource of its only branch. It then begins as cancelled, and may
-     *                     exceed the limits for new work, because the accepted work waits for it
+     * @param incident     if it records a doubt, the resource of its only branch. It then begins as cancelled
+     * @param usesReserve  whether it is an incident for which accepted work may wait
      */
     record Managed(boolean isSequential, boolean hasExpired, List<LockRequest> waiting,
-            @Nullable Resource incident) implements OfResources {
+            @Nullable Resource incident, boolean usesReserve) implements OfResources {
 
         public Managed {
             waiting = List.copyOf(waiting);
@@ -69,11 +76,11 @@ public sealed interface KindTerms {
 
         /** For a begin. */
         public Managed(boolean isSequential) {
-            this(isSequential, false, List.of(), null);
+            this(isSequential, false, List.of(), null, false);
         }
 
-        public static Managed ofIncident(Resource subject) {
-            return new Managed(true, false, List.of(), subject);
+        public static Managed ofIncident(Resource subject, boolean usesReserve) {
+            return new Managed(true, false, List.of(), subject, usesReserve);
         }
 
         @Override
@@ -87,11 +94,11 @@ public sealed interface KindTerms {
         }
 
         Managed withWaiting(List<LockRequest> requests) {
-            return new Managed(isSequential, hasExpired, requests, incident);
+            return new Managed(isSequential, hasExpired, requests, incident, usesReserve);
         }
 
         Managed expired() {
-            return new Managed(isSequential, true, waiting, incident);
+            return new Managed(isSequential, true, waiting, incident, usesReserve);
         }
     }
 

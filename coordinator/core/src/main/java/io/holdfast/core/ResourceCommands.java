@@ -124,7 +124,7 @@ final class ResourceCommands {
             case UNCHANGED -> branch;
             case FAILED -> branch.withResource(resource.failed());
             // A call that is already pending needs its address.
-            case READ_ONLY -> operation == null && resource.type() == ResourceType.XA
+            case READ_ONLY -> operation == null && resource.type() != ResourceType.AT
                     ? branch.withUrls("", "")
                     : branch;
         };

@@ -313,7 +313,8 @@ class ResourcesTest {
     @Test
     void theDeadlineIsRecorded() {
         s.pass(60_000);
-        assertThat(s.transaction().terms().kindTerms()).isEqualTo(new KindTerms.Managed(false, true, List.of(), null));
+        assertThat(s.transaction().terms().kindTerms())
+                .isEqualTo(new KindTerms.Managed(false, true, List.of(), null, false));
     }
 
     @Test
@@ -373,6 +374,7 @@ class ResourcesTest {
     private static Command incident(String gid) {
         return new Command.Begin(gid, Mode.TCC, 0, CallPolicy.NATIVE, SagaOrder.SEQUENTIAL, Attributes.NONE,
                 List.of(new BranchSpec("CAUSE", "seata:x", "seata:x", Payload.EMPTY)), Scenario.CERTAIN)
-                .as(KindTerms.Managed.ofIncident(new Resource(ResourceType.TCC, GID, CLIENT, RowLocks.NONE, false)));
+                .as(KindTerms.Managed.ofIncident(new Resource(ResourceType.TCC, GID, CLIENT, RowLocks.NONE, false),
+                        true));
     }
 }

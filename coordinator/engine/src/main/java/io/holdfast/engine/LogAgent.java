@@ -125,7 +125,7 @@ final class LogAgent implements Agent {
                     + maxBytes + " are allowed");
             return;
         }
-        if (command instanceof Command.Begin begin && !begin.kindTerms().isIncident() && refusedForRoom(reply)) {
+        if (command instanceof Command.Begin begin && !begin.kindTerms().usesReserve() && refusedForRoom(reply)) {
             return;
         }
         if (!ingress.offer(new Pending(command, encoded, reply))) {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
 
 /** Tells whether a request of a client may have been lost because a node or a connection was down. Thread-safe. */
 public final class Availability implements Reachability {
@@ -26,6 +27,8 @@ public final class Availability implements Reachability {
     private final AtomicLongArray disconnectedWallMillis = new AtomicLongArray(SLOTS);
     private List<String> knownNodes;
     private final AtomicLong othersInterruptedWallMillis = new AtomicLong();
+    private CompletableFuture<Void> currentRound = CompletableFuture.allOf();
+    private @Nullable CompletableFuture<Void> nextRound;
     private volatile long stableSinceWallMillis;
 
     public Availability(Cluster cluster, InstantSource clock) {
@@ -37,17 +40,45 @@ public final class Availability implements Reachability {
 
     /** Observes the members and their interruptions. Call it every second. */
     public void poll() {
-        for (String node : observeMembers()) {
-            var unused = CompletableFuture.completedFuture(queryOf(ANY_APPLICATION))
-                    .thenCompose(query -> cluster.send(node, Cluster.Relay.OPENED, query))
-                    .thenApply(body -> new FieldReader(body).int64()).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .exceptionally(unreachable -> clock.millis() + TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS))
-                    .thenAccept(wallMillis -> othersInterruptedWallMillis.accumulateAndGet(wallMillis, Math::max));
-        }
+        var unused = refresh();
     }
 
-    /** The last outage of a node or closed connection of any application. It sends no query, so it lags by one {@link #poll}. */
-    public long lastKnownInterruption() {
+    private CompletableFuture<Void> refresh() {
+        return CompletableFuture.allOf(observeMembers().stream()
+                .map(node -> CompletableFuture.completedFuture(queryOf(ANY_APPLICATION))
+                        .thenCompose(query -> cluster.send(node, Cluster.Relay.OPENED, query))
+                        .thenApply(body -> new FieldReader(body).int64()).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .exceptionally(unreachable -> clock.millis() + TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS))
+                        .thenAccept(wallMillis -> othersInterruptedWallMillis.accumulateAndGet(wallMillis, Math::max)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Whether no node has been down, and no application has closed a connection, since that time. It never fails. */
+    public CompletableFuture<Boolean> areAllConnectedSince(long wallMillis) {
+        return lastKnownInterruption() > wallMillis
+                ? CompletableFuture.completedFuture(false)
+                : freshRound().thenApply(refreshed -> lastKnownInterruption() <= wallMillis);
+    }
+
+    /** A round in progress may be outdated, so the callers that arrive during it share the next one. */
+    private synchronized CompletableFuture<Void> freshRound() {
+        if (nextRound != null) {
+            return nextRound;
+        }
+        if (currentRound.isDone()) {
+            return startRound();
+        }
+        nextRound = currentRound.thenComposeAsync(previous -> startRound());
+        return nextRound;
+    }
+
+    private synchronized CompletableFuture<Void> startRound() {
+        nextRound = null;
+        currentRound = refresh();
+        return currentRound;
+    }
+
+    private long lastKnownInterruption() {
         return Math.max(othersInterruptedWallMillis.get(), lastInterruptionOf(ANY_APPLICATION));
     }
 

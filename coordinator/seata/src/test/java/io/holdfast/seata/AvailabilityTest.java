@@ -6,10 +6,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class AvailabilityTest {
 
+    private final AtomicInteger queries = new AtomicInteger();
+    private final CompletableFuture<Boolean> thawed = new CompletableFuture<>();
     private long nowMillis;
     private boolean isFrozen;
     private List<String> others = List.of("follower");
@@ -33,7 +36,9 @@ class AvailabilityTest {
 
         @Override
         public CompletableFuture<byte[]> send(String node, Relay relay, byte[] body) {
-            return isFrozen ? new CompletableFuture<>() : CompletableFuture.completedFuture(follower.opened(body));
+            queries.incrementAndGet();
+            byte[] response = follower.opened(body);
+            return isFrozen ? thawed.thenApply(_ -> response) : CompletableFuture.completedFuture(response);
         }
     }, clock);
 
@@ -64,13 +69,27 @@ class AvailabilityTest {
     }
 
     @Test
-    void pollLearnsOfClosedConnectionsButNotOfHealthChecks() {
+    void commitLearnsAtOnceOfClosedConnectionsButNotOfHealthChecks() {
         nowMillis = 10;
         follower.disconnected("orders");
         nowMillis = 20;
         follower.disconnected("");
-        leader.poll();
+        assertThat(leader.areAllConnectedSince(9)).isCompletedWithValue(false);
+        assertThat(leader.areAllConnectedSince(10)).isCompletedWithValue(true);
+    }
 
-        assertThat(leader.lastKnownInterruption()).isEqualTo(10);
+    @Test
+    void commitsThatArriveDuringAQueryShareTheNextOne() {
+        isFrozen = true;
+        var first = leader.areAllConnectedSince(5);
+        nowMillis = 10;
+        follower.disconnected("orders");
+        var later = List.of(leader.areAllConnectedSince(5), leader.areAllConnectedSince(6));
+
+        thawed.complete(true);
+
+        assertThat(later).noneMatch(CompletableFuture::join);
+        assertThat(first).isCompleted();
+        assertThat(queries).hasValue(2);
     }
 }

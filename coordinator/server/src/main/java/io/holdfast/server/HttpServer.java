@@ -20,6 +20,7 @@ import io.holdfast.server.api.grpc.HelloReplies;
 import io.holdfast.server.api.rest.HealthReportEndpoint;
 import io.holdfast.server.api.rest.MonitoringEndpoints;
 import io.holdfast.server.api.rest.RestEndpoints;
+import io.holdfast.server.api.rest.SeataStatusEndpoint;
 import io.holdfast.server.api.rest.StepEndpoints;
 import io.holdfast.server.api.rest.TenantEndpoints;
 import io.holdfast.server.api.rest.TopicEndpoints;
@@ -130,6 +131,7 @@ public final class HttpServer implements AutoCloseable {
     private final ClusterEndpoints cluster = new ClusterEndpoints();
     private final MemberEndpoints members;
     private final RelayEndpoints seataRelay = new RelayEndpoints();
+    private final SeataStatusEndpoint seataStatus = new SeataStatusEndpoint();
     private final Monitoring monitoring;
     private final HealthReporter health;
     private final AccessControl access;
@@ -229,6 +231,7 @@ public final class HttpServer implements AutoCloseable {
         if (config.seata() != null && group != null) {
             seataRelay.bind(builder);
         }
+        seataStatus.bind(builder, entrance);
         new TopicEndpoints().bind(builder, entrance);
         new TenantEndpoints(settings, tenants, flow).bind(builder, entrance);
         SettingsCredentials credentials = settings.isConfigured()
@@ -379,6 +382,10 @@ public final class HttpServer implements AutoCloseable {
     /** The engine as a caller sees it who does not come through this port. Called after {@link #serve}. */
     Coordinator coordinatorOf(Principal principal) {
         return Objects.requireNonNull(access.coordinatorOf(principal));
+    }
+
+    SeataStatusEndpoint seataStatus() {
+        return seataStatus;
     }
 
     RelayEndpoints seataRelay() {

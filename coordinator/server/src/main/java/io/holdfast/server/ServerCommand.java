@@ -10,6 +10,8 @@ import io.holdfast.server.config.ConfigLoader;
 import io.holdfast.server.config.SeataConfig;
 import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.config.Setting;
+import io.holdfast.server.data.DataDirectory;
+import io.holdfast.server.data.RestoreMarker;
 import io.holdfast.server.dtm.DtmCallbacks;
 import io.holdfast.server.dtm.RepeatedXaCalls;
 import io.holdfast.server.http.ServerMetrics;
@@ -25,6 +27,7 @@ import io.holdfast.server.process.StandardStreams;
 import io.holdfast.server.process.StopSignal;
 import io.holdfast.server.process.Version;
 import io.holdfast.server.seata.CopyGuard;
+import io.holdfast.server.seata.RestoreGuard;
 import io.holdfast.server.seata.SeataParticipants;
 import io.holdfast.server.seata.SeataServer;
 import io.holdfast.server.settings.LiveSettings;
@@ -273,13 +276,16 @@ public final class ServerCommand implements Callable<Integer> {
                 missingSettings.start(running.cluster());
                 server.join(running.cluster());
                 server.monitor(running);
+                RestoreGuard restores = new RestoreGuard(running.coordinator(), running::figures,
+                        new RestoreMarker(new DataDirectory(settings.data())));
+                server.seataStatus().start(restores::isSuspended);
                 catchUp.start();
                 server.serve(running.coordinator(), running.metrics());
                 stop.onHangup(() -> {
                     reloader.refresh();
                     readAgain(settings, server);
                 });
-                try (SeataServer seata = openSeata(settings, server, running, resources, tracing, metrics)) {
+                try (SeataServer seata = openSeata(settings, server, running, restores, resources, tracing, metrics)) {
                     announce(settings, server);
                     watch.start();
                     branches.start(() -> running.figures().thenApply(figures -> figures.calls().branchBacklog()));
@@ -307,11 +313,11 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private static @Nullable SeataServer openSeata(ServerConfig settings, HttpServer server, RunningEngine running,
-            SeataParticipants resources, Tracing tracing, ServerMetrics metrics) {
+            RestoreGuard restores, SeataParticipants resources, Tracing tracing, ServerMetrics metrics) {
         SeataConfig seata = settings.seata();
         return seata == null
                 ? null
-                : new SeataServer(settings, seata, new SeataServer.Host(running.coordinator(), running::figures,
+                : new SeataServer(settings, seata, new SeataServer.Host(running.coordinator(), restores,
                         caller -> tracing.forRequest(server.coordinatorOf(caller), TraceContext.NONE),
                         running.cluster(), resources, server.seataRelay(), metrics.registry()));
     }

@@ -58,7 +58,7 @@ class AccessMatrixTest {
             new Row("viewer operator tenants", "GET /api/v1/transactions/x/branches/x/steps"),
             new Row("operator tenants", "POST /api/v1/(transactions/x/)?operator/x|"
                     + DTM + "(forceStop|reset(Next)?CronTime|topic/x|DeleteTopic)|" + GRPC + "Operate(All)?"),
-            new Row("viewer operator", "GET /api/v1/(participants|statistics|nodes|cluster/node|health-report)"),
+            new Row("viewer operator", "GET /api/v1/(participants|statistics|nodes|cluster/node|health-report|seata)"),
             new Row("viewer operator tenants", "GET /api/v1/transactions/x/attempts"),
             new Row("operator", "\\w+ /api/v1/(migration|backups)/.*"),
             new Row("", "\\w+ /api/v1/cluster/(?!node$).*"));

@@ -124,7 +124,7 @@ final class ResourceCodec {
         ManagedTerms.Builder to = ManagedTerms.newBuilder().setSequential(terms.isSequential())
                 .setExpired(terms.hasExpired());
         if (terms.incident() != null) {
-            to.setIncident(encode(terms.incident()));
+            to.setIncident(encode(terms.incident())).setWithoutReserve(!terms.usesReserve());
         }
         for (LockRequest request : terms.waiting()) {
             to.addWaitingBuilder().setTicket(request.ticket()).setUntilMillis(request.untilMillis())
@@ -140,7 +140,8 @@ final class ResourceCodec {
                     resource(request.getResource())));
         }
         return new KindTerms.Managed(from.getSequential(), from.getExpired(), waiting,
-                from.hasIncident() ? resource(from.getIncident()) : null);
+                from.hasIncident() ? resource(from.getIncident()) : null,
+                from.hasIncident() && !from.getWithoutReserve());
     }
 
     static io.holdfast.wire.log.v1.RecoveryDirection encode(RecoveryDirection direction) {

@@ -32,7 +32,7 @@ record RandomKinds(Random random, Supplier<String> texts) {
                 new KindTerms.StateMachine(callback(), pick(RecoveryDirection.values()), callback().afterMillis());
             case 5 -> new KindTerms.Managed(random.nextBoolean(), random.nextBoolean(), some(() -> new LockRequest(
                     millis(), millis(), new BranchSpec(texts.get(), texts.get(), texts.get(), Payload.EMPTY),
-                    resource())), random.nextBoolean() ? resource() : null);
+                    resource())), random.nextBoolean() ? resource() : null, false);
             default -> KindTerms.of(mode);
         };
     }

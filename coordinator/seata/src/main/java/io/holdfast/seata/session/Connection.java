@@ -89,6 +89,14 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         var unused = channel.writeAndFlush(frame.encode(channel.alloc()), channel.voidPromise());
     }
 
+    /** Called on the event loop. Only a Java client reports contexts. */
+    void responded(BranchCall call) {
+        if (client.isJava() && !call.isCommit()
+                && (call.type() == BranchType.TCC || call.type() == BranchType.SAGA_ANNOTATION)) {
+            hazards.actionCancelled(call.resourceId());
+        }
+    }
+
     /** A client waits out its whole timeout for a request that a close interrupts. */
     void closeWhenIdle() {
         channel.eventLoop().execute(() -> {
@@ -105,6 +113,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         connections.remove(this);
+        hazards.closed(client);
     }
 
     @Override
@@ -135,7 +144,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, Frame frame) {
-        hazards.repeatIfDue();
+        hazards.inputReceived();
         if (frame.kind() == Frame.Kind.PING) {
             write(new Frame(Frame.Kind.PONG, frame.id(), frame.body()));
         } else if (frame.kind() == Frame.Kind.RESPONSE && frame.body().length == 0) {

@@ -5,7 +5,7 @@ import io.holdfast.seata.codec.FieldReader;
 import io.holdfast.seata.codec.FieldWriter;
 
 /**
- * A setup of a client that can produce wrong results in any of its transactions.
+ * A setup or failure of a client that can produce wrong results in any of its transactions.
  *
  * @param resourceId without credentials
  */
@@ -13,7 +13,7 @@ public record Hazard(Kind kind, ResourceClient client, String resourceId) {
 
     /** Nodes exchange the ordinal. */
     public enum Kind {
-        DUPLICATE_DATA_SOURCE, SHARED_ACTION_NAME, STATE_MACHINE_ENGINE
+        DUPLICATE_DATA_SOURCE, SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, CLOSED_AFTER_CANCEL
     }
 
     public byte[] encode() {

@@ -14,12 +14,16 @@ import java.util.function.Consumer;
 final class HazardDetector {
 
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(20);
+    /** A client that is alive this long after a Cancel has had the time to report its context. */
+    private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private record Reported(Hazard.Kind kind, String resourceId) {}
 
     private final Consumer<Hazard> listener;
     private final Set<String> registered = new HashSet<>();
     private final Map<Reported, Hazard> found = new HashMap<>();
+    private final Map<String, Long> cancelledNanos = new HashMap<>();
+    private long inputNanos = System.nanoTime();
     private long repeatedNanos = System.nanoTime();
 
     HazardDetector(Consumer<Hazard> listener) {
@@ -38,10 +42,24 @@ final class HazardDetector {
         }
     }
 
-    /** An operator may have settled their incidents. */
-    void repeatIfDue() {
-        if (!found.isEmpty() && System.nanoTime() - repeatedNanos >= REPEAT_NANOS) {
-            repeatedNanos = System.nanoTime();
+    void actionCancelled(String resourceId) {
+        cancelledNanos.put(resourceId, inputNanos);
+    }
+
+    /** A Cancel can run between the local commit of its action and the report of its context. */
+    void closed(Client client) {
+        cancelledNanos.forEach((resourceId, nanos) -> {
+            if (inputNanos - nanos < REPORT_NANOS) {
+                report(Hazard.Kind.CLOSED_AFTER_CANCEL, client, resourceId);
+            }
+        });
+    }
+
+    /** Repeats the hazards at times, because an operator may have settled their incidents. */
+    void inputReceived() {
+        inputNanos = System.nanoTime();
+        if (!found.isEmpty() && inputNanos - repeatedNanos >= REPEAT_NANOS) {
+            repeatedNanos = inputNanos;
             found.values().forEach(listener);
         }
     }

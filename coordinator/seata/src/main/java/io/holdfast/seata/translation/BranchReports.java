@@ -67,17 +67,13 @@ final class BranchReports {
             Incident incident = hasMissedPhaseTwo(command, reply)
                     ? Incident.LATE_CONTEXT
                     : doubtAboutFailure(command, reply);
-            if (incident == Incident.FAILED_XA_BRANCHES) {
-                Branch branch = Objects.requireNonNull(Objects.requireNonNull(transaction).branch(command.branchId()));
-                return new StandingIncident(incident, invocation.origin(),
-                        Objects.requireNonNull(branch.resource()).id())
-                        .recordFor(report.xid(), incidents).thenApply(recorded -> response(report, reply));
+            if (incident == null) {
+                return flagReportingAction(command, transaction).thenApply(recorded -> response(report, reply));
             }
-            return incident == null
-                    ? flagReportingAction(command, transaction).thenApply(recorded -> response(report, reply))
-                    : incidents
-                            .record(incident, report.xid(), command.branchId(), invocation.origin(), command.payload())
-                            .thenApply(recorded -> response(report, reply));
+            Branch branch = Objects.requireNonNull(Objects.requireNonNull(transaction).branch(command.branchId()));
+            return incidents.recordInScope(incident, report.xid(), command.branchId(), invocation.origin(),
+                    Objects.requireNonNull(branch.resource()).id(), command.payload())
+                    .thenApply(recorded -> response(report, reply));
         });
     }
 

@@ -9,7 +9,7 @@ import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Records the failed and repeated branches that a launcher asks to commit. Its futures fail unless they are stored. Thread-safe. */
@@ -17,10 +17,11 @@ final class CommitReview {
 
     private final TranslationOptions options;
     private final Incident.Recorder incidents;
-    private final LongSupplier lastInterruption;
+    private final LongFunction<CompletableFuture<Boolean>> areAllConnectedSince;
 
-    CommitReview(TranslationOptions options, Incident.Recorder incidents, LongSupplier lastInterruption) {
-        this.lastInterruption = lastInterruption;
+    CommitReview(TranslationOptions options, Incident.Recorder incidents,
+            LongFunction<CompletableFuture<Boolean>> areAllConnectedSince) {
+        this.areAllConnectedSince = areAllConnectedSince;
         this.options = options;
         this.incidents = incidents;
     }
@@ -34,11 +35,12 @@ final class CommitReview {
         boolean commits = transaction.branches().stream().noneMatch(Branch::preventsCommit);
         CompletableFuture<?> reviewed = review(transaction, commits);
         return commits && !options.accepts(Risk.LOST_REGISTRATIONS)
-                && lastInterruption.getAsLong() > transaction.terms().createdWallMillis()
-                        ? reviewed.thenCompose(
-                                done -> new StandingIncident(Incident.INTERRUPTED_COMMIT, launcher, "commits")
+                ? reviewed.thenCompose(done -> areAllConnectedSince.apply(transaction.terms().createdWallMillis()))
+                        .thenCompose(isSafe -> isSafe
+                                ? CompletableFuture.completedFuture(transaction.gid())
+                                : new StandingIncident(Incident.INTERRUPTED_COMMIT, launcher, "commits")
                                         .recordFor(transaction.gid(), incidents))
-                        : reviewed;
+                : reviewed;
     }
 
     /** Covers the requests that have raced with the commit. */

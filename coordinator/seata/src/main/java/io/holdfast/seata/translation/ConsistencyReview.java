@@ -29,15 +29,16 @@ final class ConsistencyReview {
 
     /** Each client caches the key columns of a table. After a change, two of them lock a row under different keys. */
     CompletableFuture<?> ofKeys(ResourceClient client, String database, String lockKey) {
+        CompletableFuture<?> reviewed = CompletableFuture.completedFuture(lockKey);
         for (Row row : LockKeys.firstRows(lockKey)) {
             Subject table = new Subject(Incident.CHANGED_KEY, "",
                     clip(RowSpellings.parentOf(row.table()) + " " + database));
             long separators = row.key().chars().filter(c -> c == '_').count();
             if (differs(table, separators)) {
-                return record(table, separators, client);
+                reviewed = reviewed.thenCompose(previous -> record(table, separators, client));
             }
         }
-        return CompletableFuture.completedFuture(lockKey);
+        return reviewed;
     }
 
     /** A process keeps one set of methods per action name, whatever a context names. */

@@ -39,6 +39,14 @@ public enum Incident {
             + " Check the business data, then settle this transaction"),
     UNFENCED_COMPENSATION("a compensation may have run twice, or before the end of its action. Check the business data,"
             + " then settle this transaction"),
+    COMPENSATED_ACTION(
+            "a compensation also runs if its action has failed or is still running. Unless it checks that itself,"
+                    + " check the transactions that the log names for this incident. Then settle this transaction. See the risk"
+                    + " unfenced-compensations"),
+    CLOSED_AFTER_CANCEL(
+            "a client has disconnected just after the rollback of an action, which can lose a delayed report of its"
+                    + " context. If the action adds to its context, check its rollbacks of that time. Then settle this"
+                    + " transaction. See the risk delayed-contexts"),
     LATE_CONTEXT(
             "phase 2 may have missed the latest context of an action, so its reservation may remain. The payload is"
                     + " that context. Check the business data, then settle this transaction"),
@@ -147,9 +155,17 @@ public enum Incident {
         /** Whether an incident with that gid is open, or was settled within the retention period. */
         CompletableFuture<Boolean> contains(String gid);
 
-        /** Stores an incident, unless the same one is open for that branch. The future fails unless it is stored. */
-        CompletableFuture<?> record(Incident incident, String xid, String branchId, ResourceClient client,
+        /** Stores an incident, unless the same one is open for that branch. Returns its gid, or fails unless it is stored. */
+        CompletableFuture<String> record(Incident incident, String xid, String branchId, ResourceClient client,
                 Payload evidence);
+
+        /** Stores it for the branch or, if it is standing, for the resource. */
+        default CompletableFuture<String> recordInScope(Incident incident, String xid, String branchId,
+                ResourceClient client, String resourceId, Payload evidence) {
+            return incident.isStanding()
+                    ? new StandingIncident(incident, client, resourceId).recordFor(xid, this)
+                    : record(incident, xid, branchId, client, evidence);
+        }
     }
 
     private final String advice;
@@ -189,6 +205,18 @@ public enum Incident {
     /** What may have happened, and what an operator has to do. */
     public String advice() {
         return advice;
+    }
+
+    /** Whether it concerns a usage or the server, instead of one transaction. */
+    boolean isStanding() {
+        return switch (this) {
+            case FAILED_XA_BRANCHES, REPORTING_ACTION, INTERRUPTED_ACTION, INTERRUPTED_ENGINE, INTERRUPTED_COMMIT,
+                    DUPLICATE_DATA_SOURCE, CHANGED_KEY, RETRIED_WRITE, LEAKED_XID, REFUSED_QUERY, FORWARDED_ACTION,
+                    SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, COMPENSATED_ACTION, CLOSED_AFTER_CANCEL,
+                    RESTORED_BACKUP ->
+                true;
+            default -> false;
+        };
     }
 
     /** The last part of the gid. The branches of a repeated action share one incident. */

@@ -54,7 +54,7 @@ final class IncidentStore implements Incident.Recorder {
     }
 
     @Override
-    public CompletableFuture<?> record(Incident incident, String xid, String branchId, ResourceClient client,
+    public CompletableFuture<String> record(Incident incident, String xid, String branchId, ResourceClient client,
             Payload evidence) {
         String address = Addresses.of(ResourceType.TCC, "", incident.name());
         return store(new Event(incident, branchId, new BranchSpec(incident.name(), address, address, evidence),
@@ -62,21 +62,29 @@ final class IncidentStore implements Incident.Recorder {
     }
 
     /** An open incident costs only a query. Neither a settled one nor a different one may absorb the event. */
-    private CompletableFuture<Event> store(Event event, int occurrence) {
+    private CompletableFuture<String> store(Event event, int occurrence) {
         return engine.peek(event.gid(occurrence))
                 .thenCompose(stored -> stored == null
-                        ? create(event, event.gid(occurrence))
+                        ? mayUseReserve(event)
+                                .thenCompose(usesReserve -> create(event, event.gid(occurrence), usesReserve))
                         : CompletableFuture.completedFuture(event.isRecordedBy(stored)))
                 .thenCompose(isRecorded -> isRecorded
-                        ? CompletableFuture.completedFuture(event)
+                        ? CompletableFuture.completedFuture(event.gid(occurrence))
                         : store(event, occurrence + 1));
     }
 
+    /** A client can name any number of unknown xids, and no accepted work waits for their incidents. */
+    private CompletableFuture<Boolean> mayUseReserve(Event event) {
+        return event.incident().isStanding()
+                ? CompletableFuture.completedFuture(true)
+                : contains(event.resource().id());
+    }
+
     /** Returns false if another transaction has the gid. */
-    private CompletableFuture<Boolean> create(Event event, String gid) {
+    private CompletableFuture<Boolean> create(Event event, String gid, boolean usesReserve) {
         Command begin = new Command.Begin(gid, Mode.TCC, 0, GlobalRequests.POLICY, SagaOrder.SEQUENTIAL,
                 GlobalRequests.attributes(event.application(), event.incident().name()), List.of(event.branch()))
-                .as(KindTerms.Managed.ofIncident(event.resource()));
+                .as(KindTerms.Managed.ofIncident(event.resource(), usesReserve));
         return engine.submit(begin).thenApply(reply -> {
             if (reply instanceof Reply.Refused refused && refused.code() != ErrorCode.MODE_CONFLICT) {
                 throw new Coordinator.EngineUnavailable(refused.message());

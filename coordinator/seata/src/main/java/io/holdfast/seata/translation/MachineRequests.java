@@ -101,12 +101,9 @@ final class MachineRequests {
     }
 
     private CompletableFuture<?> record(Incident incident, Invocation invocation, String xid) {
-        if (incident == Incident.INTERRUPTED_ENGINE) {
-            return new StandingIncident(incident, invocation.origin(), invocation.client().stateMachineResourceId())
-                    .recordFor(xid, incidents);
-        }
         String part = incident == Incident.RECOVERED_MACHINE ? MachineRecovery.RECOVERY : "end";
-        return incidents.record(incident, xid, part, invocation.origin(), Payload.EMPTY);
+        return incidents.recordInScope(incident, xid, part, invocation.origin(),
+                invocation.client().stateMachineResourceId(), Payload.EMPTY);
     }
 
     /** The xid is the primary key of a state machine, so each application has at most one for it. */

@@ -86,7 +86,11 @@ public final class PhaseTwo {
                         : incident.get() == Incident.LOST_CONTEXT
                                 ? recordInterruption(sent, call)
                                 : record(incident.get(), sent, call);
-                return reviewed.thenApply(done -> result);
+                // No report tells whether its action has succeeded.
+                return type == BranchType.SAGA_ANNOTATION && !options.accepts(Risk.UNFENCED_COMPENSATIONS)
+                        ? reviewed.thenCompose(done -> record(Incident.COMPENSATED_ACTION, sent, call))
+                                .thenApply(gid -> result)
+                        : reviewed.thenApply(done -> result);
             });
         });
     }
@@ -107,17 +111,13 @@ public final class PhaseTwo {
     /** Most actions never report a context. An incident for each of their rollbacks during an outage would hide the real ones. */
     private CompletableFuture<?> recordInterruption(BranchCall sent, Call call) {
         String reporting = new StandingIncident(Incident.REPORTING_ACTION, sent.origin(), sent.resourceId()).gid();
-        return incidents.contains(reporting).thenCompose(hasReported -> {
-            CompletableFuture<?> recorded = hasReported
-                    ? record(Incident.LOST_CONTEXT, sent, call)
-                    : new StandingIncident(Incident.INTERRUPTED_ACTION, sent.origin(), sent.resourceId())
-                            .recordFor(call.gid(), incidents);
-            return recorded.thenApply(done -> hasReported);
-        });
+        return incidents.contains(reporting).thenCompose(
+                hasReported -> record(hasReported ? Incident.LOST_CONTEXT : Incident.INTERRUPTED_ACTION, sent, call));
     }
 
-    private CompletableFuture<?> record(Incident incident, BranchCall sent, Call call) {
-        return incidents.record(incident, call.gid(), incident.partOf(call.branchId()), sent.origin(), call.body());
+    private CompletableFuture<String> record(Incident incident, BranchCall sent, Call call) {
+        return incidents.recordInScope(incident, call.gid(), incident.partOf(call.branchId()), sent.origin(),
+                sent.resourceId(), call.body());
     }
 
     private Result resultOf(Transaction transaction, Resource resource, Call call, BranchCall sent, Delivery delivery) {

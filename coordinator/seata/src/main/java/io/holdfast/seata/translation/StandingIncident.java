@@ -16,16 +16,16 @@ record StandingIncident(Incident incident, ResourceClient client, String resourc
     private static final Pattern SEPARATORS = Pattern.compile("[^A-Za-z0-9_]++");
     private static final int MAX_SUBJECT_CHARS = 64;
 
-    CompletableFuture<?> record(Incident.Recorder incidents) {
+    CompletableFuture<String> record(Incident.Recorder incidents) {
         return incidents.record(incident, subject(), discriminator(), client,
                 BranchRequests.payload(name().getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Also logs the transaction, in case the review finds the usage unsafe. */
-    CompletableFuture<?> recordFor(String xid, Incident.Recorder incidents) {
-        LOG.atWarn().addKeyValue("gid", xid).addKeyValue("incident", gid())
-                .log("a standing incident affects a Seata transaction");
-        return record(incidents);
+    /** Also logs the transaction. That line is its only record, so it has no rate limit. */
+    CompletableFuture<String> recordFor(String xid, Incident.Recorder incidents) {
+        return record(incidents).whenComplete((stored, failure) -> LOG.atWarn().addKeyValue("gid", xid)
+                .addKeyValue("incident", failure == null ? stored : gid())
+                .log("a standing incident affects a Seata transaction"));
     }
 
     /** Of its first occurrence. */

@@ -1,5 +1,6 @@
 package io.holdfast.seata.translation;
 
+import io.holdfast.api.Decision;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Command;
 import io.holdfast.core.Payload;
@@ -36,19 +37,16 @@ final class XaAdmission {
             if (client.version() >= Client.VERSION_2_6 && ResourceIds.isMysql(enlist.resource().id())) {
                 requireAccepted(Risk.XA_RUNNING_ROLLBACKS);
             }
-            return enlistXa(coordinator, enlist);
+            return enlistOrWithdraw(coordinator, enlist);
         }
         if (!guardsVisibility) {
             return Failures.submit(coordinator, enlist);
         }
-        // A concurrent XA registration shows only afterwards, when the refusal leaves a branch that has not run.
         return coordinator.peek(enlist.gid())
-                .thenCompose(known -> known != null && known.hasResources() && conflicts(known, enlist)
-                        ? refusal()
-                        : Failures.submit(coordinator, enlist))
-                .thenCompose(reply -> reply instanceof Reply.Done done && conflicts(done.transaction(), enlist)
-                        ? refusal()
-                        : CompletableFuture.completedFuture(reply));
+                .thenCompose(known -> known != null && known.hasResources()
+                        && known.branch(enlist.branch().branchId()) == null && conflicts(known, enlist)
+                                ? refusal()
+                                : enlistOrWithdraw(coordinator, enlist));
     }
 
     private static Risk riskOf(Client client) {
@@ -65,11 +63,16 @@ final class XaAdmission {
     }
 
     /** The log orders concurrent registrations, so a conflicting branch is first registered and then {@linkplain Branch#isRefused refused}. */
-    private CompletableFuture<Reply> enlistXa(Coordinator coordinator, Command.Enlist enlist) {
+    private CompletableFuture<Reply> enlistOrWithdraw(Coordinator coordinator, Command.Enlist enlist) {
         String branchId = enlist.branch().branchId();
         return Failures.submit(coordinator, enlist).thenCompose(reply -> {
             if (reply instanceof Reply.Done done && (isWithdrawn(done.transaction(), branchId)
                     || guardsVisibility && conflicts(done.transaction(), enlist))) {
+                if (enlist.resource().type() == ResourceType.AT) {
+                    // Only a decision releases its locks.
+                    return Failures.submit(coordinator, new Command.Conclude(enlist.gid(), Decision.CANCEL))
+                            .thenCompose(cancelled -> refusal());
+                }
                 // The failure comes first, so that no commit can omit the branch.
                 return report(coordinator, enlist, Command.PhaseOne.FAILED)
                         .thenCompose(failed -> report(coordinator, enlist, Command.PhaseOne.READ_ONLY))
@@ -88,7 +91,7 @@ final class XaAdmission {
     /** A previous leader with another configuration may have refused the same request. */
     private static boolean isWithdrawn(Transaction transaction, String branchId) {
         Branch branch = transaction.branch(branchId);
-        return branch != null && branch.forwardUrl().isEmpty();
+        return branch != null && branch.isRefused();
     }
 
     private boolean conflicts(Transaction transaction, Command.Enlist enlist) {

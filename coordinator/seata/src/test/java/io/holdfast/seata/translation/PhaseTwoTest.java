@@ -120,6 +120,7 @@ class PhaseTwoTest {
         assertThat(incidents).isEmpty();
 
         assertThat(call(transaction, Decision.CANCEL, delivery, isRepetition, seconds)).isEqualTo("Success");
+        assertThat(incidents.remove(Incident.COMPENSATED_ACTION)).isEqualTo(type == ResourceType.SAGA);
         assertThat(incidents).isEqualTo(Stream.ofNullable(expected).toList());
     }
 
@@ -128,7 +129,8 @@ class PhaseTwoTest {
             "TCC, AT, AT_IN_ACTION", "AT, TCC,"})
     void aBranchThatFollowsAnActionMayBePartOfIt(ResourceType type, ResourceType next, @Nullable Incident expected) {
         call(decided(type, next, "stock", Decision.CANCEL), Decision.CANCEL,
-                new Delivery(Delivery.End.RESPONSE, BranchStatus.ROLLBACKED, true, 206, ""), false, 0);
+                new Delivery(Delivery.End.RESPONSE, BranchStatus.ROLLBACKED, true, 206, ""), false, 0,
+                Risk.UNFENCED_COMPENSATIONS);
 
         assertThat(incidents).isEqualTo(Stream.ofNullable(expected).toList());
     }
@@ -215,9 +217,10 @@ class PhaseTwoTest {
         }
 
         @Override
-        public CompletableFuture<?> record(Incident incident, String xid, String branchId, ResourceClient client,
+        public CompletableFuture<String> record(Incident incident, String xid, String branchId, ResourceClient client,
                 Payload evidence) {
-            return CompletableFuture.completedFuture(incidents.add(incident));
+            incidents.add(incident);
+            return CompletableFuture.completedFuture(Incident.gid(xid, branchId));
         }
     }
 }

@@ -54,13 +54,14 @@ public final class ServerOperations {
             .with(MIGRATION, POST, REST, "migration/addresses", "migration/import", "migration/outcomes",
                     "migration/call-order", "migration/gid-case", "migration/gid-expiry")
             .with(BACKUP, Set.of(GET, POST), REST, "backups/:name")
-            .with(MONITORING, GET, REST, "workers", "cluster", "locks")
+            .with(MONITORING, GET, REST, "workers", "cluster", "locks", "seata")
             .with(MONITORING, GET, REST, "participants", "statistics", "nodes", "cluster/node", "health-report")
             .with(LISTING, GET, REST, "transactions/:gid/attempts")
             .with(WORKER, POST, "/holdfast.v1.Workers/", "Work")
             .with(MEMBERSHIP, GET, REST, "cluster/cut", "cluster/settings")
             .with(MEMBERSHIP, POST, REST, "cluster/members", "cluster/members/:id/lead")
-            .with(MEMBERSHIP, POST, REST + "cluster/seata/", "request", "call", "response", "opened", "abandoned")
+            .with(MEMBERSHIP, POST, REST + "cluster/seata/", "request", "call", "response", "opened", "abandoned",
+                    "hazard")
             .with(MEMBERSHIP, DELETE, REST, "cluster/members/:id");
 
     private ServerOperations() {

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Suspends Seata's protocol after a restore, until an operator settles its incident. A backup lacks later row locks, branches and decisions,
  * and clients report success for the rollback of a branch that has committed. Thread-safe.
  */
-final class RestoreGuard {
+public final class RestoreGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestoreGuard.class);
 
@@ -47,7 +47,8 @@ final class RestoreGuard {
     /** Final once set, because a restore requires a restart. */
     private volatile boolean isReviewed;
 
-    RestoreGuard(Coordinator coordinator, Supplier<CompletableFuture<EngineFigures>> figures, RestoreMarker marker) {
+    public RestoreGuard(Coordinator coordinator, Supplier<CompletableFuture<EngineFigures>> figures,
+            RestoreMarker marker) {
         this.coordinator = coordinator;
         this.figures = figures;
         this.marker = marker;
@@ -55,7 +56,7 @@ final class RestoreGuard {
     }
 
     /** Can fail unless this node leads. */
-    CompletableFuture<Boolean> isSuspended() {
+    public CompletableFuture<Boolean> isSuspended() {
         if (isReviewed) {
             return CompletableFuture.completedFuture(false);
         }

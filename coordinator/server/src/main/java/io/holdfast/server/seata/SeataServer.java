@@ -4,7 +4,6 @@ import io.holdfast.config.Principal;
 import io.holdfast.config.Role;
 import io.holdfast.discovery.ExclusiveRegistration;
 import io.holdfast.engine.Coordinator;
-import io.holdfast.engine.EngineFigures;
 import io.holdfast.seata.Availability;
 import io.holdfast.seata.Cluster;
 import io.holdfast.seata.SeataService;
@@ -17,19 +16,15 @@ import io.holdfast.seata.translation.Translator;
 import io.holdfast.server.cluster.ClusterPart;
 import io.holdfast.server.config.SeataConfig;
 import io.holdfast.server.config.ServerConfig;
-import io.holdfast.server.data.DataDirectory;
-import io.holdfast.server.data.RestoreMarker;
 import io.holdfast.server.process.OpenFiles;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +53,7 @@ public final class SeataServer implements AutoCloseable {
      * @param engine       without access checks
      * @param coordinators the coordinator for a caller, with its flow rules and tracing
      */
-    public record Host(Coordinator engine, Supplier<CompletableFuture<EngineFigures>> figures,
+    public record Host(Coordinator engine, RestoreGuard restores,
             Function<Principal, Coordinator> coordinators, @Nullable ClusterPart cluster,
             SeataParticipants participants, RelayEndpoints endpoints, MeterRegistry registry) {}
 
@@ -75,13 +70,12 @@ public final class SeataServer implements AutoCloseable {
         registration = config.registry() == null ? null : new ExclusiveRegistration(config.registry());
         PredecessorWatch predecessors = new PredecessorWatch(config.predecessors());
         predecessors.check();
-        RestoreGuard restores = new RestoreGuard(host.engine(), host.figures(),
-                new RestoreMarker(new DataDirectory(server.data())));
+        RestoreGuard restores = host.restores();
         Incident.Recorder incidents = Incident.recorder(host.engine());
         Availability availability = new Availability(cluster, clock);
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
                 incidents, config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended,
-                availability, availability::lastKnownInterruption, clock,
+                availability, availability::areAllConnectedSince, clock,
                 host.registry());
         service = new SeataService(config.advertised(), cluster, availability, translator,
                 host.participants()::reachable, clock,

@@ -25,6 +25,8 @@ import io.holdfast.server.api.Diagnosis;
 import io.holdfast.server.api.Secrets;
 import io.holdfast.server.api.rest.JsonBody.Names;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Transactions in the JSON of this interface; empty fields are left out. */
@@ -62,6 +64,10 @@ final class TransactionJson {
     static ObjectNode summary(Transaction transaction, List<PendingCall> calls) {
         ObjectNode json = common(transaction).put("branches", transaction.branches().size()).put("branchesDone",
                 Diagnosis.branchesDone(transaction));
+        if (transaction.hasResources() && Incident.of(transaction).isEmpty()) {
+            transaction.branches().stream().map(branch -> Objects.requireNonNull(branch.resource()).type()).distinct()
+                    .forEach(type -> json.withArrayProperty("resourceTypes").add(type.name().toLowerCase(Locale.ROOT)));
+        }
         Diagnosis diagnosis = Diagnosis.ofListed(transaction, calls);
         json.put("stateText", diagnosis.stateText());
         putText(json, "target", diagnosis.owedTarget());

@@ -30,6 +30,7 @@ class SeataIncidentsIT {
             String xid = client.begin(Requests.TCC, "stock", "");
             client.call(Requests.branch(xid, Requests.AT, "jdbc:postgresql://db.invalid/shop", "stock:1"));
             assertThat(client.call(Requests.begin()).isSuccess()).isFalse();
+            assertThat(full.get("transactions").findPath("resourceTypes")).hasToString("[\"tcc\",\"at\"]");
 
             client.send(Requests.rollback(xid));
             client.complete(client.nextCall());
@@ -38,6 +39,41 @@ class SeataIncidentsIT {
             eventually(() -> assertThat(client.call(Requests.status(xid)).status()).isEqualTo(Received.ROLLBACKED));
             assertThat(full.get("transactions?parent=" + xid).findValuesAsText("name")).containsExactly("AT_IN_ACTION");
         }
+    }
+
+    @Test
+    void onlyIncidentsOfAcceptedWorkUseTheDiskReserve() throws Exception {
+        try (Server full = Server.launch("{}").awaitReady()) {
+            String xid;
+            try (RawClient client = RawClient.java(full, "shop")) {
+                xid = client.begin(Requests.TCC, "stock", "");
+                client.call(Requests.branch(xid, Requests.TCC, "stock", ""));
+            }
+            full.restartWith("store.minFreeBytes: 900 TB");
+            try (RawClient client = RawClient.java(full, "shop").offer("stock")) {
+                eventually(() -> assertThat(client.call(Requests.begin()).isSuccess()).isFalse());
+
+                client.send(Requests.commit(xid));
+                client.complete(client.nextCall());
+                client.complete(client.nextCall());
+                client.call(Requests.rollback("127.0.0.1:8091:1"));
+
+                eventually(() -> assertThat(full.get("transactions/" + xid).path("state").asText())
+                        .isEqualTo("CONFIRMED"));
+                assertThat(full.get("transactions").findValuesAsText("name")).contains("CONFIRM_WITHOUT_TRY")
+                        .doesNotContain("UNKNOWN_TRANSACTION");
+                assertThat(full.output()).contains("127.0.0.1:8091:1:late:unknown");
+            }
+        }
+    }
+
+    @Test
+    void compensationAndADisconnectAfterItAreIncidents() throws Exception {
+        try (RawClient client = RawClient.java(server, "trip")) {
+            rollBack(client, client.begin(Requests.SAGA_ACTION, "book", ""));
+            awaitIncidents("usage-trip-book", "COMPENSATED_ACTION");
+        }
+        awaitIncidents("usage-trip-book", "COMPENSATED_ACTION", "CLOSED_AFTER_CANCEL");
     }
 
     @Test
@@ -86,8 +122,9 @@ class SeataIncidentsIT {
             client.begin(Requests.AT, url, "ledger:902");
             awaitIncidents(subject);
 
-            client.begin(Requests.AT, url, "ledger_2027:2027_902");
+            client.begin(Requests.AT, url, "ledger_2027:2027_902;item:3");
             awaitIncidents(subject, "CHANGED_KEY");
+            awaitIncidents(subject.replace("ledger", "item"), "CHANGED_KEY");
         }
     }
 

@@ -57,6 +57,7 @@ class SeataRestoreIT {
             assertSuspended(server);
             settle(server, "restore-2:late:1");
             eventually(() -> assertThat(begins(server)).isTrue());
+            assertThat(server.get("seata").path("suspended").asText()).isEqualTo("false");
         }
     }
 
@@ -105,6 +106,7 @@ class SeataRestoreIT {
 
     private static void assertSuspended(Server server) throws Exception {
         assertThat(begins(server)).isFalse();
+        assertThat(server.get("seata").path("suspended").asText()).isEqualTo("true");
     }
 
     private static boolean begins(Server server) throws Exception {

@@ -176,15 +176,19 @@ class SeataXaGuardsIT {
         }
     }
 
-    @Test
-    void concurrentXaBranchAndActionAreNeverBothAdmitted() throws Exception {
+    @ParameterizedTest
+    @ValueSource(bytes = {Requests.SAGA_ACTION, TCC, AT})
+    void branchThatRacesWithAnXaBranchFailsTheCommit(byte type) throws Exception {
         try (RawClient racer = RawClient.java(server, "racer")) {
-            for (int round = 0; round < 50; round++) {
+            for (int round = 0; round < 30; round++) {
                 String xid = racer.begin();
-                int xa = racer.send(Requests.branch(xid, Requests.XA, "jdbc:postgresql://db.invalid/race", ""));
-                int action = racer.send(Requests.branch(xid, Requests.SAGA_ACTION, "charge", ""));
+                int xa = racer.send(Requests.branch(xid, XA, BANK, ""));
+                int other = racer.send(Requests.branch(xid, type, type == AT ? BANK : "charge", ""));
+                assertThat(racer.response(xa).isSuccess()).isNotEqualTo(racer.response(other).isSuccess());
 
-                assertThat(racer.response(xa).isSuccess()).isNotEqualTo(racer.response(action).isSuccess());
+                racer.call(Requests.commit(xid));
+
+                assertThat(server.get("transactions/" + xid).path("decision").asText()).isEqualTo("cancel");
             }
         }
     }

@@ -159,6 +159,11 @@ final class Server implements Endpoint, AutoCloseable {
         }
     }
 
+    void restartWith(String yaml) throws IOException, InterruptedException {
+        Files.writeString(configuration, yaml);
+        killAndRestart();
+    }
+
     void killAndRestart() throws IOException, InterruptedException {
         kill();
         revive();
