@@ -6,7 +6,7 @@ import io.holdfast.api.State;
 import io.holdfast.cli.client.ClientException;
 import io.holdfast.cli.client.ServerClient;
 import io.holdfast.cli.seata.Finding.Status;
-import io.holdfast.server.worker.WorkerEndpoints;
+import io.holdfast.server.api.rest.SeataStatusEndpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -27,7 +27,10 @@ final class HoldfastTransactions {
     static Finding check(ServerClient client) throws InterruptedException {
         try {
             // A tenant's token would get an empty list. It is refused here.
-            client.get(WorkerEndpoints.WORKERS);
+            if (client.get(SeataStatusEndpoint.PATH).path("suspended").asBoolean()) {
+                return new Finding(Status.BLOCKED,
+                        "Holdfast: a restore may have lost transactions. Follow \"Seata clients\" in docs/operations/backup.md");
+            }
             return Finding.ofXids("Holdfast", "unfinished transactions of Seata's clients", find(client));
         } catch (ClientException e) {
             return new Finding(Status.ERROR, "Holdfast: " + (e.code().equals(ErrorCode.FORBIDDEN.wireName())

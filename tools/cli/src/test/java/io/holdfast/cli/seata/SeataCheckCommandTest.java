@@ -72,6 +72,8 @@ class SeataCheckCommandTest {
     @Test
     void rollbackRequiresACompleteViewOfHoldfast() throws IOException {
         assertThat(rollback(200, request -> "{}")).contains("ERROR   Holdfast: the response is not a list");
+        assertThat(rollback(200, request -> "{\"suspended\":true,\"transactions\":[]}"))
+                .contains("BLOCKED Holdfast: a restore");
         assertThat(rollback(403, request -> "{\"code\":\"forbidden\",\"message\":\"no\"}"))
                 .contains("ERROR   Holdfast: the token cannot see all");
         assertThat(CheckRun.of("--to seata --before-stop --database " + database + " --server http://" + closed)
