@@ -152,20 +152,26 @@ class SeataClusterIT {
         Server isolated = leader();
         List<Server> followers = followers();
         String xid;
+        String atXid;
         try (RawClient client = RawClient.java(isolated, "interrupted")) {
             xid = client.begin(Requests.TCC, "stock", "");
+            atXid = client.begin();
             long branchId = isolated.get("transactions/" + xid).at("/branches/0/branchId").asLong();
             for (Server follower : followers) {
                 follower.kill();
             }
             int registration = client.send(Requests.branch(xid, Requests.TCC, "wallet", ""));
+            int write = client.send(Requests.branch(atXid, Requests.AT, "jdbc:mysql://db.invalid/shop", "outage:1"));
             assertThat(client.call(Requests.context(xid, branchId, "{}")).isSuccess()).isFalse();
+            assertThat(client.response(write).isSuccess()).isFalse();
             assertThat(client.response(registration).isSuccess()).isFalse();
         }
         // With one follower, only the node whose log has the registration can be elected.
         followers.getFirst().revive();
         eventually(() -> assertThat(isolated.get("transactions?parent=" + xid).toString()).contains("LOST_REPORT"));
 
+        eventually(
+                () -> assertThat(isolated.get("transactions?parent=" + atXid).toString()).contains("REFUSED_BRANCH"));
         assumeTrue(isolated.get("transactions/" + xid).path("branches").size() == 2, "the leader had already resigned");
         try (RawClient client = RawClient.java(isolated, "interrupted")) {
             client.send(Requests.commit(xid));
