@@ -8,6 +8,7 @@ import io.holdfast.api.internal.BranchAddress;
 import io.holdfast.api.internal.Durations;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Branch.Progress;
+import io.holdfast.core.KindTerms;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.engine.Coordinator.TransactionView;
@@ -115,6 +116,9 @@ public final class Diagnosis {
     }
 
     private String cancelledText() {
+        if (transaction.terms().kindTerms() instanceof KindTerms.Managed && transaction.branches().isEmpty()) {
+            return "cancelled: no branch was registered, so nothing was rolled back";
+        }
         long remaining = transaction.branches().stream()
                 .filter(branch -> Reversibility.staysInEffect(transaction, branch)).count();
         if (remaining > 0) {

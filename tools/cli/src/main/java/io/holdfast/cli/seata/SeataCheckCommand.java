@@ -28,7 +28,8 @@ import picocli.CommandLine.Spec;
         "Checks whether Seata's clients can switch to the other coordinator.",
         "That requires an old coordinator that has finished all transactions and has stopped. Changes nothing."}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
                 "0:safe to switch; with --before-stop, nothing is unfinished",
-                "1:not safe: something is unfinished, or an old server is running", "2:invalid usage",
+                "1:not safe: something is unfinished, a table is unsafe for AT, or an old server is running",
+                "2:invalid usage",
                 "3:unknown: a table, database or server could not be examined"})
 final class SeataCheckCommand implements Callable<Integer> {
 
@@ -64,6 +65,9 @@ final class SeataCheckCommand implements Callable<Integer> {
 
     @Option(names = "--non-at-database", paramLabel = "JDBC_URL", description = "A business database without an undo log table, which is checked only for XA and TCC branches. Repeatable.")
     private List<String> nonAtDatabases = new ArrayList<>();
+
+    @Option(names = "--accept-table", paramLabel = "TABLE", split = ",", description = "A table with an unsafe primary key, foreign key or trigger that does not block the switch to Holdfast. Repeatable, or separated by commas.")
+    private List<String> acceptedTables = new ArrayList<>();
 
     @Option(names = "--undo-table", paramLabel = "TABLE", description = "The undo log table (default: undo_log, on PostgreSQL in every schema).")
     private String undoTable = "undo_log";
@@ -164,6 +168,9 @@ final class SeataCheckCommand implements Callable<Integer> {
 
     private List<Finding> checkAtDatabase(Database database) throws SQLException {
         List<Finding> findings = new ArrayList<>(UndoLogs.check(database, undoTable));
+        if (target == Target.HOLDFAST) {
+            findings.addAll(new UnsafeTables(database, acceptedTables).check());
+        }
         findings.addAll(checkAnyDatabase(database));
         return findings;
     }

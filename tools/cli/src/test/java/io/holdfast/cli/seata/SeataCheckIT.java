@@ -41,6 +41,13 @@ class SeataCheckIT {
                 expect(1, "prepared XA branches on its server: " + XID + "\n", "");
                 execute("xa rollback " + id);
             }
+            for (String type : new String[]{"uuid", "datetime(3)", "binary(16)"}) {
+                expectUnsafe("a primary key", "create table item (id " + type + " primary key)");
+            }
+            expectUnsafe("primary keys beyond", "create table item (id bigint unsigned primary key)",
+                    "insert into item values (9223372036854775808)");
+            expectUnsafe("a trigger", "create table item (id bigint unsigned primary key)",
+                    "create trigger audit after insert on item for each row set @a = 1");
             checksHiddenFence();
             prepareOnMariaDb("'of-another-program'");
             expect(0, "Safe", "");
@@ -55,6 +62,9 @@ class SeataCheckIT {
         try (OwnSite site = OwnSite.create("seata-check")) {
             url = PostgresServer.startAttached(site, "-c", "max_prepared_transactions=2").url("postgres");
             checksTablesAndServers();
+            expectUnsafe("a primary key", "create table item (id timetz primary key)");
+            expectUnsafe("a trigger", "create table item (id uuid primary key)",
+                    "create trigger audit before update on item for each row execute function suppress_redundant_updates_trigger()");
             String encoded = Base64.getEncoder().encodeToString(XID.getBytes(UTF_8));
             for (String id : new String[]{"'9752_" + encoded + "_LTc='", "'" + XID + "-7'"}) {
                 execute("begin", "prepare transaction " + id);
@@ -79,12 +89,25 @@ class SeataCheckIT {
     private void checksTablesAndServers() throws Exception {
         checksUndoLogs();
         checksFences();
+        expectCascade();
         checksStore();
         try (ServerSocket running = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             String option = " --old-server 127.0.0.1:" + running.getLocalPort();
             expect(1, "still accepts connections", option);
             expect(0, "Stop the old coordinator", option + " --before-stop");
         }
+    }
+
+    private void expectCascade() throws Exception {
+        expectUnsafe("children", "create table item (id int primary key)",
+                "create table part (id int primary key, foreign key (id) references item (id) on delete cascade)");
+    }
+
+    private void expectUnsafe(String defect, String... statements) throws Exception {
+        execute(statements);
+        expect(1, "tables with " + defect, "");
+        expect(0, "Safe", " --accept-table other,item");
+        execute("drop table if exists part, item");
     }
 
     private void checksUndoLogs() throws Exception {
@@ -120,6 +143,15 @@ class SeataCheckIT {
         execute("create user reader@'127.0.0.1'", "grant select on undo_log to reader@'127.0.0.1'");
         url = owner.substring(0, owner.indexOf('?')) + "?user=reader";
         expect(3, "tcc_fence_log", "");
+        String reader = url;
+        url = owner;
+        execute("grant select on shop.* to reader@'127.0.0.1'");
+        url = reader;
+        expect(3, "grant TRIGGER", "");
+        url = owner;
+        execute("grant trigger, create, drop on shop.* to reader@'127.0.0.1'");
+        url = reader;
+        expectCascade();
         url = owner;
     }
 

@@ -1,0 +1,118 @@
+package io.holdfast.cli.seata;
+
+import io.holdfast.cli.seata.Finding.Status;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The tables whose writes AT clients can fail to undo without an error. No server sees that, but the schema shows it. */
+final class UnsafeTables {
+
+    private static final String MYSQL_KEYS = " from information_schema.columns where table_schema = database() and column_key = 'PRI'";
+    private static final Pattern TRIGGER_GRANT = Pattern.compile(
+            "^GRANT [A-Z_, ]*\\b(?:ALL PRIVILEGES|TRIGGER)\\b[A-Z_, ]* ON (?:\\*|[`\"](?<databases>[^`\"]+)[`\"])\\.\\* TO ");
+
+    /** Each query returns the names of tables. */
+    private enum Defect {
+        KEY_TYPE("a primary key of a type by which AT clients may not find or compare rows",
+                "select table_name" + MYSQL_KEYS
+                        + " and (datetime_precision > 0 or data_type not in ('tinyint', 'smallint',"
+                        + " 'mediumint', 'int', 'bigint', 'decimal', 'char', 'varchar', 'date', 'datetime', 'timestamp'))",
+                "select indrelid::regclass from pg_index join pg_attribute on attrelid = indrelid and attnum = any(indkey)"
+                        + " join pg_class c on c.oid = indrelid where indisprimary and relkind in ('r', 'p')"
+                        + " and relnamespace <> 'pg_catalog'::regnamespace and atttypid <> all("
+                        + "'{int2,int4,int8,numeric,bpchar,varchar,text,uuid,date,timestamp,timestamptz}'::regtype[])"),
+        CASCADE("children that a foreign key changes without an undo log",
+                "select referenced_table_name from information_schema.referential_constraints"
+                        + " where unique_constraint_schema = database() and (delete_rule not in ('RESTRICT', 'NO ACTION')"
+                        + " or update_rule = 'SET NULL')",
+                "select confrelid::regclass from pg_constraint where confdeltype in ('c', 'n', 'd') or confupdtype in ('n', 'd')"),
+        TRIGGER("a trigger, which has no undo log and runs again in a rollback",
+                "select event_object_table from information_schema.triggers where event_object_schema = database()",
+                "select tgrelid::regclass from pg_trigger where not tgisinternal");
+
+        private final String description;
+        private final String mysql;
+        private final String postgres;
+
+        Defect(String description, String mysql, String postgres) {
+            this.description = description;
+            this.mysql = mysql;
+            this.postgres = postgres;
+        }
+    }
+
+    private final Database database;
+    private final List<String> accepted;
+
+    UnsafeTables(Database database, List<String> accepted) {
+        this.database = database;
+        this.accepted = accepted;
+    }
+
+    List<Finding> check() throws SQLException {
+        boolean isPostgres = database.url().isPostgres();
+        List<Finding> findings = new ArrayList<>();
+        for (Defect defect : Defect.values()) {
+            findings.addAll(report(defect.description, database.column(isPostgres ? defect.postgres : defect.mysql)));
+        }
+        if (!isPostgres) {
+            findings.addAll(report("primary keys beyond the range of a Java long", withOversizedKeys()));
+            if (!hasTriggerPrivilege()) {
+                findings.add(new Finding(Status.ERROR,
+                        database.url() + ": foreign keys and triggers may be hidden; grant TRIGGER on the database"));
+            }
+        }
+        return findings;
+    }
+
+    private boolean hasTriggerPrivilege() throws SQLException {
+        for (String grant : database.column("show grants")) {
+            Matcher matcher = TRIGGER_GRANT.matcher(grant);
+            if (matcher.find() && (matcher.group("databases") == null
+                    || !database.column("select 1 from dual where database() like ?", matcher.group("databases"))
+                            .isEmpty())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private List<String> withOversizedKeys() throws SQLException {
+        String keys = MYSQL_KEYS + " and column_type like 'bigint%unsigned%'";
+        List<String> tables = new ArrayList<>();
+        for (String table : unaccepted(database.column("select table_name" + keys))) {
+            // Only the first column of a key can be searched without a scan.
+            for (String column : database.column("select column_name from information_schema.statistics where"
+                    + " table_schema = database() and table_name = ? and index_name = 'PRIMARY' and seq_in_index = 1"
+                    + " and column_name in (select column_name" + keys + " and table_name = ?)", table, table)) {
+                if (!database
+                        .column("select 1 from " + quote(table) + " where " + quote(column) + " > " + Long.MAX_VALUE
+                                + " limit 1")
+                        .isEmpty()) {
+                    tables.add(table);
+                }
+            }
+        }
+        return tables;
+    }
+
+    private static String quote(String name) {
+        return "`" + name.replace("`", "``") + "`";
+    }
+
+    private List<String> unaccepted(List<String> tables) {
+        return tables.stream().filter(table -> !accepted.contains(table)).distinct().sorted().toList();
+    }
+
+    private List<Finding> report(String defect, List<String> found) {
+        List<String> tables = unaccepted(found);
+        return tables.isEmpty()
+                ? List.of()
+                : List.of(new Finding(Status.BLOCKED, database.url() + ": tables with " + defect + ": "
+                        + String.join(",", tables)
+                        + ". Keep AT branches out of each or test its rollbacks, then add --accept-table"));
+    }
+}
