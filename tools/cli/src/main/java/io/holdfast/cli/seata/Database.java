@@ -58,7 +58,7 @@ record Database(DatabaseUrl url, Connection connection) {
     /** @throws SQLException if the user cannot tell, because MariaDB and MySQL hide the tables on which it has no privilege */
     boolean hasTable(String name) throws SQLException {
         if (url.isPostgres()) {
-            return !column("select 1 from pg_class where relname = ?", name).isEmpty();
+            return !column("select 1 from pg_class where relname = lower(?)", name).isEmpty();
         }
         try {
             column("select 1 from `" + name + "` limit 0");
@@ -71,7 +71,7 @@ record Database(DatabaseUrl url, Connection connection) {
         }
     }
 
-    private List<String> inEverySchema(String name) throws SQLException {
+    List<String> inEverySchema(String name) throws SQLException {
         List<String> tables = column("select format('%I.%I', nspname, relname) from pg_class c"
                 + " join pg_namespace n on n.oid = relnamespace where relkind in ('r', 'p', 'v', 'f')"
                 + " and relpersistence <> 't' and relname = lower(?) order by 1", name);

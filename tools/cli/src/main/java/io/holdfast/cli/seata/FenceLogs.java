@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The fence rows of TCC branches. They also show reservations that a restored coordinator has lost. */
 final class FenceLogs {
 
-    private static final String DEFAULT_TABLE = "tcc_fence_log";
+    static final String DEFAULT_TABLE = "tcc_fence_log";
     private static final String TRIED = "status = 1";
 
     private FenceLogs() {

@@ -66,7 +66,7 @@ final class SeataCheckCommand implements Callable<Integer> {
     @Option(names = "--non-at-database", paramLabel = "JDBC_URL", description = "A business database without an undo log table, which is checked only for XA and TCC branches. Repeatable.")
     private List<String> nonAtDatabases = new ArrayList<>();
 
-    @Option(names = "--accept-table", paramLabel = "TABLE", split = ",", description = "A table with an unsafe primary key, foreign key or trigger that does not block the switch to Holdfast. Repeatable, or separated by commas.")
+    @Option(names = "--accept-table", paramLabel = "TABLE", split = ",", description = "A table that is unsafe for AT, but must not block the switch to Holdfast. Repeatable, or separated by commas.")
     private List<String> acceptedTables = new ArrayList<>();
 
     @Option(names = "--undo-table", paramLabel = "TABLE", description = "The undo log table (default: undo_log, on PostgreSQL in every schema).")
@@ -169,6 +169,7 @@ final class SeataCheckCommand implements Callable<Integer> {
     private List<Finding> checkAtDatabase(Database database) throws SQLException {
         List<Finding> findings = new ArrayList<>(UndoLogs.check(database, undoTable));
         if (target == Target.HOLDFAST) {
+            findings.addAll(BranchKeys.check(database, undoTable));
             findings.addAll(new UnsafeTables(database, acceptedTables).check());
         }
         findings.addAll(checkAnyDatabase(database));
@@ -177,6 +178,10 @@ final class SeataCheckCommand implements Callable<Integer> {
 
     private List<Finding> checkAnyDatabase(Database database) throws SQLException {
         List<Finding> findings = new ArrayList<>(FenceLogs.check(database, fenceTable));
+        if (target == Target.HOLDFAST) {
+            findings.addAll(
+                    BranchKeys.check(database, Objects.requireNonNullElse(fenceTable, FenceLogs.DEFAULT_TABLE)));
+        }
         findings.add(PreparedBranches.check(database));
         return findings;
     }

@@ -18,20 +18,32 @@ final class UnsafeTables {
     private enum Defect {
         KEY_TYPE("a primary key of a type by which AT clients may not find or compare rows",
                 "select table_name" + MYSQL_KEYS
-                        + " and (datetime_precision > 0 or data_type not in ('tinyint', 'smallint',"
-                        + " 'mediumint', 'int', 'bigint', 'decimal', 'char', 'varchar', 'date', 'datetime', 'timestamp'))",
+                        + " and data_type not in ('tinyint', 'smallint',"
+                        + " 'mediumint', 'int', 'bigint', 'decimal', 'char', 'varchar')",
                 "select indrelid::regclass from pg_index join pg_attribute on attrelid = indrelid and attnum = any(indkey)"
                         + " join pg_class c on c.oid = indrelid where indisprimary and relkind in ('r', 'p')"
                         + " and relnamespace <> 'pg_catalog'::regnamespace and atttypid <> all("
-                        + "'{int2,int4,int8,numeric,bpchar,varchar,text,uuid,date,timestamp,timestamptz}'::regtype[])"),
+                        + "'{int2,int4,int8,numeric,bpchar,varchar,text,uuid}'::regtype[])"),
+        COLUMN_TYPE("a column that AT clients may not restore",
+                "select table_name from information_schema.columns join information_schema.tables using (table_schema, table_name)"
+                        + " where table_schema = database() and table_type <> 'VIEW'"
+                        + " and (data_type in ('float', 'time', 'year') or generation_expression <> '')",
+                "select attrelid::regclass from pg_attribute join pg_class c on c.oid = attrelid join pg_type t on t.oid = atttypid"
+                        + " where relkind in ('r', 'p') and relnamespace <> 'pg_catalog'::regnamespace"
+                        + " and (typname in ('time', 'timetz', 'money') or typcategory = 'A' or attgenerated <> '')"),
+        STORAGE("an engine without transactions, or inheriting tables",
+                "select table_name from information_schema.tables join information_schema.engines using (engine)"
+                        + " where table_schema = database() and transactions <> 'YES'",
+                "select inhparent::regclass from pg_inherits join pg_class c on c.oid = inhparent where relkind = 'r'"),
         CASCADE("children that a foreign key changes without an undo log",
                 "select referenced_table_name from information_schema.referential_constraints"
                         + " where unique_constraint_schema = database() and (delete_rule not in ('RESTRICT', 'NO ACTION')"
                         + " or update_rule = 'SET NULL')",
                 "select confrelid::regclass from pg_constraint where confdeltype in ('c', 'n', 'd') or confupdtype in ('n', 'd')"),
-        TRIGGER("a trigger, which has no undo log and runs again in a rollback",
+        TRIGGER("a trigger or rule, which has no undo log and runs again in a rollback",
                 "select event_object_table from information_schema.triggers where event_object_schema = database()",
-                "select tgrelid::regclass from pg_trigger where not tgisinternal");
+                "select tgrelid::regclass from pg_trigger where not tgisinternal union select ev_class::regclass"
+                        + " from pg_rewrite join pg_class c on c.oid = ev_class where relkind in ('r', 'p')");
 
         private final String description;
         private final String mysql;

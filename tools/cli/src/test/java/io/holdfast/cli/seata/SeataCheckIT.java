@@ -41,13 +41,16 @@ class SeataCheckIT {
                 expect(1, "prepared XA branches on its server: " + XID + "\n", "");
                 execute("xa rollback " + id);
             }
-            for (String type : new String[]{"uuid", "datetime(3)", "binary(16)"}) {
+            for (String type : new String[]{"uuid", "datetime", "binary(16)"}) {
                 expectUnsafe("a primary key", "create table item (id " + type + " primary key)");
             }
             expectUnsafe("primary keys beyond", "create table item (id bigint unsigned primary key)",
                     "insert into item values (9223372036854775808)");
             expectUnsafe("a trigger", "create table item (id bigint unsigned primary key)",
                     "create trigger audit after insert on item for each row set @a = 1");
+            for (String engine : new String[]{"MyISAM", "Aria"}) {
+                expectUnsafe("an engine", "create table item (id int primary key) engine " + engine);
+            }
             checksHiddenFence();
             prepareOnMariaDb("'of-another-program'");
             expect(0, "Safe", "");
@@ -65,6 +68,9 @@ class SeataCheckIT {
             expectUnsafe("a primary key", "create table item (id timetz primary key)");
             expectUnsafe("a trigger", "create table item (id uuid primary key)",
                     "create trigger audit before update on item for each row execute function suppress_redundant_updates_trigger()");
+            expectUnsafe("an engine", "create table item (id int primary key)", "create table part () inherits (item)");
+            expectUnsafe("a trigger", "create table item (id int primary key)",
+                    "create rule skip as on update to item do instead nothing");
             String encoded = Base64.getEncoder().encodeToString(XID.getBytes(UTF_8));
             for (String id : new String[]{"'9752_" + encoded + "_LTc='", "'" + XID + "-7'"}) {
                 execute("begin", "prepare transaction " + id);
@@ -90,12 +96,21 @@ class SeataCheckIT {
         checksUndoLogs();
         checksFences();
         expectCascade();
+        expectUnsafe("a column", "create table item (id int primary key, opens time)");
+        expectUnsafe("a column",
+                "create table item (id int primary key, twice int generated always as (id * 2) stored)");
         checksStore();
         try (ServerSocket running = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             String option = " --old-server 127.0.0.1:" + running.getLocalPort();
             expect(1, "still accepts connections", option);
             expect(0, "Stop the old coordinator", option + " --before-stop");
         }
+    }
+
+    private void addMissingKey(String table) throws Exception {
+        expect(1, table + ": add a unique key", "");
+        execute("alter table " + table + " add branch_id bigint, add unique (xid, branch_id)");
+        assertThat(CheckRun.of(arguments("")).output()).doesNotContain("add a unique key");
     }
 
     private void expectCascade() throws Exception {
@@ -113,10 +128,12 @@ class SeataCheckIT {
     private void checksUndoLogs() throws Exception {
         expect(3, "doesn't exist", "");
         assertThat(CheckRun.of("--to holdfast --before-stop --non-at-database " + url).code()).isZero();
-        execute("create table undo_log (xid varchar(128), log_status int)", "insert into undo_log values ('old', 1)");
+        execute("create table undo_log (xid varchar(128), log_status int)",
+                "insert into undo_log (xid, log_status) values ('old', 1)");
+        addMissingKey("undo_log");
         expect(0, "Safe to switch AT and XA to Holdfast.", "");
         expect(3, "doesn't exist", " --undo-table other");
-        execute("insert into undo_log values ('" + XID + "', 0)");
+        execute("insert into undo_log (xid, log_status) values ('" + XID + "', 0)");
         expect(1, "remaining undo logs: " + XID + "\n", " --wait 300ms");
 
         StringWriter output = new StringWriter();
@@ -135,6 +152,7 @@ class SeataCheckIT {
         execute("create table tcc_fence_log (xid varchar(128), status int)",
                 "insert into tcc_fence_log values ('tried', 1), ('confirmed', 2), ('cancelled', 3), ('suspended', 4)");
         expect(1, "await phase 2: tried\n", "");
+        addMissingKey("tcc_fence_log");
         execute("drop table tcc_fence_log");
     }
 
@@ -171,7 +189,8 @@ class SeataCheckIT {
     }
 
     private void prepareOnMariaDb(String id) throws SQLException {
-        execute("xa start " + id, "insert into undo_log values ('marker', 1)", "xa end " + id, "xa prepare " + id);
+        execute("xa start " + id, "insert into undo_log (xid, log_status) values ('marker', 1)", "xa end " + id,
+                "xa prepare " + id);
     }
 
     private void expect(int code, String text, String options) throws IOException {
