@@ -236,6 +236,9 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         // The branches of a state machine name its states, which are no resources.
         if (single.request() instanceof Request.OfResource request && request.branchType() != BranchType.SAGA) {
             addResource(request.resourceId());
+            if (request.branchType() == BranchType.AT) {
+                hazards.atRequested(client);
+            }
         }
         return handler.handle(client, single, mayWait);
     }

@@ -19,6 +19,8 @@ final class HazardDetector {
 
     private record Reported(Hazard.Kind kind, String resourceId) {}
 
+    private static final Reported AT_MODE = new Reported(Hazard.Kind.AT_MODE, "undo_log");
+
     private final Consumer<Hazard> listener;
     private final Set<String> registered = new HashSet<>();
     private final Map<Reported, Hazard> found = new HashMap<>();
@@ -39,6 +41,13 @@ final class HazardDetector {
                 report(ResourceIds.isDatabase(id) ? Hazard.Kind.DUPLICATE_DATA_SOURCE : Hazard.Kind.SHARED_ACTION_NAME,
                         client, id);
             }
+        }
+    }
+
+    /** The registration of a data source does not tell AT from XA. */
+    void atRequested(Client client) {
+        if (!found.containsKey(AT_MODE)) {
+            report(AT_MODE.kind(), client, AT_MODE.resourceId());
         }
     }
 

@@ -127,6 +127,10 @@ final class BranchRequests {
             throw new IllegalArgumentException("two data sources of this process have one URL. See the server's risk "
                     + Risk.DUPLICATE_DATA_SOURCES.key());
         }
+        if (isAt && !options.accepts(Risk.AMBIGUOUS_KEYS) && LockKeys.hasAmbiguousKeys(request.lockKey())) {
+            throw new IllegalArgumentException("two rows of a statement have the same lock key. See the server's risk "
+                    + Risk.AMBIGUOUS_KEYS.key());
+        }
         String id = storedId(invocation, request);
         Resource resource = new Resource(type, id, invocation.origin(), isAt ? locks(id, request) : RowLocks.NONE,
                 false);

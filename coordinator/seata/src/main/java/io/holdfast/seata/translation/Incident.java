@@ -114,6 +114,10 @@ public enum Incident {
     DUPLICATE_DATA_SOURCE(
             "a process has two data sources with one URL, and rolls back only through the last one. Give each its"
                     + " own URL, look for remaining undo logs, then settle this transaction. See the risk duplicate-data-sources"),
+    UNVERIFIED_UNDO_LOGS(
+            "an application uses AT, whose clients report success for some rollbacks that leave wrong data."
+                    + " Review it as in \"Before production\" in docs/reference/seata-at.md, and check its earlier rollbacks if"
+                    + " it is affected. Accept the risk undo-logs, then settle this transaction"),
     CHANGED_KEY(
             "the keys of a table differ in their number of columns, so its rows may not be locked. If its primary key has"
                     + " changed, restart its clients and check the rollbacks since. If its values contain underscores, accept the"
@@ -213,7 +217,7 @@ public enum Incident {
             case FAILED_XA_BRANCHES, REPORTING_ACTION, INTERRUPTED_ACTION, INTERRUPTED_ENGINE, INTERRUPTED_COMMIT,
                     DUPLICATE_DATA_SOURCE, CHANGED_KEY, RETRIED_WRITE, LEAKED_XID, REFUSED_QUERY, FORWARDED_ACTION,
                     SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, COMPENSATED_ACTION, CLOSED_AFTER_CANCEL,
-                    RESTORED_BACKUP ->
+                    UNVERIFIED_UNDO_LOGS, RESTORED_BACKUP ->
                 true;
             default -> false;
         };

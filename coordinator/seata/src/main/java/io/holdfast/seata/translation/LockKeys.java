@@ -2,6 +2,7 @@ package io.holdfast.seata.translation;
 
 import io.holdfast.core.lock.Row;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -74,6 +75,19 @@ final class LockKeys {
             }
         }
         return rows;
+    }
+
+    /** Whether one statement repeats a key that can stand for different rows, as {@code a_b_c} does for two columns. */
+    static boolean hasAmbiguousKeys(String text) {
+        for (String segment : text.split(";", -1)) {
+            Set<String> keys = new HashSet<>();
+            for (String key : segment.substring(segment.indexOf(':') + 1).split(",", -1)) {
+                if (key.indexOf('_') != key.lastIndexOf('_') && !keys.add(key)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static String withoutBinary(String text, Set<Risk> accepted) {

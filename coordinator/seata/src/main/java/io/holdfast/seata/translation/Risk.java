@@ -16,6 +16,8 @@ public enum Risk {
     XA_PREPARE_ON_CLOSE,
     /** Since 2.6, the rollback of a running branch succeeds on MariaDB, and its remaining statements commit on their own. */
     XA_RUNNING_ROLLBACKS,
+    /** A client takes MariaDB for a recent MySQL, and releases the session of a prepared branch. Its commit can then be lost. */
+    XA_MYSQL_URLS,
     /** The other branches of a transaction cannot see the writes of an XA branch. */
     XA_VISIBILITY,
     /** A caller assumes that it can read the writes of its XA branches once the commit has returned. */
@@ -54,6 +56,10 @@ public enum Risk {
     BINARY_KEYS,
     /** Lock keys do not escape their separators, so a primary key can look like the start of another table. */
     KEY_SEPARATORS,
+    /** For some statements, types and drivers, a client records a wrong undo log or none, and reports a successful rollback. */
+    UNDO_LOGS,
+    /** A client joins the columns of a key with underscores, and confuses the rows for which that gives the same text. */
+    AMBIGUOUS_KEYS,
     /** Clients that see different primary keys of a table do not lock its rows against each other. */
     KEY_COLUMNS,
     /** The retry of a call registers another AT or XA branch, and a commit keeps the writes of both. */

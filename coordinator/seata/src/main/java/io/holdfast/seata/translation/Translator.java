@@ -85,6 +85,7 @@ public final class Translator {
             case DUPLICATE_DATA_SOURCE -> guard(hazard, Risk.DUPLICATE_DATA_SOURCES, Incident.DUPLICATE_DATA_SOURCE);
             case SHARED_ACTION_NAME -> guard(hazard, Risk.SHARED_ACTION_NAMES, Incident.SHARED_ACTION_NAME);
             case CLOSED_AFTER_CANCEL -> guard(hazard, Risk.DELAYED_CONTEXTS, Incident.CLOSED_AFTER_CANCEL);
+            case AT_MODE -> guard(hazard, Risk.UNDO_LOGS, Incident.UNVERIFIED_UNDO_LOGS);
             case STATE_MACHINE_ENGINE -> guard(hazard, Risk.STATE_MACHINES, Incident.STATE_MACHINE_ENGINE);
         };
     }

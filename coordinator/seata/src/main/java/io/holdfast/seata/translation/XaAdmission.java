@@ -37,6 +37,9 @@ final class XaAdmission {
             if (client.version() >= Client.VERSION_2_6 && ResourceIds.isMysql(enlist.resource().id())) {
                 requireAccepted(Risk.XA_RUNNING_ROLLBACKS);
             }
+            if (enlist.resource().id().startsWith("jdbc:mysql:")) {
+                requireAccepted(Risk.XA_MYSQL_URLS);
+            }
             return enlistOrWithdraw(coordinator, enlist);
         }
         if (!guardsVisibility) {

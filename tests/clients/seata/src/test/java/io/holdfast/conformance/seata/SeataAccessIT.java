@@ -104,6 +104,10 @@ class SeataAccessIT {
         try (Server accepting = Server.launch("seata.acceptedRisks: [xa-drivers]").awaitReady()) {
             assertThat(admitsXa(server, "2.3.0")).isFalse();
             assertThat(admitsXa(accepting, "2.3.0")).isTrue();
+            try (RawClient client = new RawClient(accepting).register(RawClient.REQUEST, "2.3.0", "bank")) {
+                assertThat(client.call(Requests.branch(client.begin(), Requests.XA, "jdbc:mysql://db.invalid/bank", ""))
+                        .isSuccess()).isFalse();
+            }
             assertThat(admitsXa(accepting, "2.2.0")).isFalse();
             assertThat(admitsXa(accepting, "2.4.0")).isFalse();
         }
@@ -139,6 +143,16 @@ class SeataAccessIT {
                 }
                 assertThat(admitsXa(accepting, version)).isTrue();
             }
+        }
+    }
+
+    @Test
+    void statementWithAmbiguousKeysIsRefused() throws Exception {
+        String url = "jdbc:mysql://db.invalid/bank";
+        try (Server strict = Server.launch("{}").awaitReady(); RawClient client = RawClient.java(strict, "bank")) {
+            String xid = client.begin(Requests.AT, url, "pair:1_a_b,2_a_b;pair:1_a_b,3_a,3_a");
+
+            assertThat(client.call(Requests.branch(xid, Requests.AT, url, "pair:4_a_b,4_a_b")).isSuccess()).isFalse();
         }
     }
 }

@@ -77,6 +77,15 @@ class SeataIncidentsIT {
     }
 
     @Test
+    void atIsAnIncidentBeforeItsFirstRollback() throws Exception {
+        try (RawClient client = RawClient.java(server, "unreviewed")) {
+            client.begin(Requests.AT, "jdbc:mysql://db.invalid/bank", "first:1");
+
+            awaitIncidents("usage-unreviewed-undo_log", "UNVERIFIED_UNDO_LOGS");
+        }
+    }
+
+    @Test
     void stateMachineIsRefusedAndItsEngineIsAnIncident() throws Exception {
         try (RawClient client = RawClient.java(server, "saga").offer("saga#default_tx_group")) {
             assertThat(client.call(Requests.beginStateMachine(300_000)).isSuccess()).isFalse();
