@@ -20,7 +20,6 @@ public final class Availability implements Reachability {
     private static final long REMOVAL_NOTICED_MILLIS = 120_000;
     /** Bounds the memory. Applications that share a slot only see additional interruptions. */
     private static final int SLOTS = 16_384;
-    private static final String ANY_APPLICATION = "*";
 
     private final Cluster cluster;
     private final InstantSource clock;

@@ -237,7 +237,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         if (single.request() instanceof Request.OfResource request && request.branchType() != BranchType.SAGA) {
             addResource(request.resourceId());
             if (request.branchType() == BranchType.AT) {
-                hazards.atRequested(client);
+                hazards.atRequested(client, request.type());
             }
         }
         return handler.handle(client, single, mayWait);

@@ -13,7 +13,7 @@ public record Hazard(Kind kind, ResourceClient client, String resourceId) {
 
     /** Nodes exchange the ordinal. */
     public enum Kind {
-        DUPLICATE_DATA_SOURCE, SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, CLOSED_AFTER_CANCEL, AT_MODE
+        DUPLICATE_DATA_SOURCE, SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, CLOSED_AFTER_CANCEL, AT_MODE, LOCKING_READ
     }
 
     public byte[] encode() {

@@ -1,6 +1,7 @@
 package io.holdfast.seata.session;
 
 import io.holdfast.core.ResourceClient;
+import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.ResourceIds;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,10 +17,10 @@ final class HazardDetector {
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(20);
     /** A client that is alive this long after a Cancel has had the time to report its context. */
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** Stands for all AT data sources of an application. */
+    private static final String AT = "at";
 
     private record Reported(Hazard.Kind kind, String resourceId) {}
-
-    private static final Reported AT_MODE = new Reported(Hazard.Kind.AT_MODE, "undo_log");
 
     private final Consumer<Hazard> listener;
     private final Set<String> registered = new HashSet<>();
@@ -45,9 +46,10 @@ final class HazardDetector {
     }
 
     /** The registration of a data source does not tell AT from XA. */
-    void atRequested(Client client) {
-        if (!found.containsKey(AT_MODE)) {
-            report(AT_MODE.kind(), client, AT_MODE.resourceId());
+    void atRequested(Client client, MessageType type) {
+        report(Hazard.Kind.AT_MODE, client, AT);
+        if (type == MessageType.LOCK_QUERY) {
+            report(Hazard.Kind.LOCKING_READ, client, AT);
         }
     }
 

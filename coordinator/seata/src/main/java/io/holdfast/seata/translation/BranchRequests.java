@@ -217,7 +217,7 @@ final class BranchRequests {
                     }
                     count(Reply.LockConflict.Cause.BUSY);
                     return policy.refusal(Reply.LockConflict.Cause.BUSY,
-                            "the wait for a row lock has ended");
+                            "the wait for a row lock has ended; see holdfast locks");
                 });
     }
 

@@ -111,13 +111,20 @@ public enum Incident {
             "state machines have ended after an interruption, which can hide a recovery. If this application calls"
                     + " forward() or compensate(), check the transactions that the log names for this incident. Then settle"
                     + " this transaction. See the risk unreported-recoveries"),
+    INTERRUPTED_STATE(
+            "state machines were compensated after an interruption. A state whose service has crashed can stay in effect,"
+                    + " unless its Status maps every exception to UN. Check the transactions that the log names for this incident, then"
+                    + " settle this transaction. See the risk failed-states"),
     DUPLICATE_DATA_SOURCE(
             "a process has two data sources with one URL, and rolls back only through the last one. Give each its"
                     + " own URL, look for remaining undo logs, then settle this transaction. See the risk duplicate-data-sources"),
-    UNVERIFIED_UNDO_LOGS(
-            "an application uses AT, whose clients report success for some rollbacks that leave wrong data."
-                    + " Review it as in \"Before production\" in docs/reference/seata-at.md, and check its earlier rollbacks if"
-                    + " it is affected. Accept the risk undo-logs, then settle this transaction"),
+    UNREVIEWED_AT("an application uses AT, where reads see undecided writes and some rollbacks succeed with wrong data."
+            + " Review it as in \"Before production\" in docs/reference/seata-at.md, and check its business data if"
+            + " it is affected. Accept the risk at-mode, then settle this transaction"),
+    LOCKING_READ(
+            "an application uses FOR UPDATE or @GlobalLock, whose lock ends with its local transaction. If a later one relies on that read,"
+                    + " join them and check the business data for lost updates. Accept the risk locking-reads, then settle this"
+                    + " transaction"),
     CHANGED_KEY(
             "the keys of a table differ in their number of columns, so its rows may not be locked. If its primary key has"
                     + " changed, restart its clients and check the rollbacks since. If its values contain underscores, accept the"
@@ -217,7 +224,7 @@ public enum Incident {
             case FAILED_XA_BRANCHES, REPORTING_ACTION, INTERRUPTED_ACTION, INTERRUPTED_ENGINE, INTERRUPTED_COMMIT,
                     DUPLICATE_DATA_SOURCE, CHANGED_KEY, RETRIED_WRITE, LEAKED_XID, REFUSED_QUERY, FORWARDED_ACTION,
                     SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, COMPENSATED_ACTION, CLOSED_AFTER_CANCEL,
-                    UNVERIFIED_UNDO_LOGS, RESTORED_BACKUP ->
+                    UNREVIEWED_AT, LOCKING_READ, INTERRUPTED_STATE, RESTORED_BACKUP ->
                 true;
             default -> false;
         };

@@ -92,11 +92,11 @@ final class MachineRequests {
                 return apply(coordinator, invocation, report);
             }
             // The incident is stored first, because the report overwrites its evidence.
-            return review.doubt(before, invocation.client().application(), report.status())
-                    .thenCompose(incident -> incident.isEmpty()
-                            ? apply(coordinator, invocation, report)
-                            : record(incident.get(), invocation, report.xid())
-                                    .thenCompose(recorded -> apply(coordinator, invocation, report)));
+            return review.doubts(before, invocation.client().application(), report.status())
+                    .thenCompose(found -> CompletableFuture
+                            .allOf(found.stream().map(incident -> record(incident, invocation, report.xid()))
+                                    .toArray(CompletableFuture<?>[]::new)))
+                    .thenCompose(recorded -> apply(coordinator, invocation, report));
         });
     }
 

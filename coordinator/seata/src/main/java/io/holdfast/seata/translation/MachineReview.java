@@ -7,9 +7,11 @@ import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.seata.codec.GlobalStatus;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the reported ends of state machines that may have left wrong data. Thread-safe. */
@@ -27,7 +29,21 @@ final class MachineReview {
     }
 
     /** @param before the transaction before the report is applied; null if it is lost, has expired or began at another coordinator */
-    CompletableFuture<Optional<Incident>> doubt(@Nullable Transaction before, String application, GlobalStatus end) {
+    CompletableFuture<List<Incident>> doubts(@Nullable Transaction before, String application, GlobalStatus end) {
+        return doubtAboutEngine(before, application, end).thenCombine(doubtAboutStates(before, end),
+                (ofEngine, ofStates) -> Stream.concat(ofEngine.stream(), ofStates.stream()).toList());
+    }
+
+    /** An HTTP client repeats its call to a crashed service. The engine takes the refused connection for a failure without effects. */
+    private CompletableFuture<Optional<Incident>> doubtAboutStates(@Nullable Transaction before, GlobalStatus end) {
+        return before == null || end != GlobalStatus.ROLLBACKED || options.accepts(Risk.FAILED_STATES)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : reachability.isConnectedSince(Reachability.ANY_APPLICATION, before.terms().createdWallMillis())
+                        .thenApply(isSafe -> isSafe ? Optional.empty() : Optional.of(Incident.INTERRUPTED_STATE));
+    }
+
+    private CompletableFuture<Optional<Incident>> doubtAboutEngine(@Nullable Transaction before, String application,
+            GlobalStatus end) {
         Incident incident = before == null ? null : doubtAboutEnd(before, end);
         if (incident != null || options.accepts(Risk.UNREPORTED_RECOVERIES)) {
             return CompletableFuture.completedFuture(Optional.ofNullable(incident));

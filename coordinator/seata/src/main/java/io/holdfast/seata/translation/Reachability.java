@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface Reachability {
 
+    String ANY_APPLICATION = "*";
+
     /** Whether every node has been running, and has kept all connections of the application, since that time. It never fails. */
     CompletableFuture<Boolean> isConnectedSince(String application, long wallMillis);
 }

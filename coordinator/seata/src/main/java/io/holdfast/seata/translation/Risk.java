@@ -56,8 +56,10 @@ public enum Risk {
     BINARY_KEYS,
     /** Lock keys do not escape their separators, so a primary key can look like the start of another table. */
     KEY_SEPARATORS,
-    /** For some statements, types and drivers, a client records a wrong undo log or none, and reports a successful rollback. */
-    UNDO_LOGS,
+    /** Plain reads see undecided writes. For some statements, types and drivers, a client records a wrong undo log or none. */
+    AT_MODE,
+    /** {@code FOR UPDATE} takes no global lock, so it does not protect the writes of a later local transaction. */
+    LOCKING_READS,
     /** A client joins the columns of a key with underscores, and confuses the rows for which that gives the same text. */
     AMBIGUOUS_KEYS,
     /** Clients that see different primary keys of a table do not lock its rows against each other. */

@@ -85,7 +85,8 @@ public final class Translator {
             case DUPLICATE_DATA_SOURCE -> guard(hazard, Risk.DUPLICATE_DATA_SOURCES, Incident.DUPLICATE_DATA_SOURCE);
             case SHARED_ACTION_NAME -> guard(hazard, Risk.SHARED_ACTION_NAMES, Incident.SHARED_ACTION_NAME);
             case CLOSED_AFTER_CANCEL -> guard(hazard, Risk.DELAYED_CONTEXTS, Incident.CLOSED_AFTER_CANCEL);
-            case AT_MODE -> guard(hazard, Risk.UNDO_LOGS, Incident.UNVERIFIED_UNDO_LOGS);
+            case AT_MODE -> guard(hazard, Risk.AT_MODE, Incident.UNREVIEWED_AT);
+            case LOCKING_READ -> guard(hazard, Risk.LOCKING_READS, Incident.LOCKING_READ);
             case STATE_MACHINE_ENGINE -> guard(hazard, Risk.STATE_MACHINES, Incident.STATE_MACHINE_ENGINE);
         };
     }

@@ -51,6 +51,10 @@ final class Requests {
         return body(15, xid, "");
     }
 
+    static byte[] lockQuery(String xid, String resource, String lockKey) {
+        return body(21, xid, AT, resource, new LongText(lockKey), new LongText(""));
+    }
+
     static byte[] branch(String xid, byte type, String resource, String lockKey) {
         return body(11, xid, type, resource, new LongText(lockKey), new LongText(""));
     }

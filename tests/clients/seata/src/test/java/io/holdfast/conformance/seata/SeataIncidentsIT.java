@@ -77,11 +77,15 @@ class SeataIncidentsIT {
     }
 
     @Test
-    void atIsAnIncidentBeforeItsFirstRollback() throws Exception {
+    void atAndItsLockingReadsAreIncidentsFromTheirFirstUse() throws Exception {
         try (RawClient client = RawClient.java(server, "unreviewed")) {
             client.begin(Requests.AT, "jdbc:mysql://db.invalid/bank", "first:1");
 
-            awaitIncidents("usage-unreviewed-undo_log", "UNVERIFIED_UNDO_LOGS");
+            awaitIncidents("usage-unreviewed-at", "UNREVIEWED_AT");
+
+            client.call(Requests.lockQuery(client.begin(), "jdbc:mysql://db.invalid/bank", "first:2"));
+
+            awaitIncidents("usage-unreviewed-at", "UNREVIEWED_AT", "LOCKING_READ");
         }
     }
 

@@ -239,4 +239,20 @@ class SeataMachineGuardsIT {
     private static List<String> openIncidents(String xid) throws Exception {
         return server.get("transactions?state=CANCELLING&parent=" + xid).findValuesAsText("name");
     }
+
+    @Test
+    void compensationAfterTheCrashOfAnotherServiceIsAnIncident() throws Exception {
+        try (RawClient engine = RawClient.java(server, "caller")) {
+            // The server notices the close asynchronously.
+            eventually(() -> {
+                String xid = engine.call(Requests.beginStateMachine(300_000)).xid();
+                RawClient.java(server, "callee").close();
+                engine.call(Requests.report(xid, Received.ROLLBACKED));
+
+                assertThat(
+                        server.get("transactions?parent=usage-caller-caller-default_tx_group").findValuesAsText("name"))
+                        .containsExactly("INTERRUPTED_STATE");
+            });
+        }
+    }
 }

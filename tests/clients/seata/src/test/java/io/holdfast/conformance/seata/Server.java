@@ -47,7 +47,7 @@ final class Server implements Endpoint, AutoCloseable {
     }
 
     static Server launchForGo() throws IOException {
-        return launch("seata.acceptedRisks: [go-clients, undo-logs]");
+        return launch("seata.acceptedRisks: [go-clients, at-mode]");
     }
 
     /** The id of each node is {@code n} and its index. */
@@ -62,8 +62,8 @@ final class Server implements Endpoint, AutoCloseable {
         List<Server> nodes = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             nodes.add(new Server(ports.get(i),
-                    "seata.acceptedRisks: [go-clients, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls, undo-logs,"
-                            + " xa-visibility, state-machines, legacy-state-machines, state-machine-timeouts]\n"
+                    "seata.acceptedRisks: [go-clients, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls, at-mode,"
+                            + " locking-reads, xa-visibility, state-machines, legacy-state-machines, state-machine-timeouts]\n"
                             + "cluster:\n  node: n" + i + "\n  members:\n" + members));
         }
         return nodes;
