@@ -31,11 +31,13 @@ final class BranchReports {
 
     private final TranslationOptions options;
     private final Incident.Recorder incidents;
+    private final ContextReview contexts;
     private final InstantSource clock;
 
     BranchReports(TranslationOptions options, Incident.Recorder incidents, InstantSource clock) {
         this.options = options;
         this.incidents = incidents;
+        this.contexts = new ContextReview(options, incidents);
         this.clock = clock;
     }
 
@@ -94,11 +96,16 @@ final class BranchReports {
     /** A client can crash between a Cancel and its report, which no single transaction reveals. So the usage itself is an incident. */
     private CompletableFuture<?> flagReportingAction(Command.Report report, @Nullable Transaction transaction) {
         Branch branch = transaction == null ? null : transaction.branch(report.branchId());
-        if (branch == null || report.payload().sizeBytes() == 0 || options.accepts(Risk.DELAYED_CONTEXTS)) {
+        if (branch == null || report.payload().sizeBytes() == 0) {
             return CompletableFuture.completedFuture(report);
         }
         Resource action = Objects.requireNonNull(branch.resource());
-        return new StandingIncident(Incident.REPORTING_ACTION, action.client(), action.id()).record(incidents);
+        CompletableFuture<?> reviewed = contexts.review(action, report.payload().bytes());
+        return options.accepts(Risk.DELAYED_CONTEXTS)
+                ? reviewed
+                : reviewed.thenCompose(
+                        done -> new StandingIncident(Incident.REPORTING_ACTION, action.client(), action.id())
+                                .record(incidents));
     }
 
     private static boolean isOversized(Request.BranchReport report) {

@@ -41,6 +41,7 @@ final class BranchRequests {
 
     private final TranslationOptions options;
     private final Incident.Recorder incidents;
+    private final ContextReview contexts;
     private final Supplier<String> otherCoordinator;
     private final Map<Reply.LockConflict.Cause, Counter> conflicts = new EnumMap<>(Reply.LockConflict.Cause.class);
     private final XaAdmission admission;
@@ -53,6 +54,7 @@ final class BranchRequests {
             MeterRegistry registry) {
         this.options = options;
         this.incidents = incidents;
+        this.contexts = new ContextReview(options, incidents);
         this.admission = new XaAdmission(options);
         this.consistency = new ConsistencyReview(incidents);
         this.registrations = new RegistrationReview(options, incidents);
@@ -143,7 +145,7 @@ final class BranchRequests {
                 && !options.accepts(Risk.SHARED_ACTION_NAMES)
                         ? consistency.ofAction(resource.client(), id, request.data())
                         : reviewKeys(invocation, request, resource.locks());
-        return consistent
+        return consistent.thenCompose(reviewed -> contexts.review(resource, request.data()))
                 .thenCompose(reviewed -> admission.enlist(coordinator, invocation.client(),
                         new Command.Enlist(request.xid(), branch, resource, waitMillis)))
                 .thenCompose(reply -> isUnexpected(reply) || isWithinSubMachine(reply, request.xid())

@@ -47,6 +47,9 @@ public enum Incident {
             "a client has disconnected just after the rollback of an action, which can lose a delayed report of its"
                     + " context. If the action adds to its context, check its rollbacks of that time. Then settle this"
                     + " transaction. See the risk delayed-contexts"),
+    LOSSY_CONTEXT(
+            "the context of an action has objects, lists or long numbers, which its client can read back with other values."
+                    + " Check its reservations. Pass strings instead or accept the risk lossy-contexts, then settle this transaction"),
     LATE_CONTEXT(
             "phase 2 may have missed the latest context of an action, so its reservation may remain. The payload is"
                     + " that context. Check the business data, then settle this transaction"),
@@ -224,7 +227,7 @@ public enum Incident {
             case FAILED_XA_BRANCHES, REPORTING_ACTION, INTERRUPTED_ACTION, INTERRUPTED_ENGINE, INTERRUPTED_COMMIT,
                     DUPLICATE_DATA_SOURCE, CHANGED_KEY, RETRIED_WRITE, LEAKED_XID, REFUSED_QUERY, FORWARDED_ACTION,
                     SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, COMPENSATED_ACTION, CLOSED_AFTER_CANCEL,
-                    UNREVIEWED_AT, LOCKING_READ, INTERRUPTED_STATE, RESTORED_BACKUP ->
+                    UNREVIEWED_AT, LOCKING_READ, INTERRUPTED_STATE, LOSSY_CONTEXT, RESTORED_BACKUP ->
                 true;
             default -> false;
         };

@@ -32,6 +32,8 @@ public enum Risk {
     UNFENCED_CONFIRMS,
     /** An action can report its context after its local commit, and does not repeat a lost report. */
     DELAYED_CONTEXTS,
+    /** fastjson can lose an object that occurs twice in a context, and Gson rounds long numbers. */
+    LOSSY_CONTEXTS,
     /** Clients have no fence for an annotated Saga action, so its compensation can overtake it or run twice. */
     UNFENCED_COMPENSATIONS,
     /** An XA branch that the database does not show can be completed, lost, or attached to another session. */

@@ -59,6 +59,10 @@ final class Requests {
         return body(11, xid, type, resource, new LongText(lockKey), new LongText(""));
     }
 
+    static byte[] actionWithContext(String xid, String name, String context) {
+        return body(11, xid, TCC, name, new LongText(""), new LongText(context));
+    }
+
     static byte[] action(String xid, String name, String rollbackMethod) {
         return body(11, xid, TCC, name, new LongText(""),
                 new LongText(

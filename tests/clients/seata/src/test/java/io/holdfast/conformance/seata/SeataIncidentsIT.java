@@ -90,6 +90,21 @@ class SeataIncidentsIT {
     }
 
     @Test
+    void lossyContextIsAnIncidentWhetherRegisteredOrReported() throws Exception {
+        String context = "{\"actionContext\":{\"id\":1447888055128473633}}";
+        try (RawClient client = RawClient.java(server, "json")) {
+            String xid = client.begin(Requests.TCC, "late", "");
+            client.call(Requests.actionWithContext(xid, "early", context));
+            client.call(Requests.context(xid, server.get("transactions/" + xid).at("/branches/0/branchId").asLong(),
+                    context));
+
+            awaitIncidents("usage-json-early", "LOSSY_CONTEXT");
+            assertThat(server.get("transactions?parent=usage-json-late").findValuesAsText("name"))
+                    .contains("LOSSY_CONTEXT");
+        }
+    }
+
+    @Test
     void stateMachineIsRefusedAndItsEngineIsAnIncident() throws Exception {
         try (RawClient client = RawClient.java(server, "saga").offer("saga#default_tx_group")) {
             assertThat(client.call(Requests.beginStateMachine(300_000)).isSuccess()).isFalse();
@@ -288,6 +303,6 @@ class SeataIncidentsIT {
     private static void awaitIncidents(String subject, String... expected) {
         eventually(
                 () -> assertThat(server.get("transactions?state=CANCELLING&parent=" + subject).findValuesAsText("name"))
-                        .containsExactly(expected));
+                        .containsExactlyInAnyOrder(expected));
     }
 }

@@ -1,0 +1,27 @@
+package io.holdfast.seata.translation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ContextReviewTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"$ref":"$.actionContext.stay"} | true
+            [1]                             | true
+            1447888055128473633             | true
+            123456789.123456789             | true
+            "C:\\\\","next":{1:2}           | true
+            -1234567890123.45               | false
+            "1447888055128473633"           | false
+            "say \\"{[\\""                  | false
+            """)
+    void onlyStructuresAndLongNumbersMayBeLossy(String value, boolean expected) {
+        String context = "{\"actionContext\":{\"action-start-time\":1798850000000,\"value\":" + value + "}}";
+
+        assertThat(ContextReview.mayBeLossy(context.getBytes(UTF_8))).isEqualTo(expected);
+    }
+}
