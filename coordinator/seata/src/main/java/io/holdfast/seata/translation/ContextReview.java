@@ -1,14 +1,20 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.core.Resource;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /** Finds the contexts of actions that the JSON library of a client may read back with other values. Thread-safe. */
 record ContextReview(TranslationOptions options, Incident.Recorder incidents) {
 
     /** Of the parameters in <code>{"actionContext":{...}}</code>. */
     private static final int PARAMETER_DEPTH = 2;
-    private static final int DIGITS_OF_DOUBLE = 15;
+    /** More can be a time that has lost its microseconds, or too precise for a double. */
+    private static final int MAX_DIGITS = 11;
+    private static final Pattern START_TIME = Pattern.compile("\"action-start-time\":\\d++");
+    /** Gson writes a time without its milliseconds. */
+    private static final Pattern FORMATTED_TIME = Pattern.compile(":\\d\\d:\\d\\d\\h[AP]M\"");
 
     /** Fails unless any incident is stored. */
     CompletableFuture<?> review(Resource action, byte[] context) {
@@ -17,13 +23,15 @@ record ContextReview(TranslationOptions options, Incident.Recorder incidents) {
                 : new StandingIncident(Incident.LOSSY_CONTEXT, action.client(), action.id()).record(incidents);
     }
 
-    /** Whether a parameter is structured, or too precise for a double. A JSON parser would reject the unquoted keys of fastjson. */
+    /** Whether a parameter is structured, a time or a long number. A JSON parser would reject the unquoted keys of fastjson. */
     static boolean mayBeLossy(byte[] context) {
         int containers = 0;
         int digits = 0;
         boolean isInString = false;
         boolean isEscaped = false;
-        for (byte next : context) {
+        String text = START_TIME.matcher(new String(context, StandardCharsets.UTF_8)).replaceFirst("");
+        for (int i = 0; i < text.length(); i++) {
+            char next = text.charAt(i);
             if (isInString) {
                 isInString = isEscaped || next != '"';
                 isEscaped = !isEscaped && next == '\\';
@@ -34,10 +42,10 @@ record ContextReview(TranslationOptions options, Incident.Recorder incidents) {
                 isInString = next == '"';
                 containers += next == '{' || next == '[' ? 1 : 0;
             }
-            if (containers > PARAMETER_DEPTH || digits > DIGITS_OF_DOUBLE) {
+            if (containers > PARAMETER_DEPTH || digits > MAX_DIGITS) {
                 return true;
             }
         }
-        return false;
+        return FORMATTED_TIME.matcher(text).find();
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.seata.translation;
 import io.holdfast.core.Branch;
 import io.holdfast.core.Payload;
 import io.holdfast.core.ResourceClient;
+import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.Participants.Result;
@@ -48,7 +49,7 @@ public enum Incident {
                     + " context. If the action adds to its context, check its rollbacks of that time. Then settle this"
                     + " transaction. See the risk delayed-contexts"),
     LOSSY_CONTEXT(
-            "the context of an action has objects, lists or long numbers, which its client can read back with other values."
+            "the context of an action has objects, lists, times or long numbers, which its client can read back with other values."
                     + " Check its reservations. Pass strings instead or accept the risk lossy-contexts, then settle this transaction"),
     LATE_CONTEXT(
             "phase 2 may have missed the latest context of an action, so its reservation may remain. The payload is"
@@ -118,6 +119,10 @@ public enum Incident {
             "state machines were compensated after an interruption. A state whose service has crashed can stay in effect,"
                     + " unless its Status maps every exception to UN. Check the transactions that the log names for this incident, then"
                     + " settle this transaction. See the risk failed-states"),
+    COMPENSATED_MACHINE(
+            "a compensate() of a running state machine misses its later states, and looks like any compensation. If the"
+                    + " application calls it, check the transactions that the log names for this incident. Then settle this transaction."
+                    + " See the risk unreported-recoveries"),
     DUPLICATE_DATA_SOURCE(
             "a process has two data sources with one URL, and rolls back only through the last one. Give each its"
                     + " own URL, look for remaining undo logs, then settle this transaction. See the risk duplicate-data-sources"),
@@ -216,6 +221,11 @@ public enum Incident {
                 .map(incident -> Objects.requireNonNull(transaction.branches().getFirst().resource()).id());
     }
 
+    /** Of its only call, which reaches no participant. */
+    public String address() {
+        return Addresses.of(ResourceType.TCC, "", name());
+    }
+
     /** What may have happened, and what an operator has to do. */
     public String advice() {
         return advice;
@@ -227,7 +237,8 @@ public enum Incident {
             case FAILED_XA_BRANCHES, REPORTING_ACTION, INTERRUPTED_ACTION, INTERRUPTED_ENGINE, INTERRUPTED_COMMIT,
                     DUPLICATE_DATA_SOURCE, CHANGED_KEY, RETRIED_WRITE, LEAKED_XID, REFUSED_QUERY, FORWARDED_ACTION,
                     SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, COMPENSATED_ACTION, CLOSED_AFTER_CANCEL,
-                    UNREVIEWED_AT, LOCKING_READ, INTERRUPTED_STATE, LOSSY_CONTEXT, RESTORED_BACKUP ->
+                    UNREVIEWED_AT, LOCKING_READ, INTERRUPTED_STATE, LOSSY_CONTEXT, COMPENSATED_MACHINE,
+                    RESTORED_BACKUP ->
                 true;
             default -> false;
         };

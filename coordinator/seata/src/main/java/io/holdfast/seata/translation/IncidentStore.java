@@ -56,7 +56,7 @@ final class IncidentStore implements Incident.Recorder {
     @Override
     public CompletableFuture<String> record(Incident incident, String xid, String branchId, ResourceClient client,
             Payload evidence) {
-        String address = Addresses.of(ResourceType.TCC, "", incident.name());
+        String address = incident.address();
         return store(new Event(incident, branchId, new BranchSpec(incident.name(), address, address, evidence),
                 new Resource(ResourceType.TCC, xid, client, RowLocks.NONE, false)), 1);
     }

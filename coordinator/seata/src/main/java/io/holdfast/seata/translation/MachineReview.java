@@ -51,7 +51,13 @@ final class MachineReview {
         return before == null
                 ? CompletableFuture.completedFuture(Optional.of(Incident.UNREPORTED_RECOVERY))
                 : reachability.isConnectedSince(application, before.terms().createdWallMillis())
-                        .thenApply(isSafe -> isSafe ? Optional.empty() : Optional.of(Incident.INTERRUPTED_ENGINE));
+                        .thenApply(
+                                isSafe -> isSafe ? doubtAboutFirstEnd(end) : Optional.of(Incident.INTERRUPTED_ENGINE));
+    }
+
+    /** Once the application has called {@code compensate()}, the original run continues without reporting its end. */
+    private static Optional<Incident> doubtAboutFirstEnd(GlobalStatus end) {
+        return end == GlobalStatus.ROLLBACKED ? Optional.of(Incident.COMPENSATED_MACHINE) : Optional.empty();
     }
 
     private @Nullable Incident doubtAboutEnd(Transaction before, GlobalStatus end) {

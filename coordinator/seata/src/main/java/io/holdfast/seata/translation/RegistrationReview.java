@@ -69,7 +69,7 @@ final class RegistrationReview {
     }
 
     /** A retry can use other keys, shards and instances, and overtake an attempt that waits for its locks. XA names no tables. */
-    private static boolean repeatsWrite(Transaction transaction, String branchId, Resource added) {
+    private boolean repeatsWrite(Transaction transaction, String branchId, Resource added) {
         boolean isXa = added.type() == ResourceType.XA;
         if (!isXa && added.locks().rows().isEmpty()) {
             return false;
@@ -80,7 +80,8 @@ final class RegistrationReview {
                         .map(branch -> Objects.requireNonNull(branch.resource())),
                 transaction.lockRequests().stream().filter(request -> !request.branch().branchId().equals(branchId))
                         .map(request -> request.resource()))
-                .filter(other -> other.client().application().equals(added.client().application()))
+                .filter(other -> other.client().application().equals(added.client().application())
+                        || options.aliases().mayBeSame(other.id(), added.id(), options.accepts(Risk.UNLISTED_ALIASES)))
                 .anyMatch(other -> isXa
                         ? other.id().equals(added.id())
                         : !Collections.disjoint(tables, RowSpellings.logicalTables(other.locks().rows())));

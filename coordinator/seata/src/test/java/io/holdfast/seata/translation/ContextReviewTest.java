@@ -15,11 +15,13 @@ class ContextReviewTest {
             1447888055128473633             | true
             123456789.123456789             | true
             "C:\\\\","next":{1:2}           | true
-            -1234567890123.45               | false
+            1798859045123                   | true
+            "Jan 2, 2027, 3:04:05 AM"       | true
+            -123456789.45                   | false
             "1447888055128473633"           | false
             "say \\"{[\\""                  | false
             """)
-    void onlyStructuresAndLongNumbersMayBeLossy(String value, boolean expected) {
+    void onlyStructuresTimesAndLongNumbersMayBeLossy(String value, boolean expected) {
         String context = "{\"actionContext\":{\"action-start-time\":1798850000000,\"value\":" + value + "}}";
 
         assertThat(ContextReview.mayBeLossy(context.getBytes(UTF_8))).isEqualTo(expected);

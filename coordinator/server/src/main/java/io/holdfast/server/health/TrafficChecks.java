@@ -93,7 +93,8 @@ final class TrafficChecks {
                         + participant.path("baselineP95Millis").asLong() + " ms within the last hour.",
                         "Check the participant's load, database and latest deployment. This command lists the waiting transactions.",
                         ShellCommand.holdfast("tx", "list", "--target=" + target));
-            } else if (!verdict.equals("normal") && participant.path("callsLastMinute").asLong() > 0) {
+            } else if (!verdict.equals("normal") && participant.path("callsLastMinute").asLong() > 0
+                    && Stream.of(Incident.values()).noneMatch(incident -> incident.address().equals(target))) {
                 unknown.add(target);
             }
         }

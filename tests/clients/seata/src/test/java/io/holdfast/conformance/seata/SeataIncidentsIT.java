@@ -162,7 +162,7 @@ class SeataIncidentsIT {
         String subject = "usage-callee-jdbc-mysql-db-invalid-bank";
         try (RawClient caller = RawClient.java(server, "caller"); RawClient callee = RawClient.java(server, "callee")) {
             String xid = caller.begin(Requests.AT, url, "debit:1");
-            caller.call(Requests.branch(xid, Requests.AT, url, "credit:9"));
+            caller.call(Requests.branch(xid, Requests.AT, "jdbc:postgresql://db.invalid/shop", "credit:9"));
             callee.call(Requests.branch(xid, Requests.AT, url, "credit:1"));
             callee.call(Requests.branch(xid, Requests.AT, url, "audit:1"));
             awaitIncidents(subject);
@@ -170,6 +170,8 @@ class SeataIncidentsIT {
 
             callee.call(Requests.branch(xid, Requests.AT, url, "daily:1;credit_1:2"));
             awaitIncidents(subject, "RETRIED_WRITE");
+            caller.call(Requests.branch(xid, Requests.AT, url, "audit:1"));
+            awaitIncidents(subject.replace("callee", "caller"), "RETRIED_WRITE");
 
             caller.call(Requests.commit(xid));
             assertThat(callee.call(Requests.branch(xid, Requests.AT, url, "credit:3")).isSuccess()).isFalse();

@@ -251,7 +251,7 @@ class SeataMachineGuardsIT {
 
                 assertThat(
                         server.get("transactions?parent=usage-caller-caller-default_tx_group").findValuesAsText("name"))
-                        .containsExactly("INTERRUPTED_STATE");
+                        .containsExactlyInAnyOrder("INTERRUPTED_STATE", "COMPENSATED_MACHINE");
             });
         }
     }
