@@ -233,12 +233,12 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
-        // The branches of a state machine name its states, which are no resources.
-        if (single.request() instanceof Request.OfResource request && request.branchType() != BranchType.SAGA) {
-            addResource(request.resourceId());
-            if (request.branchType() == BranchType.AT) {
-                hazards.atRequested(client, request.type());
+        if (single.request() instanceof Request.OfResource request) {
+            // The branches of a state machine name its states, which are no resources.
+            if (request.branchType() != BranchType.SAGA) {
+                addResource(request.resourceId());
             }
+            hazards.requested(client, request);
         }
         return handler.handle(client, single, mayWait);
     }

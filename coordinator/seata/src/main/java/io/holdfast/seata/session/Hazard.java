@@ -13,7 +13,13 @@ public record Hazard(Kind kind, ResourceClient client, String resourceId) {
 
     /** Nodes exchange the ordinal. */
     public enum Kind {
-        DUPLICATE_DATA_SOURCE, SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, CLOSED_AFTER_CANCEL, AT_MODE, LOCKING_READ
+        DUPLICATE_DATA_SOURCE,
+        SHARED_ACTION_NAME,
+        STATE_MACHINE_ENGINE,
+        CLOSED_AFTER_CANCEL,
+        AT_MODE,
+        LOCKING_READ,
+        LOOP_STATE
     }
 
     public byte[] encode() {

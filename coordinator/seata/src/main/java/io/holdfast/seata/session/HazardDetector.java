@@ -1,7 +1,9 @@
 package io.holdfast.seata.session;
 
 import io.holdfast.core.ResourceClient;
+import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.MessageType;
+import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.codec.ResourceIds;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +21,7 @@ final class HazardDetector {
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(2);
     /** Stands for all AT data sources of an application. */
     private static final String AT = "at";
+    private static final String LOOP_MARKER = "-loop-";
 
     private record Reported(Hazard.Kind kind, String resourceId) {}
 
@@ -46,10 +49,15 @@ final class HazardDetector {
     }
 
     /** The registration of a data source does not tell AT from XA. */
-    void atRequested(Client client, MessageType type) {
-        report(Hazard.Kind.AT_MODE, client, AT);
-        if (type == MessageType.LOCK_QUERY) {
-            report(Hazard.Kind.LOCKING_READ, client, AT);
+    void requested(Client client, Request.OfResource request) {
+        if (request.branchType() == BranchType.AT) {
+            report(Hazard.Kind.AT_MODE, client, AT);
+            if (request.type() == MessageType.LOCK_QUERY) {
+                report(Hazard.Kind.LOCKING_READ, client, AT);
+            }
+        } else if (request.branchType() == BranchType.SAGA && request.resourceId().contains(LOOP_MARKER)) {
+            // The engine would ignore a refusal too.
+            report(Hazard.Kind.LOOP_STATE, client, client.stateMachineResourceId());
         }
     }
 

@@ -113,7 +113,7 @@ public enum Incident {
                     + " this transaction. See the risk delayed-contexts"),
     INTERRUPTED_ENGINE(
             "state machines have ended after an interruption, which can hide a recovery. If this application calls"
-                    + " forward() or compensate(), check the transactions that the log names for this incident. Then settle"
+                    + " forward() or compensate(), or has Loop states, check the transactions that the log names for this incident. Then settle"
                     + " this transaction. See the risk unreported-recoveries"),
     INTERRUPTED_STATE(
             "state machines were compensated after an interruption. A state whose service has crashed can stay in effect,"
@@ -123,6 +123,9 @@ public enum Incident {
             "a compensate() of a running state machine misses its later states, and looks like any compensation. If the"
                     + " application calls it, check the transactions that the log names for this incident. Then settle this transaction."
                     + " See the risk unreported-recoveries"),
+    LOOP_STATE(
+            "a Loop state can skip elements after a failure or an outage, and still succeed. Check its earlier runs against the"
+                    + " business data, and replace it by one state. Then settle this transaction. See the risk loop-states"),
     DUPLICATE_DATA_SOURCE(
             "a process has two data sources with one URL, and rolls back only through the last one. Give each its"
                     + " own URL, look for remaining undo logs, then settle this transaction. See the risk duplicate-data-sources"),
@@ -238,7 +241,7 @@ public enum Incident {
                     DUPLICATE_DATA_SOURCE, CHANGED_KEY, RETRIED_WRITE, LEAKED_XID, REFUSED_QUERY, FORWARDED_ACTION,
                     SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, COMPENSATED_ACTION, CLOSED_AFTER_CANCEL,
                     UNREVIEWED_AT, LOCKING_READ, INTERRUPTED_STATE, LOSSY_CONTEXT, COMPENSATED_MACHINE,
-                    RESTORED_BACKUP ->
+                    LOOP_STATE, RESTORED_BACKUP ->
                 true;
             default -> false;
         };

@@ -104,6 +104,8 @@ public enum Risk {
     FAILED_STATES,
     /** A client reports a failure without effects, although a sub-machine or an earlier attempt has taken effect. */
     UNCOMPENSATED_FAILURES,
+    /** Within a loop, the engine ignores its own failures and skips the remaining elements. */
+    LOOP_STATES,
     /** A state machine inherits a forwarded xid, but a transaction recovers only one state machine. */
     UNTRACKED_STATE_MACHINES,
     /** A state machine that ends within another transaction unbinds that transaction from its thread. */

@@ -87,6 +87,7 @@ public final class Translator {
             case CLOSED_AFTER_CANCEL -> guard(hazard, Risk.DELAYED_CONTEXTS, Incident.CLOSED_AFTER_CANCEL);
             case AT_MODE -> guard(hazard, Risk.AT_MODE, Incident.UNREVIEWED_AT);
             case LOCKING_READ -> guard(hazard, Risk.LOCKING_READS, Incident.LOCKING_READ);
+            case LOOP_STATE -> guard(hazard, Risk.LOOP_STATES, Incident.LOOP_STATE);
             case STATE_MACHINE_ENGINE -> guard(hazard, Risk.STATE_MACHINES, Incident.STATE_MACHINE_ENGINE);
         };
     }

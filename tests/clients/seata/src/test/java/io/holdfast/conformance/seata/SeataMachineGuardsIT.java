@@ -255,4 +255,18 @@ class SeataMachineGuardsIT {
             });
         }
     }
+
+    @Test
+    void loopStateRunsButIsAnIncident() throws Exception {
+        try (RawClient engine = RawClient.java(server, "batch")) {
+            String xid = engine.call(Requests.beginStateMachine(300_000)).xid();
+
+            assertThat(engine.call(Requests.branch(xid, Requests.STATE, "order#Reserve-loop-0", "")).isSuccess())
+                    .isTrue();
+
+            eventually(() -> assertThat(
+                    server.get("transactions?parent=usage-batch-batch-default_tx_group").findValuesAsText("name"))
+                    .containsExactly("LOOP_STATE"));
+        }
+    }
 }
