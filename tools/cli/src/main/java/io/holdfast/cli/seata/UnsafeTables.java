@@ -71,6 +71,9 @@ final class UnsafeTables {
             findings.addAll(report(defect.description, database.column(isPostgres ? defect.postgres : defect.mysql)));
         }
         if (!isPostgres) {
+            findings.addAll(report("an unsigned primary key that can outgrow its signed type",
+                    database.column("select table_name" + MYSQL_KEYS
+                            + " and data_type in ('tinyint', 'smallint', 'int') and column_type like '%unsigned%'")));
             findings.addAll(report("primary keys beyond the range of a Java long", withOversizedKeys()));
             if (!hasTriggerPrivilege()) {
                 findings.add(new Finding(Status.ERROR,

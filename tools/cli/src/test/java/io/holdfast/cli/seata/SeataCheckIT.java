@@ -51,6 +51,7 @@ class SeataCheckIT {
             for (String engine : new String[]{"MyISAM", "Aria"}) {
                 expectUnsafe("an engine", "create table item (id int primary key) engine " + engine);
             }
+            expectUnsafe("an unsigned primary key", "create table item (id int unsigned primary key)");
             checksHiddenFence();
             prepareOnMariaDb("'of-another-program'");
             expect(0, "Safe", "");
