@@ -30,7 +30,7 @@ final class UnsafeTables {
                         + " and (data_type in ('float', 'time', 'year') or generation_expression <> '')",
                 "select attrelid::regclass from pg_attribute join pg_class c on c.oid = attrelid join pg_type t on t.oid = atttypid"
                         + " where relkind in ('r', 'p') and relnamespace <> 'pg_catalog'::regnamespace"
-                        + " and (typname in ('time', 'timetz', 'money') or typcategory = 'A' or attgenerated <> '')"),
+                        + " and (typname in ('time', 'timetz', 'money') or typcategory = 'A' or attgenerated <> '' or attidentity = 'a')"),
         STORAGE("an engine without transactions, or inheriting tables",
                 "select table_name from information_schema.tables join information_schema.engines using (engine)"
                         + " where table_schema = database() and transactions <> 'YES'",

@@ -72,6 +72,7 @@ class SeataCheckIT {
             expectUnsafe("an engine", "create table item (id int primary key)", "create table part () inherits (item)");
             expectUnsafe("a trigger", "create table item (id int primary key)",
                     "create rule skip as on update to item do instead nothing");
+            expectUnsafe("a column", "create table item (id int generated always as identity primary key)");
             String encoded = Base64.getEncoder().encodeToString(XID.getBytes(UTF_8));
             for (String id : new String[]{"'9752_" + encoded + "_LTc='", "'" + XID + "-7'"}) {
                 execute("begin", "prepare transaction " + id);
