@@ -81,7 +81,7 @@ final class RegistrationReview {
                 transaction.lockRequests().stream().filter(request -> !request.branch().branchId().equals(branchId))
                         .map(request -> request.resource()))
                 .filter(other -> other.client().application().equals(added.client().application())
-                        || options.aliases().mayBeSame(other.id(), added.id(), options.accepts(Risk.UNLISTED_ALIASES)))
+                        || options.aliases().mayBeSame(other.id(), added.id(), true))
                 .anyMatch(other -> isXa
                         ? other.id().equals(added.id())
                         : !Collections.disjoint(tables, RowSpellings.logicalTables(other.locks().rows())));

@@ -162,7 +162,7 @@ class SeataIncidentsIT {
         String subject = "usage-callee-jdbc-mysql-db-invalid-bank";
         try (RawClient caller = RawClient.java(server, "caller"); RawClient callee = RawClient.java(server, "callee")) {
             String xid = caller.begin(Requests.AT, url, "debit:1");
-            caller.call(Requests.branch(xid, Requests.AT, "jdbc:postgresql://db.invalid/shop", "credit:9"));
+            caller.call(Requests.branch(xid, Requests.AT, "jdbc:mysql://db.invalid/shop", "credit:9"));
             callee.call(Requests.branch(xid, Requests.AT, url, "credit:1"));
             callee.call(Requests.branch(xid, Requests.AT, url, "audit:1"));
             awaitIncidents(subject);
