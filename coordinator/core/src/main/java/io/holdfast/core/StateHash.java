@@ -160,6 +160,7 @@ final class StateHash {
             put(managed.isSequential() ? 1 : 0);
             put(managed.hasExpired() ? 1 : 0);
             resource(managed.incident());
+            put(managed.usesReserve() ? 1 : 0);
             put(managed.waiting().size());
             managed.waiting().forEach(this::lockRequest);
         }
