@@ -52,8 +52,8 @@ public final class Availability implements Reachability {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Whether no node has been down, and no application has closed a connection, since that time. It never fails. */
-    public CompletableFuture<Boolean> areAllConnectedSince(long wallMillis) {
+    /** Every commit asks this, so concurrent callers share their queries. */
+    private CompletableFuture<Boolean> areAllConnectedSince(long wallMillis) {
         return lastKnownInterruption() > wallMillis
                 ? CompletableFuture.completedFuture(false)
                 : freshRound().thenApply(refreshed -> lastKnownInterruption() <= wallMillis);
@@ -129,7 +129,9 @@ public final class Availability implements Reachability {
 
     @Override
     public CompletableFuture<Boolean> isConnectedSince(String application, long wallMillis) {
-        return askAll(queryOf(application), wallMillis);
+        return application.equals(ANY_APPLICATION)
+                ? areAllConnectedSince(wallMillis)
+                : askAll(queryOf(application), wallMillis);
     }
 
     private CompletableFuture<Boolean> askAll(byte[] query, long wallMillis) {

@@ -74,17 +74,18 @@ class AvailabilityTest {
         follower.disconnected("orders");
         nowMillis = 20;
         follower.disconnected("");
-        assertThat(leader.areAllConnectedSince(9)).isCompletedWithValue(false);
-        assertThat(leader.areAllConnectedSince(10)).isCompletedWithValue(true);
+        assertThat(leader.isConnectedSince(Availability.ANY_APPLICATION, 9)).isCompletedWithValue(false);
+        assertThat(leader.isConnectedSince(Availability.ANY_APPLICATION, 10)).isCompletedWithValue(true);
     }
 
     @Test
     void commitsThatArriveDuringAQueryShareTheNextOne() {
         isFrozen = true;
-        var first = leader.areAllConnectedSince(5);
+        var first = leader.isConnectedSince(Availability.ANY_APPLICATION, 5);
         nowMillis = 10;
         follower.disconnected("orders");
-        var later = List.of(leader.areAllConnectedSince(5), leader.areAllConnectedSince(6));
+        var later = List.of(leader.isConnectedSince(Availability.ANY_APPLICATION, 5),
+                leader.isConnectedSince(Availability.ANY_APPLICATION, 6));
 
         thawed.complete(true);
 

@@ -17,7 +17,6 @@ public record Hazard(Kind kind, ResourceClient client, String resourceId) {
         SHARED_ACTION_NAME,
         STATE_MACHINE_ENGINE,
         CLOSED_AFTER_CANCEL,
-        AT_MODE,
         LOCKING_READ,
         LOOP_STATE
     }

@@ -48,13 +48,9 @@ final class HazardDetector {
         }
     }
 
-    /** The registration of a data source does not tell AT from XA. */
     void requested(Client client, Request.OfResource request) {
-        if (request.branchType() == BranchType.AT) {
-            report(Hazard.Kind.AT_MODE, client, AT);
-            if (request.type() == MessageType.LOCK_QUERY) {
-                report(Hazard.Kind.LOCKING_READ, client, AT);
-            }
+        if (request.type() == MessageType.LOCK_QUERY) {
+            report(Hazard.Kind.LOCKING_READ, client, AT);
         } else if (request.branchType() == BranchType.SAGA && request.resourceId().contains(LOOP_MARKER)) {
             // The engine would ignore a refusal too.
             report(Hazard.Kind.LOOP_STATE, client, client.stateMachineResourceId());

@@ -44,6 +44,7 @@ final class BranchRequests {
     private final ContextReview contexts;
     private final Supplier<String> otherCoordinator;
     private final Map<Reply.LockConflict.Cause, Counter> conflicts = new EnumMap<>(Reply.LockConflict.Cause.class);
+    private final ModeAdmission modes;
     private final XaAdmission admission;
     private final ConsistencyReview consistency;
     private final RegistrationReview registrations;
@@ -55,6 +56,7 @@ final class BranchRequests {
         this.options = options;
         this.incidents = incidents;
         this.contexts = new ContextReview(options, incidents);
+        this.modes = new ModeAdmission(options, incidents);
         this.admission = new XaAdmission(options);
         this.consistency = new ConsistencyReview(incidents);
         this.registrations = new RegistrationReview(options, incidents);
@@ -76,8 +78,8 @@ final class BranchRequests {
             case SAGA_ANNOTATION -> ResourceType.SAGA;
             case SAGA -> throw new IllegalStateException("a state is not a branch");
         };
-        return CompletableFuture.completedFuture(type)
-                .thenCompose(known -> enlist(coordinator, invocation, request, known))
+        return modes.admit(invocation, request.branchType())
+                .thenCompose(admitted -> enlist(coordinator, invocation, request, type))
                 .exceptionallyCompose(failure -> Failures.isRefusal(failure)
                         ? forbidCommit(coordinator, invocation, request.xid(), type)
                                 .thenCompose(recorded -> CompletableFuture.failedFuture(failure))
@@ -264,7 +266,7 @@ final class BranchRequests {
     CompletableFuture<byte[]> queryLocks(Coordinator coordinator, Invocation invocation, Request.OfResource request) {
         RowLocks rows = locks(storedId(invocation, request), request);
         ConflictPolicy policy = new ConflictPolicy(invocation, request, options);
-        return reviewKeys(invocation, request, rows)
+        return modes.admit(invocation, BranchType.AT).thenCompose(admitted -> reviewKeys(invocation, request, rows))
                 .thenCompose(reviewed -> coordinator.lockHolders(request.xid(), rows)).thenCompose(holders -> {
                     if (holders.isEmpty() || policy.waitMillis() == 0) {
                         return CompletableFuture.completedFuture(holders);

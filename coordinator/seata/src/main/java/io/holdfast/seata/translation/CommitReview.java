@@ -9,7 +9,6 @@ import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Records the failed and repeated branches that a launcher asks to commit. Its futures fail unless they are stored. Thread-safe. */
@@ -17,11 +16,11 @@ final class CommitReview {
 
     private final TranslationOptions options;
     private final Incident.Recorder incidents;
-    private final LongFunction<CompletableFuture<Boolean>> areAllConnectedSince;
+    private final Reachability reachability;
 
     CommitReview(TranslationOptions options, Incident.Recorder incidents,
-            LongFunction<CompletableFuture<Boolean>> areAllConnectedSince) {
-        this.areAllConnectedSince = areAllConnectedSince;
+            Reachability reachability) {
+        this.reachability = reachability;
         this.options = options;
         this.incidents = incidents;
     }
@@ -35,7 +34,9 @@ final class CommitReview {
         boolean commits = transaction.branches().stream().noneMatch(Branch::preventsCommit);
         CompletableFuture<?> reviewed = review(transaction, commits);
         return commits && !options.accepts(Risk.LOST_REGISTRATIONS)
-                ? reviewed.thenCompose(done -> areAllConnectedSince.apply(transaction.terms().createdWallMillis()))
+                ? reviewed
+                        .thenCompose(done -> reachability.isConnectedSince(Reachability.ANY_APPLICATION,
+                                transaction.terms().createdWallMillis()))
                         .thenCompose(isSafe -> isSafe
                                 ? CompletableFuture.completedFuture(transaction.gid())
                                 : new StandingIncident(Incident.INTERRUPTED_COMMIT, launcher, "commits")

@@ -129,9 +129,12 @@ public enum Incident {
     DUPLICATE_DATA_SOURCE(
             "a process has two data sources with one URL, and rolls back only through the last one. Give each its"
                     + " own URL, look for remaining undo logs, then settle this transaction. See the risk duplicate-data-sources"),
-    UNREVIEWED_AT("an application uses AT, where reads see undecided writes and some rollbacks succeed with wrong data."
-            + " Review it as in \"Before production\" in docs/reference/seata-at.md, and check its business data if"
-            + " it is affected. Accept the risk at-mode, then settle this transaction"),
+    UNREVIEWED_AT(
+            "an application has used AT, which is not enabled. Review it as in docs/reference/seata-at.md, and check"
+                    + " its business data. Accept the risk at-mode, then settle this transaction"),
+    UNREVIEWED_ACTION(
+            "an action was refused, because its mode is not enabled. Review it as in docs/reference/seata-tcc.md."
+                    + " Accept the risk tcc-mode or saga-actions, then settle this transaction"),
     LOCKING_READ(
             "an application uses FOR UPDATE or @GlobalLock, whose lock ends with its local transaction. If a later one relies on that read,"
                     + " join them and check the business data for lost updates. Accept the risk locking-reads, then settle this"
@@ -240,7 +243,8 @@ public enum Incident {
             case FAILED_XA_BRANCHES, REPORTING_ACTION, INTERRUPTED_ACTION, INTERRUPTED_ENGINE, INTERRUPTED_COMMIT,
                     DUPLICATE_DATA_SOURCE, CHANGED_KEY, RETRIED_WRITE, LEAKED_XID, REFUSED_QUERY, FORWARDED_ACTION,
                     SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, COMPENSATED_ACTION, CLOSED_AFTER_CANCEL,
-                    UNREVIEWED_AT, LOCKING_READ, INTERRUPTED_STATE, LOSSY_CONTEXT, COMPENSATED_MACHINE,
+                    UNREVIEWED_AT, UNREVIEWED_ACTION, LOCKING_READ, INTERRUPTED_STATE, LOSSY_CONTEXT,
+                    COMPENSATED_MACHINE,
                     LOOP_STATE, RESTORED_BACKUP ->
                 true;
             default -> false;

@@ -6,6 +6,12 @@ import java.util.stream.Stream;
 
 /** A way in which Seata's clients can produce a wrong result. The server guards against each one that the operator has not accepted. */
 public enum Risk {
+    /** Plain reads see undecided writes. For some statements, types and drivers, a client records a wrong undo log or none. */
+    AT_MODE,
+    /** A client can omit the branch of a Try, change its parameters, or report a Confirm that the database has rolled back. */
+    TCC_MODE,
+    /** The same applies to an annotated Saga action, which also has no fence. */
+    SAGA_ACTIONS,
     /** seata-go reports some failures as success. */
     GO_CLIENTS,
     /** After a failed prepare, some drivers leave a pooled connection without auto-commit, where it loses later writes. */
@@ -58,8 +64,6 @@ public enum Risk {
     BINARY_KEYS,
     /** Lock keys do not escape their separators, so a primary key can look like the start of another table. */
     KEY_SEPARATORS,
-    /** Plain reads see undecided writes. For some statements, types and drivers, a client records a wrong undo log or none. */
-    AT_MODE,
     /** {@code FOR UPDATE} takes no global lock, so it does not protect the writes of a later local transaction. */
     LOCKING_READS,
     /** A client joins the columns of a key with underscores, and confuses the rows for which that gives the same text. */
@@ -110,6 +114,14 @@ public enum Risk {
     UNTRACKED_STATE_MACHINES,
     /** A state machine that ends within another transaction unbinds that transaction from its thread. */
     NESTED_STATE_MACHINES;
+
+    /** Whether a mode is refused altogether without it, at least for some client versions. */
+    public boolean enablesMode() {
+        return switch (this) {
+            case AT_MODE, TCC_MODE, SAGA_ACTIONS, STATE_MACHINES, XA_DRIVERS, LEGACY_XA, XA_PREPARE_ON_CLOSE -> true;
+            default -> false;
+        };
+    }
 
     /** The name in the configuration. */
     public String key() {

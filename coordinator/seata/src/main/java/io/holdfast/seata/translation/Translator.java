@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /** Executes the requests of all nodes on the leader. Thread-safe. */
@@ -35,19 +34,17 @@ public final class Translator {
      * @param coordinators     the coordinator for an application, with its flow rules
      * @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none
      * @param isSuspended      whether a restore still awaits its review
-     * @param areAllConnectedSince whether no request can have been lost since a time
      */
     public Translator(Function<String, Coordinator> coordinators, Incident.Recorder incidents,
             TranslationOptions options,
             Supplier<String> otherCoordinator, Supplier<CompletableFuture<Boolean>> isSuspended,
-            Reachability reachability, LongFunction<CompletableFuture<Boolean>> areAllConnectedSince,
-            InstantSource clock,
+            Reachability reachability, InstantSource clock,
             MeterRegistry registry) {
         this.coordinators = coordinators;
         this.incidents = incidents;
         this.options = options;
         this.isSuspended = isSuspended;
-        this.global = new GlobalRequests(options, incidents, new CommitReview(options, incidents, areAllConnectedSince),
+        this.global = new GlobalRequests(options, incidents, new CommitReview(options, incidents, reachability),
                 clock);
         this.machines = new MachineRequests(options, incidents,
                 new MachineReview(options, clock, reachability));
@@ -85,7 +82,6 @@ public final class Translator {
             case DUPLICATE_DATA_SOURCE -> guard(hazard, Risk.DUPLICATE_DATA_SOURCES, Incident.DUPLICATE_DATA_SOURCE);
             case SHARED_ACTION_NAME -> guard(hazard, Risk.SHARED_ACTION_NAMES, Incident.SHARED_ACTION_NAME);
             case CLOSED_AFTER_CANCEL -> guard(hazard, Risk.DELAYED_CONTEXTS, Incident.CLOSED_AFTER_CANCEL);
-            case AT_MODE -> guard(hazard, Risk.AT_MODE, Incident.UNREVIEWED_AT);
             case LOCKING_READ -> guard(hazard, Risk.LOCKING_READS, Incident.LOCKING_READ);
             case LOOP_STATE -> guard(hazard, Risk.LOOP_STATES, Incident.LOOP_STATE);
             case STATE_MACHINE_ENGINE -> guard(hazard, Risk.STATE_MACHINES, Incident.STATE_MACHINE_ENGINE);

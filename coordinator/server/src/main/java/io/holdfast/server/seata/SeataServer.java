@@ -75,7 +75,7 @@ public final class SeataServer implements AutoCloseable {
         Availability availability = new Availability(cluster, clock);
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
                 incidents, config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended,
-                availability, availability::areAllConnectedSince, clock,
+                availability, clock,
                 host.registry());
         service = new SeataService(config.advertised(), cluster, availability, translator,
                 host.participants()::reachable, clock,

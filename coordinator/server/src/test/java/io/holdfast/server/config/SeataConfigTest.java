@@ -36,11 +36,16 @@ class SeataConfigTest {
     }
 
     @Test
-    void portAloneAdvertisesTheBindAddress() throws IOException {
-        assertThat(ConfigLoader.load(null, Map.of(Setting.SEATA_PORT, List.of("8091"))).seata())
+    void portAdvertisesTheBindAddress() throws IOException {
+        assertThat(ConfigLoader
+                .load(null,
+                        Map.of(Setting.SEATA_PORT, List.of("8091"), Setting.SEATA_ACCEPTED_RISKS, List.of("tcc-mode")))
+                .seata())
                 .isEqualTo(new SeataConfig(8091, "127.0.0.1:8091",
-                        new TranslationOptions(DatabaseAliases.NONE, 100, true, Set.of()), List.of(), null));
-        assertThat(seata("listen: '::1'\nseata.port: 8091").advertised()).isEqualTo("[::1]:8091");
+                        new TranslationOptions(DatabaseAliases.NONE, 100, true, Set.of(Risk.TCC_MODE)), List.of(),
+                        null));
+        assertThat(seata("listen: '::1'\nseata.acceptedRisks: [at-mode]\nseata.port: 8091").advertised())
+                .isEqualTo("[::1]:8091");
     }
 
     @Test
@@ -79,7 +84,9 @@ class SeataConfigTest {
             port: 8091, predecessors: ['127.0.0.1:8091']                          | other servers
             port: 8091, predecessors: [old]                                       | seata.predecessors
             port: 8091, resourceAliases: ['jdbc:mysql://db/shop']                 | seata.resourceAliases
-            port: 8091, acceptedRisks: [all]                                      | allowed: go-clients, xa-drivers
+            port: 8091, acceptedRisks: [all]                                      | allowed: at-mode, tcc-mode
+            port: 8091                                                            | requires a mode
+            port: 8091, acceptedRisks: [go-clients]                               | requires a mode
             port: 8091, lockWaitMillis: 5001                                      | seata.lockWaitMillis
             port: 8091, registry: 'redis://10.0.0.9:6379'                         | seata.registry
             """)

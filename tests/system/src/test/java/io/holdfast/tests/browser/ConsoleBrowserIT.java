@@ -76,7 +76,8 @@ class ConsoleBrowserIT {
     void blockedRollbacksOfASeataClientCanBeResolved() throws Exception {
         BrowserChecks checks = new BrowserChecks("locks");
         int seataPort = FreePort.choose();
-        try (ServerProcess server = startServer(CONFIGURATION + "seata.port: " + seataPort)) {
+        try (ServerProcess server = startServer(
+                CONFIGURATION + "seata.acceptedRisks: [at-mode]\nseata.port: " + seataPort)) {
             checks.run("locks", server.url(), seataPort);
         }
     }

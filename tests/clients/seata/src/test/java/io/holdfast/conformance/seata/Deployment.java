@@ -22,7 +22,7 @@ final class Deployment {
     private Deployment(Dialect dialect) throws Exception {
         this.dialect = dialect;
         server = Server.launch(
-                "seata.acceptedRisks: [legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls, at-mode,"
+                "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls,"
                         + " locking-reads, state-machines, legacy-state-machines, state-machine-timeouts, unlisted-aliases, table-aliases]");
         orders = dialect.database("orders");
         billing = dialect.database("billing");

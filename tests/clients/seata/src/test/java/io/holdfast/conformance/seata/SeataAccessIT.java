@@ -101,7 +101,8 @@ class SeataAccessIT {
 
     @Test
     void xaNeedsTheRiskOfItsClientVersion() throws Exception {
-        try (Server accepting = Server.launch("seata.acceptedRisks: [xa-drivers]").awaitReady()) {
+        try (Server accepting = Server.launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, xa-drivers]")
+                .awaitReady()) {
             assertThat(admitsXa(server, "2.3.0")).isFalse();
             assertThat(admitsXa(accepting, "2.3.0")).isTrue();
             try (RawClient client = new RawClient(accepting).register(RawClient.REQUEST, "2.3.0", "bank")) {
@@ -134,7 +135,8 @@ class SeataAccessIT {
 
     @Test
     void clientThatCommitsAfterAnXaRollbackIsRefusedOnMariaDb() throws Exception {
-        try (Server accepting = Server.launch("seata.acceptedRisks: [xa-prepare-on-close]").awaitReady()) {
+        try (Server accepting = Server
+                .launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, xa-prepare-on-close]").awaitReady()) {
             for (String version : List.of("2.5.0", "2.6.0")) {
                 try (RawClient client = new RawClient(accepting).register(RawClient.REQUEST, version, "bank")) {
                     assertThat(client

@@ -40,7 +40,8 @@ class SeataBenchmark {
     @Test
     void compare() throws Exception {
         try (BaselineServer seata = new BaselineServer();
-                Server holdfast = Server.launch("seata.acceptedRisks: [unfenced-confirms, retried-actions]");
+                Server holdfast = Server.launch(
+                        "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, unfenced-confirms, retried-actions]");
                 Application ofSeata = client(seata);
                 Application ofHoldfast = client(holdfast)) {
             List<Side> sides = List.of(new Side("Seata", ofSeata), new Side("Holdfast", ofHoldfast));

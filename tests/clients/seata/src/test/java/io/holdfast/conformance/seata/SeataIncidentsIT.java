@@ -77,15 +77,11 @@ class SeataIncidentsIT {
     }
 
     @Test
-    void atAndItsLockingReadsAreIncidentsFromTheirFirstUse() throws Exception {
+    void lockingReadsAreIncidentsFromTheirFirstUse() throws Exception {
         try (RawClient client = RawClient.java(server, "unreviewed")) {
-            client.begin(Requests.AT, "jdbc:mysql://db.invalid/bank", "first:1");
-
-            awaitIncidents("usage-unreviewed-at", "UNREVIEWED_AT");
-
             client.call(Requests.lockQuery(client.begin(), "jdbc:mysql://db.invalid/bank", "first:2"));
 
-            awaitIncidents("usage-unreviewed-at", "UNREVIEWED_AT", "LOCKING_READ");
+            awaitIncidents("usage-unreviewed-at", "LOCKING_READ");
         }
     }
 

@@ -29,7 +29,7 @@ class SeataLockQueueIT {
     @BeforeAll
     static void start() throws Exception {
         server = Server
-                .launch("seata:\n  acceptedRisks: [batch-retries, ignored-conflicts]\n  lockWaitMillis: 2000\n  resourceAliases:\n  - "
+                .launch("seata:\n  acceptedRisks: [at-mode, tcc-mode, saga-actions, batch-retries, ignored-conflicts]\n  lockWaitMillis: 2000\n  resourceAliases:\n  - "
                         + DATABASE + " " + PROXY + "\n")
                 .awaitReady();
     }

@@ -33,7 +33,7 @@ class SeataMachineGuardsIT {
     @BeforeAll
     static void startServer() throws Exception {
         server = Server.launch(
-                "seata.acceptedRisks: [xa-prepare-on-close, xa-running-rollbacks, state-machines, at-in-state-machines]")
+                "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, xa-prepare-on-close, xa-running-rollbacks, state-machines, at-in-state-machines]")
                 .awaitReady();
     }
 
@@ -124,7 +124,8 @@ class SeataMachineGuardsIT {
 
     @Test
     void atBranchIsRefusedByDefault() throws Exception {
-        try (Server strict = Server.launch("seata.acceptedRisks: [state-machines]").awaitReady();
+        try (Server strict = Server.launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, state-machines]")
+                .awaitReady();
                 RawClient client = RawClient.java(strict, "orders")) {
             String xid = client.call(Requests.beginStateMachine(300_000)).xid();
 

@@ -117,7 +117,7 @@ class SeataStateMachineIT {
     @Test
     void machineIsRecoveredOnlyByAnOperatorIfItsReportMayBeLost() throws Exception {
         try (Server server = Server
-                .launch("seata.acceptedRisks: [state-machines, legacy-state-machines, state-machine-timeouts]")
+                .launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, state-machines, legacy-state-machines, state-machine-timeouts]")
                 .awaitReady()) {
             String xid;
             try (RawClient client = RawClient.java(server, "unheard")) {
@@ -136,7 +136,9 @@ class SeataStateMachineIT {
 
     @Test
     void machineIsContinuedAutomaticallyOnlyWhileItsClientWouldRefuseACrashedOne() throws Exception {
-        try (Server strict = Server.launch("seata.acceptedRisks: [state-machines, legacy-state-machines]").awaitReady();
+        try (Server strict = Server
+                .launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, state-machines, legacy-state-machines]")
+                .awaitReady();
                 RawClient client = RawClient.java(strict, "forward")) {
             String old = client.call(Requests.beginStateMachine(10_000)).xid();
             client.call(Requests.report(old, Received.COMMIT_RETRYING));
@@ -161,7 +163,8 @@ class SeataStateMachineIT {
     @Test
     void machineThatSucceedsAfterItsTimeoutIsNotCompensated() throws Exception {
         trip.exceedTimeoutAt("book car");
-        try (Server strict = Server.launch("seata.acceptedRisks: [state-machines, legacy-state-machines]");
+        try (Server strict = Server.launch(
+                "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, state-machines, legacy-state-machines]");
                 Application slow = new Application(ClientVersion.SELECTED, "slow", dialect, List.of(strict),
                         properties(10_000, false))) {
             String xid = slow.runStateMachine("compensating", trip);

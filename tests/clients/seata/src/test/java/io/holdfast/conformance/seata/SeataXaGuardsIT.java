@@ -28,7 +28,7 @@ class SeataXaGuardsIT {
     @BeforeAll
     static void start() throws Exception {
         server = Server.launch(
-                "seata.acceptedRisks: [xa-prepare-on-close, xa-running-rollbacks]")
+                "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, xa-prepare-on-close, xa-running-rollbacks]")
                 .awaitReady();
     }
 
@@ -126,12 +126,12 @@ class SeataXaGuardsIT {
     @Test
     void acceptedRisksRelaxTheGuard() throws Exception {
         try (Server sharded = Server
-                .launch("seata.acceptedRisks: [xa-prepare-on-close, xa-running-rollbacks, unlisted-aliases]\nseata.resourceAliases: ['"
+                .launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, xa-prepare-on-close, xa-running-rollbacks, unlisted-aliases]\nseata.resourceAliases: ['"
                         + BANK
                         + " " + ALIAS + "']")
                 .awaitReady();
                 Server unguarded = Server
-                        .launch("seata.acceptedRisks: [xa-prepare-on-close, xa-running-rollbacks, xa-visibility]")
+                        .launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, xa-prepare-on-close, xa-running-rollbacks, xa-visibility]")
                         .awaitReady()) {
             assertThat(admits(sharded, XA, BANK, XA, OTHER_HOST)).isTrue();
             assertThat(admits(sharded, XA, BANK, AT, SHOP)).isTrue();
@@ -162,7 +162,8 @@ class SeataXaGuardsIT {
     void repeatedAndFailedBranchesAreIncidents() throws Exception {
         String url = "jdbc:postgresql://db.invalid/bank";
         try (Server lenient = Server
-                .launch("seata.acceptedRisks: [xa-prepare-on-close, xa-running-rollbacks, xa-visibility]").awaitReady();
+                .launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, xa-prepare-on-close, xa-running-rollbacks, xa-visibility]")
+                .awaitReady();
                 RawClient bank = RawClient.java(lenient, "bank")) {
             // Only a failure within a second of the registration looks like a local rollback.
             eventually(() -> {

@@ -41,13 +41,13 @@ final class Server implements Endpoint, AutoCloseable {
         process = launch(configuration);
     }
 
-    /** Returns before the server is ready. */
+    /** Returns before the server is ready. Unless the configuration names risks, it serves AT, TCC and Saga actions. */
     static Server launch(String yaml) throws IOException {
         return new Server(FreePort.choose(), yaml);
     }
 
     static Server launchForGo() throws IOException {
-        return launch("seata.acceptedRisks: [go-clients, at-mode]");
+        return launch("seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, go-clients]");
     }
 
     /** The id of each node is {@code n} and its index. */
@@ -62,7 +62,7 @@ final class Server implements Endpoint, AutoCloseable {
         List<Server> nodes = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             nodes.add(new Server(ports.get(i),
-                    "seata.acceptedRisks: [go-clients, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls, at-mode,"
+                    "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, go-clients, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls,"
                             + " locking-reads, xa-visibility, state-machines, legacy-state-machines, state-machine-timeouts]\n"
                             + "cluster:\n  node: n" + i + "\n  members:\n" + members));
         }
@@ -70,8 +70,13 @@ final class Server implements Endpoint, AutoCloseable {
     }
 
     private Process launch(Path file) throws IOException {
-        return run(log, "server", "--config", file.toString(), "--data", data().toString(), "--port",
-                Integer.toString(apiPort), "--seata", Integer.toString(seataPort));
+        List<String> arguments = new ArrayList<>(
+                List.of("server", "--config", file.toString(), "--data", data().toString(), "--port",
+                        Integer.toString(apiPort), "--seata", Integer.toString(seataPort)));
+        if (!Files.readString(file).contains("acceptedRisks")) {
+            arguments.add("--seata-accept=at-mode,tcc-mode,saga-actions");
+        }
+        return run(log, arguments.toArray(String[]::new));
     }
 
     private Path data() {

@@ -1,0 +1,66 @@
+package io.holdfast.conformance.seata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A mode is refused until its risk is accepted. */
+@Tag("nightly")
+class SeataModesIT {
+
+    private static final Map<String, Byte> TYPES = Map.of("at-mode", Requests.AT, "tcc-mode", Requests.TCC,
+            "saga-actions", Requests.SAGA_ACTION);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"at-mode", "tcc-mode", "saga-actions"})
+    void riskEnablesOnlyItsOwnMode(String risk) throws Exception {
+        try (Server server = Server.launch("seata.acceptedRisks: [" + risk + "]").awaitReady();
+                RawClient client = RawClient.java(server, "shop")) {
+            for (var mode : TYPES.entrySet()) {
+                boolean isAdmitted = client.call(Requests.branch(client.begin(), mode.getValue(), "stock", ""))
+                        .isSuccess();
+
+                assertThat(isAdmitted).isEqualTo(mode.getKey().equals(risk));
+                assertThat(server.output().contains("usage-shop-" + mode.getKey())).isEqualTo(!isAdmitted);
+            }
+        }
+    }
+
+    @Test
+    void refusedWriteHasNoEffectAndPreventsTheCommit() throws Exception {
+        Account account = Dialect.POSTGRESQL.database("orders").newAccount();
+        try (Server server = Server.launch("seata.acceptedRisks: [tcc-mode]");
+                Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.POSTGRESQL, List.of(server),
+                        "driver.mode=at")) {
+            String xid = shop.begin();
+
+            assertThatThrownBy(() -> shop.join(xid, account.add(5))).hasMessageContaining("at-mode");
+            assertThatThrownBy(() -> shop.lockedBalance(account)).hasMessageContaining("at-mode");
+            assertThatThrownBy(() -> shop.commit(xid)).isInstanceOf(ClientException.class);
+            assertThat(account.balance()).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void branchCompletesAfterItsModeIsDisabled() throws Exception {
+        try (Server server = Server.launch("seata.acceptedRisks: [tcc-mode]").awaitReady()) {
+            String xid;
+            try (RawClient client = RawClient.java(server, "shop")) {
+                xid = client.begin(Requests.TCC, "stock", "");
+            }
+            server.restartWith("seata.acceptedRisks: [at-mode]");
+            try (RawClient client = RawClient.java(server, "shop").offer("stock")) {
+                int commit = client.send(Requests.commit(xid));
+                client.complete(client.nextCall());
+
+                assertThat(client.response(commit).status()).isEqualTo(Received.COMMITTED);
+            }
+        }
+    }
+}
