@@ -71,6 +71,12 @@ record Database(DatabaseUrl url, Connection connection) {
         }
     }
 
+    void requireTable(String name) throws SQLException {
+        if (!hasTable(name)) {
+            throw new SQLException("the table " + name + " doesn't exist");
+        }
+    }
+
     List<String> inEverySchema(String name) throws SQLException {
         List<String> tables = column("select format('%I.%I', nspname, relname) from pg_class c"
                 + " join pg_namespace n on n.oid = relnamespace where relkind in ('r', 'p', 'v', 'f')"

@@ -1,6 +1,7 @@
 package io.holdfast.cli.seata;
 
 import io.holdfast.cli.client.TerminalText;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
@@ -12,7 +13,15 @@ record Finding(Status status, String text) {
 
     /** In ascending severity. */
     enum Status {
-        OK, NOTE, BLOCKED, ERROR
+        OK, NOTE, BLOCKED, ERROR;
+
+        int exitCode() {
+            return switch (this) {
+                case OK, NOTE -> 0;
+                case BLOCKED -> 1;
+                case ERROR -> 3;
+            };
+        }
     }
 
     /** Blocks the switch if there is any xid, and names the first ones. */
@@ -23,6 +32,10 @@ record Finding(Status status, String text) {
         return new Finding(Status.BLOCKED, subject + ": " + what + ": "
                 + String.join(", ", xids.stream().limit(MAX_EXAMPLES).toList())
                 + (xids.size() > MAX_EXAMPLES ? " and more" : ""));
+    }
+
+    static Status worst(List<Finding> findings) {
+        return findings.stream().map(Finding::status).max(Comparator.naturalOrder()).orElse(Status.OK);
     }
 
     String line() {

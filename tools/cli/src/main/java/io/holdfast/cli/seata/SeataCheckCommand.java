@@ -7,13 +7,12 @@ import io.holdfast.cli.client.ServerOptions;
 import io.holdfast.cli.jdbc.DatabaseUrl;
 import io.holdfast.cli.seata.Finding.Status;
 import java.io.PrintWriter;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -33,10 +32,7 @@ import picocli.CommandLine.Spec;
                 "3:unknown: a table, database or server could not be examined"})
 final class SeataCheckCommand implements Callable<Integer> {
 
-    private static final String PASSWORD_VARIABLE = "HOLDFAST_DATABASE_PASSWORD";
     private static final String STORE_PASSWORD_VARIABLE = "HOLDFAST_SEATA_STORE_PASSWORD";
-    private static final int NOT_SAFE = 1;
-    private static final int UNKNOWN = 3;
     /** Short, because the application is paused meanwhile. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
     private static final Duration MAX_WAIT = Duration.ofDays(1);
@@ -59,21 +55,8 @@ final class SeataCheckCommand implements Callable<Integer> {
     @Option(names = "--to", required = true, paramLabel = "COORDINATOR", description = "The new coordinator: holdfast, or seata for a rollback, which also queries --server.")
     private Target target = Target.HOLDFAST;
 
-    @Option(names = "--database", paramLabel = "JDBC_URL", description = "A PostgreSQL, MariaDB or MySQL database that AT branches write. Repeatable. Reads the password from "
-            + PASSWORD_VARIABLE + ".")
-    private List<String> databases = new ArrayList<>();
-
-    @Option(names = "--non-at-database", paramLabel = "JDBC_URL", description = "A business database without an undo log table, which is checked only for XA and TCC branches. Repeatable.")
-    private List<String> nonAtDatabases = new ArrayList<>();
-
-    @Option(names = "--accept-table", paramLabel = "TABLE", split = ",", description = "A table that is unsafe for AT, but must not block the switch to Holdfast. Repeatable, or separated by commas.")
-    private List<String> acceptedTables = new ArrayList<>();
-
-    @Option(names = "--undo-table", paramLabel = "TABLE", description = "The undo log table (default: undo_log, on PostgreSQL in every schema).")
-    private String undoTable = "undo_log";
-
-    @Option(names = "--fence-table", paramLabel = "TABLE", description = "The TCC fence table of every database (default: tcc_fence_log, where it exists).")
-    private @Nullable String fenceTable;
+    @Mixin
+    private BusinessDatabases databases = new BusinessDatabases();
 
     @Option(names = "--seata-store", paramLabel = "JDBC_URL", description = "The database of a Seata server with store.mode=db. Reads the password from "
             + STORE_PASSWORD_VARIABLE + ".")
@@ -102,6 +85,11 @@ final class SeataCheckCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(commandLine, e.getMessage());
         }
+        List<Finding> ofSchemas = target == Target.HOLDFAST ? databases.checkSchemas() : List.of();
+        if (Finding.worst(ofSchemas) != Status.OK) {
+            // No wait changes a schema.
+            deadlineNanos = System.nanoTime();
+        }
         List<Finding> findings = run(checks);
         if (mustWait(findings, deadlineNanos)) {
             commandLine.getErr().println("Waiting for up to " + waitText + ".");
@@ -110,7 +98,7 @@ final class SeataCheckCommand implements Callable<Integer> {
             Thread.sleep(POLL_INTERVAL);
             findings = run(checks);
         }
-        return report(findings, commandLine.getOut());
+        return report(Stream.concat(ofSchemas.stream(), findings.stream()).distinct().toList(), commandLine.getOut());
     }
 
     /** The servers come first: what is read after they have stopped cannot be outdated by a new branch. */
@@ -130,25 +118,12 @@ final class SeataCheckCommand implements Callable<Integer> {
                     .parse(Objects.requireNonNullElse(storeTables, "global_table,branch_table,lock_table"));
             checks.add(() -> Database.inspect(url, store::check));
         }
-        Database.requireTableName("--undo-table", undoTable);
-        if (fenceTable != null) {
-            Database.requireTableName("--fence-table", fenceTable);
-        }
-        for (String text : databases) {
-            DatabaseUrl url = new DatabaseUrl("--database", PASSWORD_VARIABLE, text);
-            checks.add(() -> Database.inspect(url, this::checkAtDatabase));
-        }
-        for (String text : nonAtDatabases) {
-            DatabaseUrl url = new DatabaseUrl("--non-at-database", PASSWORD_VARIABLE, text);
-            checks.add(() -> Database.inspect(url, this::checkAnyDatabase));
-        }
+        checks.add(databases::checkBranches);
         return checks;
     }
 
     private void requireComplete() {
-        if (databases.isEmpty() && nonAtDatabases.isEmpty()) {
-            throw new IllegalArgumentException("name every business database with --database or --non-at-database");
-        }
+        databases.validate();
         if (oldServers.isEmpty() && !beforeStop) {
             throw new IllegalArgumentException(
                     "name every node of the old coordinator with --old-server, or use --before-stop");
@@ -166,26 +141,6 @@ final class SeataCheckCommand implements Callable<Integer> {
         }
     }
 
-    private List<Finding> checkAtDatabase(Database database) throws SQLException {
-        List<Finding> findings = new ArrayList<>(UndoLogs.check(database, undoTable));
-        if (target == Target.HOLDFAST) {
-            findings.addAll(BranchKeys.check(database, undoTable));
-            findings.addAll(new UnsafeTables(database, acceptedTables).check());
-        }
-        findings.addAll(checkAnyDatabase(database));
-        return findings;
-    }
-
-    private List<Finding> checkAnyDatabase(Database database) throws SQLException {
-        List<Finding> findings = new ArrayList<>(FenceLogs.check(database, fenceTable));
-        if (target == Target.HOLDFAST) {
-            findings.addAll(
-                    BranchKeys.check(database, Objects.requireNonNullElse(fenceTable, FenceLogs.DEFAULT_TABLE)));
-        }
-        findings.add(PreparedBranches.check(database));
-        return findings;
-    }
-
     private static List<Finding> run(List<Check> checks) throws InterruptedException {
         List<Finding> findings = new ArrayList<>();
         for (Check check : checks) {
@@ -196,11 +151,7 @@ final class SeataCheckCommand implements Callable<Integer> {
 
     /** An error ends the wait: it rarely goes away, and the application is paused. */
     private static boolean mustWait(List<Finding> findings, long deadlineNanos) {
-        return worst(findings) == Status.BLOCKED && System.nanoTime() - deadlineNanos < 0;
-    }
-
-    private static Status worst(List<Finding> findings) {
-        return findings.stream().map(Finding::status).max(Comparator.naturalOrder()).orElseThrow();
+        return Finding.worst(findings) == Status.BLOCKED && System.nanoTime() - deadlineNanos < 0;
     }
 
     private int report(List<Finding> findings, PrintWriter out) {
@@ -212,14 +163,14 @@ final class SeataCheckCommand implements Callable<Integer> {
                             + " store. Add --seata-store, or look in Seata's console")
                     .line());
         }
-        Status worst = worst(findings);
+        Status worst = Finding.worst(findings);
         if (worst == Status.ERROR) {
             out.println("Unknown: the check is incomplete. Do not switch.");
-            return UNKNOWN;
+            return worst.exitCode();
         }
         if (worst == Status.BLOCKED) {
             out.println("Not safe. Do not switch.");
-            return NOT_SAFE;
+            return worst.exitCode();
         }
         String scope = seesAllModes ? "" : " AT and XA";
         out.println(beforeStop

@@ -14,6 +14,14 @@ final class UnsafeTables {
     private static final Pattern TRIGGER_GRANT = Pattern.compile(
             "^GRANT [A-Z_, ]*\\b(?:ALL PRIVILEGES|TRIGGER)\\b[A-Z_, ]* ON (?:\\*|[`\"](?<databases>[^`\"]+)[`\"])\\.\\* TO ");
 
+    private static final List<UnsafeValue> UNSAFE_VALUES = List.of(
+            new UnsafeValue("^tinyint[(]1[)]", "not in (0, 1)"),
+            new UnsafeValue("^int.*unsigned", "> " + Integer.MAX_VALUE),
+            new UnsafeValue("^bigint.*unsigned", "> " + Long.MAX_VALUE),
+            new UnsafeValue("^(date|timestamp)", "regexp '^0000|-00'"));
+
+    private record UnsafeValue(String typePattern, String condition) {}
+
     /** Each query returns the names of tables. */
     private enum Defect {
         KEY_TYPE("a primary key of a type by which AT clients may not find or compare rows",
@@ -27,10 +35,15 @@ final class UnsafeTables {
         COLUMN_TYPE("a column that AT clients may not restore",
                 "select table_name from information_schema.columns join information_schema.tables using (table_schema, table_name)"
                         + " where table_schema = database() and table_type <> 'VIEW'"
-                        + " and (data_type in ('float', 'time', 'year') or generation_expression <> '')",
+                        + " and (data_type not in ('tinyint', 'smallint', 'mediumint', 'int', 'bigint', 'decimal', 'double', 'char',"
+                        + " 'varchar', 'tinytext', 'text', 'mediumtext', 'longtext', 'enum', 'varbinary', 'blob', 'mediumblob',"
+                        + " 'longblob', 'date', 'datetime', 'timestamp') and column_type <> 'bit(1)' or datetime_precision > 0"
+                        + " or generation_expression <> '' or extra like '%invisible%' or table_type = 'SYSTEM VERSIONED')",
                 "select attrelid::regclass from pg_attribute join pg_class c on c.oid = attrelid join pg_type t on t.oid = atttypid"
                         + " where relkind in ('r', 'p') and relnamespace <> 'pg_catalog'::regnamespace"
-                        + " and (typname in ('time', 'timetz', 'money') or typcategory = 'A' or attgenerated <> '' or attidentity = 'a')"),
+                        + " and relnamespace <> 'information_schema'::regnamespace and attnum > 0 and (typname not in ('int2',"
+                        + " 'int4', 'int8', 'numeric', 'float8', 'bool', 'bpchar', 'varchar', 'text', 'uuid', 'bytea', 'jsonb', 'date',"
+                        + " 'timestamp', 'timestamptz') or attgenerated <> '' or attidentity = 'a')"),
         STORAGE("an engine without transactions, or inheriting tables",
                 "select table_name from information_schema.tables join information_schema.engines using (engine)"
                         + " where table_schema = database() and transactions <> 'YES'",
@@ -38,8 +51,9 @@ final class UnsafeTables {
         CASCADE("children that a foreign key changes without an undo log",
                 "select referenced_table_name from information_schema.referential_constraints"
                         + " where unique_constraint_schema = database() and (delete_rule not in ('RESTRICT', 'NO ACTION')"
-                        + " or update_rule = 'SET NULL')",
-                "select confrelid::regclass from pg_constraint where confdeltype in ('c', 'n', 'd') or confupdtype in ('n', 'd')"),
+                        + " or update_rule = 'SET NULL' or update_rule = 'CASCADE' and unique_constraint_name <> 'PRIMARY')",
+                "select confrelid::regclass from pg_constraint join pg_index on indexrelid = conindid"
+                        + " where confdeltype in ('c', 'n', 'd') or confupdtype in ('n', 'd') or confupdtype = 'c' and not indisprimary"),
         TRIGGER("a trigger or rule, which has no undo log and runs again in a rollback",
                 "select event_object_table from information_schema.triggers where event_object_schema = database()",
                 "select tgrelid::regclass from pg_trigger where not tgisinternal union select ev_class::regclass"
@@ -58,8 +72,11 @@ final class UnsafeTables {
 
     private final Database database;
     private final List<String> accepted;
+    private final List<String> clientTables;
 
-    UnsafeTables(Database database, List<String> accepted) {
+    /** @param clientTables the undo log and the fence, whose columns no rollback restores */
+    UnsafeTables(Database database, List<String> accepted, List<String> clientTables) {
+        this.clientTables = clientTables;
         this.database = database;
         this.accepted = accepted;
     }
@@ -68,13 +85,14 @@ final class UnsafeTables {
         boolean isPostgres = database.url().isPostgres();
         List<Finding> findings = new ArrayList<>();
         for (Defect defect : Defect.values()) {
-            findings.addAll(report(defect.description, database.column(isPostgres ? defect.postgres : defect.mysql)));
+            findings.addAll(
+                    report(defect.description, database.column(isPostgres ? defect.postgres : defect.mysql).stream()
+                            .filter(table -> defect != Defect.COLUMN_TYPE || !isOfClient(table)).toList()));
         }
         if (!isPostgres) {
             findings.addAll(report("an unsigned primary key that can outgrow its signed type",
                     database.column("select table_name" + MYSQL_KEYS
                             + " and data_type in ('tinyint', 'smallint', 'int') and column_type like '%unsigned%'")));
-            findings.addAll(report("primary keys beyond the range of a Java long", withOversizedKeys()));
             if (!hasTriggerPrivilege()) {
                 findings.add(new Finding(Status.ERROR,
                         database.url() + ": foreign keys and triggers may be hidden; grant TRIGGER on the database"));
@@ -95,23 +113,38 @@ final class UnsafeTables {
         return false;
     }
 
-    private List<String> withOversizedKeys() throws SQLException {
-        String keys = MYSQL_KEYS + " and column_type like 'bigint%unsigned%'";
+    private boolean isOfClient(String table) {
+        return clientTables.stream().anyMatch(table::equalsIgnoreCase) || table.startsWith("seata_state_");
+    }
+
+    /** Scans each table that can hold such a value, which is too slow for the pause of a switch. */
+    List<Finding> checkValues() throws SQLException {
+        if (database.url().isPostgres()) {
+            return List.of();
+        }
         List<String> tables = new ArrayList<>();
-        for (String table : unaccepted(database.column("select table_name" + keys))) {
-            // Only the first column of a key can be searched without a scan.
-            for (String column : database.column("select column_name from information_schema.statistics where"
-                    + " table_schema = database() and table_name = ? and index_name = 'PRIMARY' and seq_in_index = 1"
-                    + " and column_name in (select column_name" + keys + " and table_name = ?)", table, table)) {
-                if (!database
-                        .column("select 1 from " + quote(table) + " where " + quote(column) + " > " + Long.MAX_VALUE
-                                + " limit 1")
-                        .isEmpty()) {
-                    tables.add(table);
-                }
+        for (String table : unaccepted(database.column("select table_name from information_schema.tables"
+                + " where table_schema = database() and table_type = 'BASE TABLE'"))) {
+            if (!isOfClient(table) && hasUnsafeValue(table)) {
+                tables.add(table);
             }
         }
-        return tables;
+        return report("values that AT clients cannot restore (zero dates, TINYINT(1) other than 0 and 1, or unsigned"
+                + " numbers beyond the signed range)", tables);
+    }
+
+    private boolean hasUnsafeValue(String table) throws SQLException {
+        List<String> conditions = new ArrayList<>();
+        for (UnsafeValue value : UNSAFE_VALUES) {
+            for (String column : database.column("select column_name from information_schema.columns"
+                    + " where table_schema = database() and table_name = ? and column_type regexp ?", table,
+                    value.typePattern())) {
+                conditions.add(quote(column) + " " + value.condition());
+            }
+        }
+        return !conditions.isEmpty() && !database
+                .column("select 1 from " + quote(table) + " where " + String.join(" or ", conditions) + " limit 1")
+                .isEmpty();
     }
 
     private static String quote(String name) {

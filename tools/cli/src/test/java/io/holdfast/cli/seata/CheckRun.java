@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import picocli.CommandLine;
 
-/** One run of {@code holdfast seata check}, with its standard output and error. */
+/** One run of {@code holdfast seata}, with its standard output and error. */
 record CheckRun(int code, String output) {
 
     /** @param arguments separated by spaces */
@@ -13,9 +13,17 @@ record CheckRun(int code, String output) {
     }
 
     static CheckRun of(String arguments, StringWriter output) {
+        return run("check " + arguments, output);
+    }
+
+    static CheckRun ofSchema(String arguments) {
+        return run("schema " + arguments, new StringWriter());
+    }
+
+    private static CheckRun run(String arguments, StringWriter output) {
         int code = new CommandLine(new SeataCommands()).setCaseInsensitiveEnumValuesAllowed(true)
                 .setOut(new PrintWriter(output)).setErr(new PrintWriter(output))
-                .execute(("check " + arguments).split(" ", -1));
+                .execute(arguments.split(" ", -1));
         return new CheckRun(code, output.toString());
     }
 }

@@ -44,8 +44,14 @@ class SeataCheckIT {
             for (String type : new String[]{"uuid", "datetime", "binary(16)"}) {
                 expectUnsafe("a primary key", "create table item (id " + type + " primary key)");
             }
-            expectUnsafe("primary keys beyond", "create table item (id bigint unsigned primary key)",
-                    "insert into item values (9223372036854775808)");
+            expectUnsafeValue("bigint unsigned", "9223372036854775807", "9223372036854775808");
+            expectUnsafeValue("int unsigned", "2147483647", "2147483648");
+            expectUnsafeValue("tinyint(1)", "1", "2");
+            expectUnsafeValue("datetime", "'2000-01-01'", "'0000-00-00'");
+            execute("alter table undo_log add log_created datetime(6)");
+            for (String type : new String[]{"datetime(3)", "int invisible", "bit(8)"}) {
+                expectUnsafe("a column", "create table item (id int primary key, v " + type + ")");
+            }
             expectUnsafe("a trigger", "create table item (id bigint unsigned primary key)",
                     "create trigger audit after insert on item for each row set @a = 1");
             for (String engine : new String[]{"MyISAM", "Aria"}) {
@@ -98,6 +104,9 @@ class SeataCheckIT {
         checksUndoLogs();
         checksFences();
         expectCascade();
+        expectUnsafe("children", "create table item (id int primary key, code int not null unique)",
+                "create table part (id int primary key, foreign key (id) references item (code) on update cascade)");
+        expectUnsafe("a column", "create table item (id int primary key, place point)");
         expectUnsafe("a column", "create table item (id int primary key, opens time)");
         expectUnsafe("a column",
                 "create table item (id int primary key, twice int generated always as (id * 2) stored)");
@@ -123,8 +132,19 @@ class SeataCheckIT {
     private void expectUnsafe(String defect, String... statements) throws Exception {
         execute(statements);
         expect(1, "tables with " + defect, "");
+        assertThat(CheckRun.of(arguments(" --wait 5s")).output()).doesNotContain("Waiting");
+        assertThat(CheckRun.ofSchema("--database " + url).code()).isOne();
         expect(0, "Safe", " --accept-table other,item");
         execute("drop table if exists part, item");
+    }
+
+    private void expectUnsafeValue(String type, String safe, String unsafe) throws Exception {
+        execute("create table item (id int primary key, `a``b` " + type + ")",
+                "insert into item values (1, " + safe + ")");
+        assertThat(CheckRun.ofSchema("--database " + url).code()).isZero();
+        execute("update item set `a``b` = " + unsafe);
+        assertThat(CheckRun.ofSchema("--database " + url).output()).contains("tables with values", "are unsafe");
+        execute("drop table item");
     }
 
     private void checksUndoLogs() throws Exception {
@@ -137,6 +157,8 @@ class SeataCheckIT {
         expect(3, "doesn't exist", " --undo-table other");
         execute("insert into undo_log (xid, log_status) values ('" + XID + "', 0)");
         expect(1, "remaining undo logs: " + XID + "\n", " --wait 300ms");
+        assertThat(CheckRun.ofSchema("--database " + url).code()).isZero();
+        assertThat(CheckRun.ofSchema("--undo-table other --database " + url).code()).isEqualTo(3);
 
         StringWriter output = new StringWriter();
         String arguments = arguments(" --wait 1min");

@@ -1,0 +1,96 @@
+package io.holdfast.cli.seata;
+
+import io.holdfast.cli.jdbc.DatabaseUrl;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that name the databases of the applications, and the checks of those databases. */
+final class BusinessDatabases {
+
+    private static final String PASSWORD_VARIABLE = "HOLDFAST_DATABASE_PASSWORD";
+
+    @Option(names = "--database", paramLabel = "JDBC_URL", description = "A PostgreSQL, MariaDB or MySQL database that AT branches write. Repeatable. Reads the password from "
+            + PASSWORD_VARIABLE + ".")
+    private List<String> databases = new ArrayList<>();
+
+    @Option(names = "--non-at-database", paramLabel = "JDBC_URL", description = "A business database without an undo log table, which is checked only for XA and TCC branches. Repeatable.")
+    private List<String> nonAtDatabases = new ArrayList<>();
+
+    @Option(names = "--accept-table", paramLabel = "TABLE", split = ",", description = "A table that is unsafe for AT, but that no AT branch writes or whose rollbacks you have tested. Repeatable, or separated by commas.")
+    private List<String> acceptedTables = new ArrayList<>();
+
+    @Option(names = "--undo-table", paramLabel = "TABLE", description = "The undo log table (default: undo_log, on PostgreSQL in every schema).")
+    private String undoTable = "undo_log";
+
+    @Option(names = "--fence-table", paramLabel = "TABLE", description = "The TCC fence table of every database (default: tcc_fence_log, where it exists).")
+    private @Nullable String fenceTable;
+
+    /** @throws IllegalArgumentException if an option is missing or invalid */
+    void validate() {
+        if (atUrls().size() + nonAtUrls().size() == 0) {
+            throw new IllegalArgumentException("name every business database with --database or --non-at-database");
+        }
+        Database.requireTableName("--undo-table", undoTable);
+        if (fenceTable != null) {
+            Database.requireTableName("--fence-table", fenceTable);
+        }
+    }
+
+    List<Finding> checkSchemas() {
+        return inspect(database -> {
+            database.requireTable(undoTable);
+            return concat(BranchKeys.check(database, undoTable), tablesOf(database).check());
+        }, database -> {
+            if (fenceTable != null) {
+                database.requireTable(fenceTable);
+            }
+            return BranchKeys.check(database, fenceTableOrDefault());
+        });
+    }
+
+    List<Finding> checkSchemasAndValues() {
+        return concat(checkSchemas(), inspect(database -> tablesOf(database).checkValues(), database -> List.of()))
+                .stream().distinct().toList();
+    }
+
+    List<Finding> checkBranches() {
+        return inspect(database -> UndoLogs.check(database, undoTable),
+                database -> concat(FenceLogs.check(database, fenceTable), List.of(PreparedBranches.check(database))));
+    }
+
+    private List<Finding> inspect(Database.Inspection ofAt, Database.Inspection ofAny) {
+        List<Finding> findings = new ArrayList<>();
+        for (DatabaseUrl url : atUrls()) {
+            findings.addAll(Database.inspect(url, database -> concat(ofAt.of(database), ofAny.of(database))));
+        }
+        for (DatabaseUrl url : nonAtUrls()) {
+            findings.addAll(Database.inspect(url, ofAny));
+        }
+        return findings;
+    }
+
+    private UnsafeTables tablesOf(Database database) {
+        return new UnsafeTables(database, acceptedTables, List.of(undoTable, fenceTableOrDefault()));
+    }
+
+    private String fenceTableOrDefault() {
+        return Objects.requireNonNullElse(fenceTable, FenceLogs.DEFAULT_TABLE);
+    }
+
+    private List<DatabaseUrl> atUrls() {
+        return databases.stream().map(text -> new DatabaseUrl("--database", PASSWORD_VARIABLE, text)).toList();
+    }
+
+    private List<DatabaseUrl> nonAtUrls() {
+        return nonAtDatabases.stream().map(text -> new DatabaseUrl("--non-at-database", PASSWORD_VARIABLE, text))
+                .toList();
+    }
+
+    private static List<Finding> concat(List<Finding> first, List<Finding> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+}

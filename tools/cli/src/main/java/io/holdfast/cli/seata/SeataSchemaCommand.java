@@ -1,0 +1,48 @@
+package io.holdfast.cli.seata;
+
+import io.holdfast.cli.seata.Finding.Status;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code holdfast seata schema}. Read-only. */
+@Command(name = "schema", mixinStandardHelpOptions = true, description = {
+        "Finds the tables that Seata's clients may not roll back correctly.",
+        "Changes nothing, and can run while the applications do. On MariaDB and MySQL, it scans the tables."}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
+                "0:no table is unsafe", "1:a table is unsafe", "2:invalid usage",
+                "3:unknown: a table or database could not be examined"})
+final class SeataSchemaCommand implements Callable<Integer> {
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Mixin
+    private BusinessDatabases databases = new BusinessDatabases();
+
+    @Override
+    public Integer call() {
+        CommandLine commandLine = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine();
+        try {
+            databases.validate();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(commandLine, e.getMessage());
+        }
+        List<Finding> findings = databases.checkSchemasAndValues();
+        findings.forEach(finding -> commandLine.getOut().println(finding.line()));
+        Status worst = Finding.worst(findings);
+        commandLine.getOut().println(switch (worst) {
+            case OK, NOTE ->
+                "No unsafe tables. Statements and drivers need their own review; see docs/reference/seata-at.md.";
+            case BLOCKED -> "Some tables are unsafe.";
+            case ERROR -> "Unknown: the check is incomplete.";
+        });
+        return worst.exitCode();
+    }
+}
