@@ -20,7 +20,7 @@ final class BusinessDatabases {
     @Option(names = "--non-at-database", paramLabel = "JDBC_URL", description = "A business database without an undo log table, which is checked only for XA and TCC branches. Repeatable.")
     private List<String> nonAtDatabases = new ArrayList<>();
 
-    @Option(names = "--accept-table", paramLabel = "TABLE", split = ",", description = "A table that is unsafe for AT, but that no AT branch writes or whose rollbacks you have tested. Repeatable, or separated by commas.")
+    @Option(names = "--accept-table", paramLabel = "TABLE", split = ",", description = "An unsafe table that no branch writes, or whose rollbacks you have tested. Repeatable, or separated by commas.")
     private List<String> acceptedTables = new ArrayList<>();
 
     @Option(names = "--undo-table", paramLabel = "TABLE", description = "The undo log table (default: undo_log, on PostgreSQL in every schema).")
@@ -48,7 +48,7 @@ final class BusinessDatabases {
             if (fenceTable != null) {
                 database.requireTable(fenceTable);
             }
-            return BranchKeys.check(database, fenceTableOrDefault());
+            return concat(BranchKeys.check(database, fenceTableOrDefault()), tablesOf(database).checkEngines());
         });
     }
 

@@ -101,6 +101,13 @@ final class UnsafeTables {
         return findings;
     }
 
+    /** The only defect that also affects XA branches and fenced actions. */
+    List<Finding> checkEngines() throws SQLException {
+        return database.url().isPostgres()
+                ? List.of()
+                : report(Defect.STORAGE.description, database.column(Defect.STORAGE.mysql));
+    }
+
     private boolean hasTriggerPrivilege() throws SQLException {
         for (String grant : database.column("show grants")) {
             Matcher matcher = TRIGGER_GRANT.matcher(grant);
@@ -161,6 +168,6 @@ final class UnsafeTables {
                 ? List.of()
                 : List.of(new Finding(Status.BLOCKED, database.url() + ": tables with " + defect + ": "
                         + String.join(",", tables)
-                        + ". Keep AT branches out of each or test its rollbacks, then add --accept-table"));
+                        + ". Keep branches out of each or test its rollbacks, then add --accept-table"));
     }
 }

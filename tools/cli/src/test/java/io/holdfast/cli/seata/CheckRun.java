@@ -2,6 +2,7 @@ package io.holdfast.cli.seata;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import picocli.CommandLine;
 
 /** One run of {@code holdfast seata}, with its standard output and error. */
@@ -18,6 +19,10 @@ record CheckRun(int code, String output) {
 
     static CheckRun ofSchema(String arguments) {
         return run("schema " + arguments, new StringWriter());
+    }
+
+    static CheckRun ofMachine(Path file) {
+        return run("machines " + file, new StringWriter());
     }
 
     private static CheckRun run(String arguments, StringWriter output) {

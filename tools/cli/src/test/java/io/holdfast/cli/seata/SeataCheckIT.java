@@ -58,6 +58,9 @@ class SeataCheckIT {
                 expectUnsafe("an engine", "create table item (id int primary key) engine " + engine);
             }
             expectUnsafe("an unsigned primary key", "create table item (id int unsigned primary key)");
+            execute("create table item (id int) engine MyISAM");
+            assertThat(CheckRun.ofSchema("--non-at-database " + url).code()).isOne();
+            execute("drop table item");
             checksHiddenFence();
             prepareOnMariaDb("'of-another-program'");
             expect(0, "Safe", "");

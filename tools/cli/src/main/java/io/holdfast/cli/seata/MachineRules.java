@@ -1,0 +1,142 @@
+package io.holdfast.cli.seata;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.cli.seata.Finding.Status;
+import io.holdfast.cli.seata.MachineState.Type;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The subset of the state language for which Seata's engine is not known to report a wrong outcome. */
+final class MachineRules {
+
+    private static final String ANY_EXCEPTION = "$Exception{java.lang.Throwable}";
+    private static final Set<String> MACHINE_ATTRIBUTES = Set.of("Name", "Comment", "Version", "StartState", "States",
+            "RecoverStrategy", "style", "edge");
+    /** Unsupported, unless they have these values. */
+    private static final Map<String, Boolean> DEFAULTS = Map.of("IsPersist", true, "IsAsync", false,
+            "IsRetryPersistModeUpdate", false, "IsCompensatePersistModeUpdate", false);
+
+    private final MachineDefinition machine;
+    private final Set<String> violations = new LinkedHashSet<>();
+    private final Set<String> assigned = new LinkedHashSet<>();
+
+    private MachineRules(MachineDefinition machine) {
+        this.machine = machine;
+    }
+
+    /** Each violation names its state and the remedy. */
+    static List<String> violationsOf(MachineDefinition machine) {
+        MachineRules rules = new MachineRules(machine);
+        rules.checkAttributes("the state machine", machine.json(), MACHINE_ATTRIBUTES::contains);
+        machine.states().values().forEach(rules::check);
+        return List.copyOf(rules.violations);
+    }
+
+    private void checkAttributes(String owner, JsonNode json, Predicate<String> isAllowed) {
+        for (Map.Entry<String, JsonNode> attribute : json.properties()) {
+            JsonNode value = attribute.getValue();
+            boolean isDefault = value.isNull()
+                    || value.isBoolean() && Objects.equals(DEFAULTS.get(attribute.getKey()), value.booleanValue());
+            if (!isDefault && !isAllowed.test(attribute.getKey())) {
+                violations.add(owner + ": remove '" + attribute.getKey() + "', which is unknown or not supported");
+            }
+        }
+    }
+
+    private void check(MachineState state) {
+        checkAttributes(state.name(), state.json(), state.type()::allows);
+        require(!state.name().contains("-loop-"), state, "remove -loop- from its name, or it is never compensated");
+        require(!machine.after(state).contains(state.name()), state,
+                "remove the cycle: every run would be compensated with the variables of the last");
+        switch (state.type()) {
+            case SERVICE_TASK -> checkTask(state);
+            case COMPENSATION_TRIGGER -> checkTrigger(state);
+            case FAIL ->
+                require(!state.text("Message").isBlank(), state, "add a Message, or the client may not report the end");
+            case CHOICE -> require(!state.text("Default").isEmpty(), state, "add a Default");
+            case SUCCEED -> {
+                // It has no rules of its own.
+            }
+            case UNSUPPORTED -> violations.add(state.name() + ": the Type is '" + state.text("Type")
+                    + "'; allowed: ServiceTask, Choice, CompensationTrigger, Succeed, Fail");
+        }
+    }
+
+    private void checkTrigger(MachineState trigger) {
+        require(machine.hasType(trigger.text("Next"), Type.FAIL), trigger,
+                "make a Fail state its Next: later states count as compensated");
+        require(!machine
+                .reachable(List.of(machine.start()),
+                        state -> state.compensation().isEmpty() ? state.regularSuccessors() : List.of())
+                .contains(trigger.name()), trigger,
+                "with nothing to compensate, it ends as a success. Route a decline before the first write to a Fail state");
+    }
+
+    private void checkTask(MachineState task) {
+        List<Map.Entry<String, JsonNode>> statuses = List.copyOf(task.json().path("Status").properties());
+        require(!statuses.isEmpty() && statuses.getFirst().getKey().equals(ANY_EXCEPTION)
+                && statuses.getFirst().getValue().asText().equals("UN"),
+                task, "begin its Status with \"" + ANY_EXCEPTION
+                        + "\": \"UN\", or an exception can count as a success or as without effect");
+        List<String> ofResults = statuses.stream().filter(entry -> !entry.getKey().startsWith("$Exception"))
+                .map(entry -> entry.getValue().asText()).toList();
+        require(ofResults.contains("SU") && Set.of("SU", "FA", "UN").containsAll(ofResults), task,
+                "map its return values in Status, to SU and optionally to FA or UN");
+        if (machine.isCompensation(task)) {
+            require(task.successors().isEmpty() && task.outputs().isEmpty() && task.compensation().isEmpty(), task,
+                    "remove Next, Catch, Output and CompensateState from this compensation");
+            require(!machine.reachable(List.of(machine.start()), MachineState::successors).contains(task.name()), task,
+                    "use it only as a CompensateState");
+            return;
+        }
+        require(ofResults.stream().allMatch("SU"::equals) || machine.hasType(task.text("Next"), Type.CHOICE), task,
+                "make a Choice on its result its Next, because the engine continues after FA and UN");
+        require(task.handlers().stream()
+                .allMatch(next -> machine.hasType(next, Type.COMPENSATION_TRIGGER) || machine.hasType(next, Type.FAIL)),
+                task, "route each Catch to a CompensationTrigger or a Fail state");
+        checkEffects(task);
+        checkVariables(task);
+    }
+
+    private void checkEffects(MachineState task) {
+        require(!task.json().path("IsForCompensation").booleanValue(), task,
+                "remove IsForCompensation: it is no state's CompensateState");
+        if (!task.compensation().isEmpty()) {
+            require(machine.hasType(task.compensation(), Type.SERVICE_TASK), task,
+                    "make a ServiceTask its CompensateState");
+            return;
+        }
+        JsonNode writes = task.json().path("IsForUpdate");
+        require(writes.isBoolean(), task, "add a CompensateState, or state in IsForUpdate whether it writes");
+        require(!writes.booleanValue() || machine.json().path("RecoverStrategy").asText().equals("Forward")
+                && machine.after(task).stream().noneMatch(next -> machine.hasType(next, Type.COMPENSATION_TRIGGER)),
+                task,
+                "a compensation would leave its writes. Add a CompensateState, or use the RecoverStrategy Forward and no later CompensationTrigger");
+    }
+
+    /** A compensation reads the latest variables, and a null result or an exception assigns none. */
+    private void checkVariables(MachineState task) {
+        Set<String> later = machine.after(task);
+        for (String variable : task.outputs()) {
+            require(assigned.add(variable), task,
+                    "rename its Output '" + variable + "', which another state assigns too");
+            for (MachineState other : machine.states().values()) {
+                boolean reads = other.reads(variable)
+                        || !other.compensation().isEmpty() && machine.state(other.compensation()).reads(variable);
+                require(!reads || later.contains(other.name()) || machine.isCompensation(other), other,
+                        "it or its compensation reads '" + variable + "', which " + task.name()
+                                + " may not have assigned. Use start parameters that no state assigns, or the outputs of earlier states");
+            }
+        }
+    }
+
+    private void require(boolean holds, MachineState state, String remedy) {
+        if (!holds) {
+            violations.add(state.name() + ": " + remedy);
+        }
+    }
+}

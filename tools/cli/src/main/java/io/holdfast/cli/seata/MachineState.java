@@ -1,0 +1,77 @@
+package io.holdfast.cli.seata;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.cli.seata.Finding.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A state in the definition of a state machine. */
+record MachineState(String name, JsonNode json) {
+
+    /** The supported types, with the attributes that are specific to them. */
+    enum Type {
+        SERVICE_TASK("ServiceTask",
+                "ServiceName|ServiceMethod|ServiceType|ParameterTypes|Input|Output|Status|Retry|Catch|Next"
+                        + "|CompensateState|IsForUpdate|IsForCompensation"),
+        CHOICE("Choice", "Choices|Default"),
+        COMPENSATION_TRIGGER("CompensationTrigger", "Next"),
+        SUCCEED("Succeed", ""),
+        FAIL("Fail", "ErrorCode|Message"),
+        UNSUPPORTED("", ".*");
+
+        private final String text;
+        private final Pattern attributes;
+
+        Type(String text, String attributes) {
+            this.text = text;
+            // Seata's designer adds the lowercase ones.
+            this.attributes = Pattern.compile("Type|Name|Comment|Extensions|style|edge|catch|" + attributes);
+        }
+
+        boolean allows(String attribute) {
+            return attributes.matcher(attribute).matches();
+        }
+    }
+
+    Type type() {
+        return Stream.of(Type.values()).filter(type -> type.text.equalsIgnoreCase(text("Type"))).findFirst()
+                .orElse(Type.UNSUPPORTED);
+    }
+
+    /** Empty if it is missing. */
+    String text(String attribute) {
+        return json.path(attribute).asText("");
+    }
+
+    String compensation() {
+        return text("CompensateState");
+    }
+
+    /** The states that can follow without an exception. */
+    List<String> regularSuccessors() {
+        return Stream
+                .concat(Stream.of(text("Next"), text("Default")),
+                        json.path("Choices").findValuesAsText("Next").stream())
+                .filter(next -> !next.isEmpty()).toList();
+    }
+
+    List<String> handlers() {
+        return json.path("Catch").findValuesAsText("Next");
+    }
+
+    List<String> successors() {
+        return Stream.concat(regularSuccessors().stream(), handlers().stream()).toList();
+    }
+
+    List<String> outputs() {
+        return json.path("Output").properties().stream().map(Map.Entry::getKey).toList();
+    }
+
+    /** Recognizes {@code [name]} and {@code ['name']}, except as a member of another value. */
+    boolean reads(String variable) {
+        return Pattern.compile("(?<![\\])])\\[\\s*'?" + Pattern.quote(variable) + "'?\\s*]")
+                .matcher(json.path("Input") + " " + json.path("Choices")).find();
+    }
+}

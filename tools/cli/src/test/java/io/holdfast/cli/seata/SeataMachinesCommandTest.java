@@ -1,0 +1,94 @@
+package io.holdfast.cli.seata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.holdfast.cli.seata.Finding.Status;
+import io.holdfast.cli.seata.MachineState.Type;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the example of the manual, and variations of it. */
+class SeataMachinesCommandTest {
+
+    private static final Path PAGE = Path.of(System.getProperty("holdfast.root", "../.."),
+            "docs/reference/seata-saga.md");
+    private static final JsonMapper JSON = new JsonMapper();
+
+    private final Path file;
+    private final String example;
+
+    SeataMachinesCommandTest(@TempDir Path directory) throws IOException {
+        file = directory.resolve("machine.json");
+        example = Files.readString(PAGE).split("```json", -1)[1].split("```", -1)[0];
+    }
+
+    @Test
+    void exampleIsSupportedWithCommentsAndDefaults() throws IOException {
+        assertThat(check(example).code()).isZero();
+        assertThat(check("\uFEFF// payment\r\n" + example.replace("\"Name\"", "IsPersist: true, 'Name'")).code())
+                .isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''             | {"IsPersist": false}                            | remove 'IsPersist'
+            ''             | {"StartState": "Undo"}                          | Undo: with nothing to compensate
+            /States        | {"a-loop-b": {"Type": "Succeed"}}               | remove -loop-
+            /States/Debit  | {"Type": "ScriptTask"}                          | the Type is 'ScriptTask'
+            /States/Debit  | {"Type": "SubStateMachine"}                     | the Type is 'SubStateMachine'
+            /States/Debit  | {"Loop": {}}                                    | remove 'Loop'
+            /States/Debit  | {"IsAsync": true}                               | remove 'IsAsync'
+            /States/Debit  | {"IsForCompensation": true}                     | remove IsForCompensation
+            /States/Debit  | {"CompensateState": null}                       | whether it writes
+            /States/Debit  | {"CompensateState": "Done"}                     | make a ServiceTask
+            /States/Debit  | {"CompensateState": null, "IsForUpdate": true}  | would leave its writes
+            /States/Debit  | {"Next": "Done"}                                | make a Choice
+            /States/Debit  | {"Catch": [{"Next": "Done"}]}                   | route each Catch
+            /States/Debit  | {"Output": {"order": "$.#root"}}                | reads 'order'
+            /States/Debit  | {"Status": {}}                                  | map its return values
+            /States/Refund | {"Input": ["$.['paid']"]}                       | reads 'paid'
+            /States/Refund | {"Catch": [{"Next": "Failed"}]}                 | from this compensation
+            /States/Refund | {"Status": {"#root == null": "SU", "$Exception{java.lang.Throwable}": "UN"}} | begin its Status
+            /States/Paid   | {"Default": "Debit"}                            | remove the cycle
+            /States/Paid   | {"Default": "Refund"}                           | only as a CompensateState
+            /States/Paid   | {"Default": null}                               | add a Default
+            /States/Undo   | {"Next": "Done"}                                | make a Fail state
+            /States/Failed | {"Message": ""}                                 | add a Message
+            /States/Done   | {"Type": "ServiceTask", "Output": {"paid": ""}} | rename its Output 'paid'
+            """)
+    void unsafeChangeIsRejected(String pointer, String change, String message) throws IOException {
+        JsonNode definition = JSON.readTree(example);
+        ((ObjectNode) definition.at(pointer)).setAll((ObjectNode) JSON.readTree(change));
+
+        CheckRun run = check(definition.toString());
+
+        assertThat(run.output()).contains(message);
+        assertThat(run.code()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                                | expected an object
+            {"States": {}, "States": {}}      | line 1: Duplicate
+            {} {}                             | line 1: Trailing
+            {"StartState": "A", "States": {}} | refers to 'A'
+            """)
+    void otherFileIsAnError(String text, String message) throws IOException {
+        CheckRun run = check(text);
+
+        assertThat(run.output()).contains(message);
+        assertThat(run.code()).isEqualTo(3);
+    }
+
+    private CheckRun check(String text) throws IOException {
+        return CheckRun.ofMachine(Files.writeString(file, text));
+    }
+}
