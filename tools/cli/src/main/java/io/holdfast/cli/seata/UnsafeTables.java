@@ -18,6 +18,7 @@ final class UnsafeTables {
             new UnsafeValue("^tinyint[(]1[)]", "not in (0, 1)"),
             new UnsafeValue("^int.*unsigned", "> " + Integer.MAX_VALUE),
             new UnsafeValue("^bigint.*unsigned", "> " + Long.MAX_VALUE),
+            new UnsafeValue("auto_increment", "= 0"),
             new UnsafeValue("^(date|timestamp)", "regexp '^0000|-00'"));
 
     private record UnsafeValue(String typePattern, String condition) {}
@@ -30,15 +31,15 @@ final class UnsafeTables {
                         + " 'mediumint', 'int', 'bigint', 'decimal', 'char', 'varchar')",
                 "select indrelid::regclass from pg_index join pg_attribute on attrelid = indrelid and attnum = any(indkey)"
                         + " join pg_class c on c.oid = indrelid where indisprimary and relkind in ('r', 'p')"
-                        + " and relnamespace <> 'pg_catalog'::regnamespace and atttypid <> all("
-                        + "'{int2,int4,int8,numeric,bpchar,varchar,text,uuid}'::regtype[])"),
+                        + " and relnamespace <> 'pg_catalog'::regnamespace and (indnatts > indnkeyatts or not indimmediate or atttypid <> all("
+                        + "'{int2,int4,int8,numeric,bpchar,varchar,text,uuid}'::regtype[]))"),
         COLUMN_TYPE("a column that AT clients may not restore",
                 "select table_name from information_schema.columns join information_schema.tables using (table_schema, table_name)"
                         + " where table_schema = database() and table_type <> 'VIEW'"
                         + " and (data_type not in ('tinyint', 'smallint', 'mediumint', 'int', 'bigint', 'decimal', 'double', 'char',"
                         + " 'varchar', 'tinytext', 'text', 'mediumtext', 'longtext', 'enum', 'varbinary', 'blob', 'mediumblob',"
                         + " 'longblob', 'date', 'datetime', 'timestamp') and column_type <> 'bit(1)' or datetime_precision > 0"
-                        + " or generation_expression <> '' or extra like '%invisible%' or table_type = 'SYSTEM VERSIONED')",
+                        + " or generation_expression <> '' or lower(extra) regexp 'invisible|on update' or table_type = 'SYSTEM VERSIONED')",
                 "select attrelid::regclass from pg_attribute join pg_class c on c.oid = attrelid join pg_type t on t.oid = atttypid"
                         + " where relkind in ('r', 'p') and relnamespace <> 'pg_catalog'::regnamespace"
                         + " and relnamespace <> 'information_schema'::regnamespace and attnum > 0 and (typname not in ('int2',"
@@ -136,15 +137,18 @@ final class UnsafeTables {
                 tables.add(table);
             }
         }
-        return report("values that AT clients cannot restore (zero dates, TINYINT(1) other than 0 and 1, or unsigned"
-                + " numbers beyond the signed range)", tables);
+        return report(
+                "values that AT clients cannot restore (zero dates or generated keys, TINYINT(1) other than 0 and 1, or unsigned"
+                        + " numbers beyond the signed range)",
+                tables);
     }
 
     private boolean hasUnsafeValue(String table) throws SQLException {
         List<String> conditions = new ArrayList<>();
         for (UnsafeValue value : UNSAFE_VALUES) {
             for (String column : database.column("select column_name from information_schema.columns"
-                    + " where table_schema = database() and table_name = ? and column_type regexp ?", table,
+                    + " where table_schema = database() and table_name = ? and concat(column_type, ' ', extra) regexp ?",
+                    table,
                     value.typePattern())) {
                 conditions.add(quote(column) + " " + value.condition());
             }

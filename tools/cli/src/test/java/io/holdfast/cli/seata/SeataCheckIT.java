@@ -48,8 +48,9 @@ class SeataCheckIT {
             expectUnsafeValue("int unsigned", "2147483647", "2147483648");
             expectUnsafeValue("tinyint(1)", "1", "2");
             expectUnsafeValue("datetime", "'2000-01-01'", "'0000-00-00'");
+            expectUnsafeValue("int auto_increment unique", "1", "0");
             execute("alter table undo_log add log_created datetime(6)");
-            for (String type : new String[]{"datetime(3)", "int invisible", "bit(8)"}) {
+            for (String type : new String[]{"datetime(3)", "int invisible", "bit(8)", "datetime on update now()"}) {
                 expectUnsafe("a column", "create table item (id int primary key, v " + type + ")");
             }
             expectUnsafe("a trigger", "create table item (id bigint unsigned primary key)",
@@ -75,6 +76,8 @@ class SeataCheckIT {
         try (OwnSite site = OwnSite.create("seata-check")) {
             url = PostgresServer.startAttached(site, "-c", "max_prepared_transactions=2").url("postgres");
             checksTablesAndServers();
+            expectUnsafe("a primary key", "create table item (id int, v int, primary key (id) include (v))");
+            expectUnsafe("a primary key", "create table item (id int primary key deferrable)");
             expectUnsafe("a primary key", "create table item (id timetz primary key)");
             expectUnsafe("a trigger", "create table item (id uuid primary key)",
                     "create trigger audit before update on item for each row execute function suppress_redundant_updates_trigger()");

@@ -76,12 +76,12 @@ class SeataColumnTypesIT {
         List<String> writes = new ArrayList<>();
         for (String value : column.values()) {
             int id = writes.size();
-            database.execute("insert into %s values (%d, %s), (%d, %s), (%d, null)".formatted(table, id, value, id + 1,
+            database.execute("insert into %s values (%s, %s), (%s, %s), (%s, null)".formatted(table, id, value, id + 1,
                     value, id + 2));
-            writes.add("delete from %s where id = %d".formatted(table, id));
-            writes.add("update %s set v = null where id = %d".formatted(table, id + 1));
-            writes.add("update %s set v = %s where id = %d".formatted(table, value, id + 2));
-            writes.add("insert into %s (id, v) values (%d, %s)".formatted(table, id + 3, value));
+            writes.add("delete from %s where id = %s".formatted(table, id));
+            writes.add("update %s set v = null where id = %s".formatted(table, id + 1));
+            writes.add("update %s set v = %s where id = %s".formatted(table, value, id + 2));
+            writes.add("insert into %s (id, v) values (%s, %s)".formatted(table, id + 3, value));
         }
         String rows = "select concat_ws(' ', id, " + (isMariaDb ? "hex(concat(v))" : "v") + ") from " + table
                 + " order by id";
