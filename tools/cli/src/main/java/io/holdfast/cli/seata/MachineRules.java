@@ -1,7 +1,6 @@
 package io.holdfast.cli.seata;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.cli.seata.Finding.Status;
 import io.holdfast.cli.seata.MachineState.Type;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.holdfast.cli.seata;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.cli.seata.Finding.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.holdfast.cli.seata.Finding.Status;
-import io.holdfast.cli.seata.MachineState.Type;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
