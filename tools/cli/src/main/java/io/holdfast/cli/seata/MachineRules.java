@@ -1,6 +1,7 @@
 package io.holdfast.cli.seata;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.holdfast.cli.seata.MachineState.Type;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,11 +52,13 @@ final class MachineRules {
         require(!state.name().contains("-loop-"), state, "remove -loop- from its name, or it is never compensated");
         require(!machine.after(state).contains(state.name()), state,
                 "remove the cycle: every run would be compensated with the variables of the last");
+        checkExpressions(state);
         switch (state.type()) {
             case SERVICE_TASK -> checkTask(state);
             case COMPENSATION_TRIGGER -> checkTrigger(state);
             case FAIL ->
-                require(!state.text("Message").isBlank(), state, "add a Message, or the client may not report the end");
+                require(!state.text("Message").isBlank() && !state.text("ErrorCode").isBlank(), state,
+                        "add a Message and an ErrorCode, or the client may not report the end");
             case CHOICE -> require(!state.text("Default").isEmpty(), state, "add a Default");
             case SUCCEED -> {
                 // It has no rules of its own.
@@ -63,6 +66,27 @@ final class MachineRules {
             case UNSUPPORTED -> violations.add(state.name() + ": the Type is '" + state.text("Type")
                     + "'; allowed: ServiceTask, Choice, CompensationTrigger, Succeed, Fail");
         }
+    }
+
+    private void checkExpressions(MachineState state) {
+        state.json().path("Input").forEach(input -> requireForm(MachineExpression.INPUT, input, state));
+        state.json().path("Output").forEach(output -> requireForm(MachineExpression.OUTPUT, output, state));
+        state.json().path("Choices")
+                .forEach(choice -> requireForm(MachineExpression.CONDITION, choice.path("Expression"), state));
+        boolean writes = !state.compensation().isEmpty() || state.json().path("IsForUpdate").booleanValue()
+                || machine.isCompensation(state);
+        for (Map.Entry<String, JsonNode> status : state.json().path("Status").properties()) {
+            if (!status.getKey().equals(ANY_EXCEPTION)) {
+                requireForm(MachineExpression.STATUS, TextNode.valueOf(status.getKey()), state);
+                require(!writes || !status.getKey().endsWith("false") || !status.getValue().asText().equals("SU"),
+                        state, "map false to UN or FA");
+            }
+        }
+    }
+
+    private void requireForm(MachineExpression form, JsonNode value, MachineState state) {
+        require((value.isTextual() || value.isBoolean()) && form.matches(value.asText()), state,
+                "replace the expression " + value + "; allowed: " + form.allowed());
     }
 
     private void checkTrigger(MachineState trigger) {

@@ -68,9 +68,9 @@ record MachineState(String name, JsonNode json) {
         return json.path("Output").properties().stream().map(Map.Entry::getKey).toList();
     }
 
-    /** Recognizes {@code [name]} and {@code ['name']}, except as a member of another value. */
+    /** Recognizes the forms of {@link MachineExpression}. */
     boolean reads(String variable) {
-        return Pattern.compile("(?<![\\])])\\[\\s*'?" + Pattern.quote(variable) + "'?\\s*]")
-                .matcher(json.path("Input") + " " + json.path("Choices")).find();
+        String expressions = json.path("Input") + " " + json.path("Choices");
+        return expressions.contains("[" + variable + "]") || expressions.contains("['" + variable + "']");
     }
 }

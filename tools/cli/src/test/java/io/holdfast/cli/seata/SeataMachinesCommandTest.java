@@ -31,6 +31,9 @@ class SeataMachinesCommandTest {
     @Test
     void exampleIsSupportedWithCommentsAndDefaults() throws IOException {
         assertThat(check(example).code()).isZero();
+        assertThat(
+                check(example.replace("[paid] == true", "[paid]==true and ['order'] != 'x y' || [a] == null")).code())
+                .isZero();
         assertThat(check("\uFEFF// payment\r\n" + example.replace("\"Name\"", "IsPersist: true, 'Name'")).code())
                 .isZero();
     }
@@ -59,6 +62,16 @@ class SeataMachinesCommandTest {
             /States/Paid   | {"Default": "Refund"}                           | only as a CompensateState
             /States/Paid   | {"Default": null}                               | add a Default
             /States/Undo   | {"Next": "Done"}                                | make a Fail state
+            /States/Debit  | {"Input": ["$Sequence.key"]}                    | replace the expression
+            /States/Debit  | {"Input": ["[order]"]}                          | replace the expression
+            /States/Debit  | {"Input": [{"id": "$.[order]"}]}                | replace the expression
+            /States/Debit  | {"Output": {"paid": "#root"}}                   | replace the expression
+            /States/Refund | {"Input": ["$.get('paid')"]}                    | replace the expression
+            /States/Refund | {"Status": {"#root != null": "SU"}}             | replace the expression
+            /States/Refund | {"Status": {"#root == false": "SU"}}            | map false
+            /States/Paid   | {"Choices": [{"Expression": "[paid] = true"}]}  | replace the expression
+            /States/Paid   | {"Choices": [{"Expression": "${[a]} && ${[b]}"}]} | replace the expression
+            /States/Failed | {"ErrorCode": null}                             | and an ErrorCode
             /States/Failed | {"Message": ""}                                 | add a Message
             /States/Done   | {"Type": "ServiceTask", "Output": {"paid": ""}} | rename its Output 'paid'
             """)
