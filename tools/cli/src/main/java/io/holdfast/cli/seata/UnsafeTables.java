@@ -45,10 +45,11 @@ final class UnsafeTables {
                         + " and relnamespace <> 'information_schema'::regnamespace and attnum > 0 and (typname not in ('int2',"
                         + " 'int4', 'int8', 'numeric', 'float8', 'bool', 'bpchar', 'varchar', 'text', 'uuid', 'bytea', 'jsonb', 'date',"
                         + " 'timestamp', 'timestamptz') or attgenerated <> '' or attidentity = 'a')"),
-        STORAGE("an engine without transactions, or inheriting tables",
+        STORAGE("an engine without durable transactions, or inheriting tables",
                 "select table_name from information_schema.tables join information_schema.engines using (engine)"
                         + " where table_schema = database() and transactions <> 'YES'",
-                "select inhparent::regclass from pg_inherits join pg_class c on c.oid = inhparent where relkind = 'r'"),
+                "select inhparent::regclass from pg_inherits join pg_class c on c.oid = inhparent where relkind = 'r'"
+                        + " union select oid::regclass from pg_class where relkind = 'f' or relkind = 'r' and relpersistence = 'u'"),
         CASCADE("children that a foreign key changes without an undo log",
                 "select referenced_table_name from information_schema.referential_constraints"
                         + " where unique_constraint_schema = database() and (delete_rule not in ('RESTRICT', 'NO ACTION')"
@@ -90,7 +91,10 @@ final class UnsafeTables {
                     report(defect.description, database.column(isPostgres ? defect.postgres : defect.mysql).stream()
                             .filter(table -> defect != Defect.COLUMN_TYPE || !isOfClient(table)).toList()));
         }
-        if (!isPostgres) {
+        if (isPostgres) {
+            findings.addAll(report("row security, which can hide rows from a rollback",
+                    database.column("select oid::regclass from pg_class where relrowsecurity")));
+        } else {
             findings.addAll(report("an unsigned primary key that can outgrow its signed type",
                     database.column("select table_name" + MYSQL_KEYS
                             + " and data_type in ('tinyint', 'smallint', 'int') and column_type like '%unsigned%'")));
@@ -104,9 +108,8 @@ final class UnsafeTables {
 
     /** The only defect that also affects XA branches and fenced actions. */
     List<Finding> checkEngines() throws SQLException {
-        return database.url().isPostgres()
-                ? List.of()
-                : report(Defect.STORAGE.description, database.column(Defect.STORAGE.mysql));
+        return report(Defect.STORAGE.description,
+                database.column(database.url().isPostgres() ? Defect.STORAGE.postgres : Defect.STORAGE.mysql));
     }
 
     private boolean hasTriggerPrivilege() throws SQLException {

@@ -78,6 +78,9 @@ class SeataCheckIT {
             checksTablesAndServers();
             expectUnsafe("a primary key", "create table item (id int, v int, primary key (id) include (v))");
             expectUnsafe("a primary key", "create table item (id int primary key deferrable)");
+            expectUnsafe("row security", "create table item (id int primary key)",
+                    "alter table item enable row level security");
+            expectUnsafe("an engine", "create unlogged table item (id int primary key)");
             expectUnsafe("a primary key", "create table item (id timetz primary key)");
             expectUnsafe("a trigger", "create table item (id uuid primary key)",
                     "create trigger audit before update on item for each row execute function suppress_redundant_updates_trigger()");
