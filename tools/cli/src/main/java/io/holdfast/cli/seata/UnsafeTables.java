@@ -11,11 +11,16 @@ import java.util.regex.Pattern;
 final class UnsafeTables {
 
     private static final String MYSQL_KEYS = " from information_schema.columns where table_schema = database() and column_key = 'PRI'";
+    /** Clients drop the quotes of a name, and restore them only for the keywords that they know. */
+    private static final String EXPRESSION = "'^[0-9]|[^[:alnum:]_]|^(current_(catalog|date|path|role|schema|time|timestamp|user)"
+            + "|localtime(stamp)?|utc_(date|time|timestamp)|(session|system)_user|rownum|sysdate|true|false|null)$'";
     private static final Pattern TRIGGER_GRANT = Pattern.compile(
             "^GRANT [A-Z_, ]*\\b(?:ALL PRIVILEGES|TRIGGER)\\b[A-Z_, ]* ON (?:\\*|[`\"](?<databases>[^`\"]+)[`\"])\\.\\* TO ");
 
     private static final List<UnsafeValue> UNSAFE_VALUES = List.of(
             new UnsafeValue("^tinyint[(]1[)]", "not in (0, 1)"),
+            new UnsafeValue("^tinyint.*unsigned", "> " + Byte.MAX_VALUE),
+            new UnsafeValue("^smallint.*unsigned", "> " + Short.MAX_VALUE),
             new UnsafeValue("^int.*unsigned", "> " + Integer.MAX_VALUE),
             new UnsafeValue("^bigint.*unsigned", "> " + Long.MAX_VALUE),
             new UnsafeValue("auto_increment", "= 0"),
@@ -37,14 +42,21 @@ final class UnsafeTables {
                 "select table_name from information_schema.columns join information_schema.tables using (table_schema, table_name)"
                         + " where table_schema = database() and table_type <> 'VIEW'"
                         + " and (data_type not in ('tinyint', 'smallint', 'mediumint', 'int', 'bigint', 'decimal', 'double', 'char',"
-                        + " 'varchar', 'tinytext', 'text', 'mediumtext', 'longtext', 'enum', 'varbinary', 'blob', 'mediumblob',"
-                        + " 'longblob', 'date', 'datetime', 'timestamp') and column_type <> 'bit(1)' or datetime_precision > 0"
+                        + " 'varchar', 'tinytext', 'text', 'mediumtext', 'longtext', 'enum', 'varbinary',"
+                        + " 'date', 'datetime', 'timestamp') and column_type <> 'bit(1)' or datetime_precision > 0"
+                        + " or character_set_name not regexp '^(utf8|ascii|latin1)'"
                         + " or generation_expression <> '' or lower(extra) regexp 'invisible|on update' or table_type = 'SYSTEM VERSIONED')",
                 "select attrelid::regclass from pg_attribute join pg_class c on c.oid = attrelid join pg_type t on t.oid = atttypid"
                         + " where relkind in ('r', 'p') and relnamespace <> 'pg_catalog'::regnamespace"
                         + " and relnamespace <> 'information_schema'::regnamespace and attnum > 0 and (typname not in ('int2',"
                         + " 'int4', 'int8', 'numeric', 'float8', 'bool', 'bpchar', 'varchar', 'text', 'uuid', 'bytea', 'jsonb', 'date',"
                         + " 'timestamp', 'timestamptz') or attgenerated <> '' or attidentity = 'a')"),
+        COLUMN_NAME("a column name that AT clients may read as an expression",
+                "select table_name from information_schema.columns join information_schema.tables using (table_schema, table_name)"
+                        + " where table_schema = database() and table_type <> 'VIEW' and lower(column_name) regexp "
+                        + EXPRESSION,
+                "select attrelid::regclass from pg_attribute join pg_class c on c.oid = attrelid where relkind in ('r', 'p')"
+                        + " and not attisdropped and attname::text collate \"default\" ~* " + EXPRESSION),
         STORAGE("an engine without durable transactions, or inheriting tables",
                 "select table_name from information_schema.tables join information_schema.engines using (engine)"
                         + " where table_schema = database() and transactions <> 'YES'",

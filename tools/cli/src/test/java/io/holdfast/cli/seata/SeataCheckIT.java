@@ -46,11 +46,13 @@ class SeataCheckIT {
             }
             expectUnsafeValue("bigint unsigned", "9223372036854775807", "9223372036854775808");
             expectUnsafeValue("int unsigned", "2147483647", "2147483648");
+            expectUnsafeValue("tinyint unsigned", "127", "128");
             expectUnsafeValue("tinyint(1)", "1", "2");
             expectUnsafeValue("datetime", "'2000-01-01'", "'0000-00-00'");
             expectUnsafeValue("int auto_increment unique", "1", "0");
             execute("alter table undo_log add log_created datetime(6)");
-            for (String type : new String[]{"datetime(3)", "int invisible", "bit(8)", "datetime on update now()"}) {
+            for (String type : new String[]{"datetime(3)", "int invisible", "bit(8)", "blob", "char(1) charset cp932",
+                    "datetime on update now()"}) {
                 expectUnsafe("a column", "create table item (id int primary key, v " + type + ")");
             }
             expectUnsafe("a trigger", "create table item (id bigint unsigned primary key)",
@@ -116,6 +118,10 @@ class SeataCheckIT {
         expectUnsafe("children", "create table item (id int primary key, code int not null unique)",
                 "create table part (id int primary key, foreign key (id) references item (code) on update cascade)");
         expectUnsafe("a column", "create table item (id int primary key, place point)");
+        String quote = url.startsWith("jdbc:postgresql") ? "\"" : "`";
+        for (String name : new String[]{"current_role", "2024", "id-1"}) {
+            expectUnsafe("a column name", "create table item (id int primary key, " + quote + name + quote + " int)");
+        }
         expectUnsafe("a column", "create table item (id int primary key, opens time)");
         expectUnsafe("a column",
                 "create table item (id int primary key, twice int generated always as (id * 2) stored)");
@@ -148,10 +154,10 @@ class SeataCheckIT {
     }
 
     private void expectUnsafeValue(String type, String safe, String unsafe) throws Exception {
-        execute("create table item (id int primary key, `a``b` " + type + ")",
+        execute("create table item (id int primary key, `order` " + type + ")",
                 "insert into item values (1, " + safe + ")");
         assertThat(CheckRun.ofSchema("--database " + url).code()).isZero();
-        execute("update item set `a``b` = " + unsafe);
+        execute("update item set `order` = " + unsafe);
         assertThat(CheckRun.ofSchema("--database " + url).output()).contains("tables with values", "are unsafe");
         execute("drop table item");
     }

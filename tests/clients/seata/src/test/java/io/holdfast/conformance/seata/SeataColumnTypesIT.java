@@ -42,7 +42,6 @@ class SeataColumnTypesIT {
                     new Column("bit(1)", "0", "1"),
                     new Column("enum('2','1')", "'1'", "'2'"),
                     new Column("longtext", TEXTS),
-                    new Column("blob", "x'00ff27'", "''"),
                     new Column("varbinary(9)", "x'00ff27'", "''"),
                     new Column("datetime", "'1969-01-02 03:04:05'", "'9999-12-31 23:59:59'"),
                     new Column("timestamp null", "'2027-01-02 03:04:05'")),
