@@ -22,6 +22,7 @@ final class MachineRules {
 
     private final MachineDefinition machine;
     private final Set<String> violations = new LinkedHashSet<>();
+    private final Set<String> compensations = new LinkedHashSet<>();
     private final Set<String> assigned = new LinkedHashSet<>();
 
     private MachineRules(MachineDefinition machine) {
@@ -129,6 +130,8 @@ final class MachineRules {
         require(!task.json().path("IsForCompensation").booleanValue(), task,
                 "remove IsForCompensation: it is no state's CompensateState");
         if (!task.compensation().isEmpty()) {
+            require(compensations.add(task.compensation()), task,
+                    "give it a CompensateState of its own: a shared one has the same Input");
             require(machine.hasType(task.compensation(), Type.SERVICE_TASK), task,
                     "make a ServiceTask its CompensateState");
             return;

@@ -3,9 +3,12 @@ package io.holdfast.cli.seata;
 import io.holdfast.cli.seata.Finding.Status;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -21,6 +24,8 @@ import picocli.CommandLine.Spec;
         "3:a file is unreadable or is no definition"})
 final class SeataMachinesCommand implements Callable<Integer> {
 
+    private final Map<String, Path> filesByName = new HashMap<>();
+
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -30,14 +35,19 @@ final class SeataMachinesCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = Objects.requireNonNull(spec, "picocli sets the spec before it calls").commandLine().getOut();
-        List<Finding> findings = files.stream().flatMap(SeataMachinesCommand::check).toList();
+        List<Finding> findings = files.stream().flatMap(this::check).toList();
         findings.forEach(finding -> out.println(finding.line()));
         return Finding.worst(findings).exitCode();
     }
 
-    private static Stream<Finding> check(Path file) {
+    private Stream<Finding> check(Path file) {
         try {
-            List<String> violations = MachineRules.violationsOf(MachineDefinition.read(file));
+            MachineDefinition machine = MachineDefinition.read(file);
+            List<String> violations = new ArrayList<>(MachineRules.violationsOf(machine));
+            Path other = filesByName.putIfAbsent(machine.json().path("Name").asText(), file);
+            if (other != null && !Files.isSameFile(other, file)) {
+                violations.add(other + " has the same Name, and the engine runs only one of them");
+            }
             return violations.isEmpty()
                     ? Stream.of(new Finding(Status.OK, file.toString()))
                     : violations.stream().map(violation -> new Finding(Status.BLOCKED, file + ": " + violation));

@@ -71,6 +71,7 @@ class SeataMachinesCommandTest {
             /States/Refund | {"Status": {"#root == false": "SU"}}            | map false
             /States/Paid   | {"Choices": [{"Expression": "[paid] = true"}]}  | replace the expression
             /States/Paid   | {"Choices": [{"Expression": "${[a]} && ${[b]}"}]} | replace the expression
+            /States/Done   | {"Type": "ServiceTask", "CompensateState": "Refund"} | of its own
             /States/Failed | {"ErrorCode": null}                             | and an ErrorCode
             /States/Failed | {"Message": ""}                                 | add a Message
             /States/Done   | {"Type": "ServiceTask", "Output": {"paid": ""}} | rename its Output 'paid'
@@ -97,6 +98,13 @@ class SeataMachinesCommandTest {
 
         assertThat(run.output()).contains(message);
         assertThat(run.code()).isEqualTo(3);
+    }
+
+    @Test
+    void twoFilesWithOneNameAreRejected() throws IOException {
+        Path copy = Files.writeString(file.resolveSibling("copy.json"), example);
+
+        assertThat(CheckRun.ofMachine(Files.writeString(file, example), copy).output()).contains("has the same Name");
     }
 
     private CheckRun check(String text) throws IOException {

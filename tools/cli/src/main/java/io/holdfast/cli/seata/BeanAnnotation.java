@@ -1,0 +1,52 @@
+package io.holdfast.cli.seata;
+
+import java.lang.classfile.Annotation;
+import java.lang.classfile.AnnotationValue;
+import java.lang.classfile.AttributedElement;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.MethodModel;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The annotations that decide whether Seata's client intercepts a call. Their packages differ between versions, so only names count. */
+enum BeanAnnotation {
+    LAUNCHER("GlobalTransactional", "GlobalLock"),
+    ACTION("TwoPhaseBusinessAction", "CompensationBusinessAction"),
+    CONTEXT_PARAMETER("BusinessActionContextParameter"),
+    SCOPE("Scope"),
+    TEMPORARY_SCOPE("RefreshScope", "RequestScope", "SessionScope", "StepScope", "JobScope"),
+    ASYNC("Async");
+
+    private final Pattern descriptors;
+
+    BeanAnnotation(String... names) {
+        this.descriptors = Pattern.compile("L(?:.*/)?(?:" + String.join("|", names) + ");");
+    }
+
+    boolean isOn(AttributedElement element) {
+        return on(element).isPresent();
+    }
+
+    Optional<Annotation> on(AttributedElement element) {
+        return element.findAttribute(Attributes.runtimeVisibleAnnotations())
+                .flatMap(found -> among(found.annotations()));
+    }
+
+    Optional<Annotation> onParameter(MethodModel method, int index) {
+        return method.findAttribute(Attributes.runtimeVisibleParameterAnnotations())
+                .flatMap(found -> among(found.parameterAnnotations().get(index)));
+    }
+
+    private Optional<Annotation> among(List<Annotation> annotations) {
+        return annotations.stream()
+                .filter(annotation -> descriptors.matcher(annotation.className().stringValue()).matches()).findFirst();
+    }
+
+    /** The first value that is a string; empty for none. */
+    static String textOf(Annotation annotation) {
+        return annotation.elements().stream()
+                .map(element -> element.value() instanceof AnnotationValue.OfString text ? text.stringValue() : "")
+                .filter(text -> !text.isEmpty()).findFirst().orElse("");
+    }
+}
