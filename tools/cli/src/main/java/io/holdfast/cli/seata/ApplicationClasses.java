@@ -22,6 +22,8 @@ import java.util.zip.ZipInputStream;
 /** The class files of one application. None is loaded or run. */
 final class ApplicationClasses {
 
+    /** The client contains an action of its own, which an application cannot change. */
+    private static final String CLIENT_ACTIONS = "org/apache/seata/integration/rocketmq/";
     private static final int MAX_MEBIBYTES = 1_024;
 
     private final Map<String, ClassModel> byDescriptor = new TreeMap<>();
@@ -64,7 +66,7 @@ final class ApplicationClasses {
     }
 
     private void addIfClass(String name, InputStream content) throws IOException {
-        if (!name.endsWith(".class") || name.contains("META-INF/versions/")) {
+        if (!name.endsWith(".class") || name.contains("META-INF/versions/") || name.contains(CLIENT_ACTIONS)) {
             return;
         }
         byte[] bytes = content.readNBytes(remainingBytes);

@@ -80,6 +80,14 @@ class SeataClassesCommandTest {
     }
 
     @Test
+    void actionOfTheClientIsIgnored() throws IOException {
+        Files.write(directory.resolve("seata-all.jar"),
+                archive("org/apache/seata/integration/rocketmq/Action.class", new byte[1]));
+
+        assertThat(check(APPLICATION).code()).isZero();
+    }
+
+    @Test
     void inputWithoutAnnotatedClassesIsAnError() throws IOException {
         assertThat(CheckRun.ofClasses(directory).code()).isEqualTo(3);
         assertThat(CheckRun.ofClasses(directory.resolve("missing")).output()).contains("no such file");
