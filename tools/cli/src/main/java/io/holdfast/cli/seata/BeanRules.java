@@ -21,6 +21,8 @@ final class BeanRules {
             .compile("|actionName|host-name|action-start-time|useTCCFence|sys::.*");
     private static final Pattern ASYNCHRONOUS_RESULT = Pattern.compile(
             "(?:Completable|Listenable)?Future|CompletionStage|Callable|DeferredResult|WebAsyncTask|Mono|Flux");
+    private static final Pattern SKIPPED_BEAN = Pattern.compile(".*(?:Config|Configuration|Properties)");
+    private static final String RENAME = "rename the bean: the client skips names that end in Config, Configuration or Properties";
     private static final String SINGLETON = "make the bean a singleton: the client intercepts only its first instance";
 
     private final ApplicationClasses classes;
@@ -46,21 +48,35 @@ final class BeanRules {
         String name = type.thisClass().asInternalName().replace('/', '.');
         require(!BeanAnnotation.LAUNCHER.isOn(type), name,
                 "annotate each method instead: the client can ignore the annotation of a type");
-        for (MethodModel factory : type.methods()) {
-            require(isSingleton(factory) || classes.find(factory.methodTypeSymbol().returnType().descriptorString())
-                    .filter(this::mayBeIntercepted).isEmpty(), name + "." + factory.methodName().stringValue(),
-                    SINGLETON);
-        }
+        type.methods().stream().filter(BeanAnnotation.FACTORY::isOn)
+                .forEach(factory -> checkFactory(factory, name + "." + factory.methodName().stringValue()));
         List<MethodModel> annotated = annotatedMethodsOf(type);
         if (annotated.isEmpty() || type.flags().has(AccessFlag.ABSTRACT)) {
             return;
         }
         beans++;
+        require(!isSkipped(BeanAnnotation.COMPONENT, type, name), name, RENAME);
         require(isSingleton(type), name, SINGLETON);
         require(annotated.stream().noneMatch(BeanAnnotation.LAUNCHER::isOn)
                 || annotated.stream().noneMatch(BeanAnnotation.ACTION::isOn), name,
                 "move its actions to another bean: beside @GlobalTransactional or @GlobalLock, they register no branch");
         annotated.forEach(method -> checkMethod(type, method, name + "." + method.methodName().stringValue()));
+    }
+
+    private void checkFactory(MethodModel factory, String name) {
+        boolean isSkipped = isSkipped(BeanAnnotation.FACTORY, factory, name);
+        if ((isSkipped || !isSingleton(factory))
+                && classes.find(factory.methodTypeSymbol().returnType().descriptorString())
+                        .filter(this::mayBeIntercepted).isPresent()) {
+            violations.add(name + ": " + (isSkipped ? RENAME : SINGLETON));
+        }
+    }
+
+    private static boolean isSkipped(BeanAnnotation naming, AttributedElement bean, String defaultName) {
+        return SKIPPED_BEAN
+                .matcher(
+                        naming.on(bean).map(BeanAnnotation::textOf).filter(text -> !text.isEmpty()).orElse(defaultName))
+                .matches();
     }
 
     private void checkMethod(ClassModel type, MethodModel annotated, String name) {

@@ -52,8 +52,9 @@ final class BusinessDatabases {
         });
     }
 
-    List<Finding> checkSchemasAndValues() {
-        return concat(checkSchemas(), inspect(database -> tablesOf(database).checkValues(), database -> List.of()))
+    /** Adds the values and settings, which are not checked during a switch. */
+    List<Finding> checkThoroughly() {
+        return concat(checkSchemas(), inspect(database -> tablesOf(database).checkValues(), Durability::check))
                 .stream().distinct().toList();
     }
 

@@ -106,6 +106,9 @@ final class MachineRules {
                 && statuses.getFirst().getValue().asText().equals("UN"),
                 task, "begin its Status with \"" + ANY_EXCEPTION
                         + "\": \"UN\", or an exception can count as a success or as without effect");
+        require(statuses.stream().map(Map.Entry::getKey).dropWhile(key -> !key.contains("instanceof"))
+                .noneMatch(key -> key.endsWith("'")), task,
+                "move instanceof to the end of its Status, because the first match wins");
         List<String> ofResults = statuses.stream().filter(entry -> !entry.getKey().startsWith("$Exception"))
                 .map(entry -> entry.getValue().asText()).toList();
         require(ofResults.contains("SU") && Set.of("SU", "FA", "UN").containsAll(ofResults), task,

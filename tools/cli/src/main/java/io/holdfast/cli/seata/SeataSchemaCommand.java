@@ -14,9 +14,9 @@ import picocli.CommandLine.Spec;
 
 /** {@code holdfast seata schema}. Read-only. */
 @Command(name = "schema", mixinStandardHelpOptions = true, description = {
-        "Finds the tables that Seata's clients may not roll back correctly.",
+        "Finds the tables that Seata's clients may not roll back correctly, and settings that lose commits.",
         "Changes nothing, and can run while the applications do. On MariaDB and MySQL, it scans the tables."}, exitCodeListHeading = "%nExit codes:%n", exitCodeList = {
-                "0:no table is unsafe", "1:a table is unsafe", "2:invalid usage",
+                "0:nothing is unsafe", "1:a table or setting is unsafe", "2:invalid usage",
                 "3:unknown: a table or database could not be examined"})
 final class SeataSchemaCommand implements Callable<Integer> {
 
@@ -34,13 +34,13 @@ final class SeataSchemaCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(commandLine, e.getMessage());
         }
-        List<Finding> findings = databases.checkSchemasAndValues();
+        List<Finding> findings = databases.checkThoroughly();
         findings.forEach(finding -> commandLine.getOut().println(finding.line()));
         Status worst = Finding.worst(findings);
         commandLine.getOut().println(switch (worst) {
             case OK, NOTE ->
                 "No unsafe tables. Statements and drivers need their own review; see docs/reference/seata-at.md.";
-            case BLOCKED -> "Some tables are unsafe.";
+            case BLOCKED -> "Some tables or settings are unsafe.";
             case ERROR -> "Unknown: the check is incomplete.";
         });
         return worst.exitCode();

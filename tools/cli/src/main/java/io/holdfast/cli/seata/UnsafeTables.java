@@ -14,6 +14,11 @@ final class UnsafeTables {
     /** Clients drop the quotes of a name, and restore them only for the keywords that they know. */
     private static final String EXPRESSION = "'^[0-9]|[^[:alnum:]_]|^(current_(catalog|date|path|role|schema|time|timestamp|user)"
             + "|localtime(stamp)?|utc_(date|time|timestamp)|(session|system)_user|rownum|sysdate|true|false|null)$'";
+    private static final String NAMESAKES = "with shape as (select c.oid, lower(relname) as name, concat("
+            + "(select string_agg(attname || ' ' || atttypid, ',' order by attname) from pg_attribute where attrelid = c.oid and not attisdropped),"
+            + " (select pg_get_constraintdef(oid) from pg_constraint where conrelid = c.oid and contype = 'p')) as form"
+            + " from pg_class c where relkind in ('r', 'p') and relpersistence <> 't')"
+            + " select oid::regclass from shape where name in (select name from shape group by name having count(distinct form) > 1)";
     private static final Pattern TRIGGER_GRANT = Pattern.compile(
             "^GRANT [A-Z_, ]*\\b(?:ALL PRIVILEGES|TRIGGER)\\b[A-Z_, ]* ON (?:\\*|[`\"](?<databases>[^`\"]+)[`\"])\\.\\* TO ");
 
@@ -104,6 +109,8 @@ final class UnsafeTables {
                             .filter(table -> defect != Defect.COLUMN_TYPE || !isOfClient(table)).toList()));
         }
         if (isPostgres) {
+            findings.addAll(report("a different table of that name in another schema, which clients before 2.2 confuse",
+                    database.column(NAMESAKES)));
             findings.addAll(report("row security, which can hide rows from a rollback",
                     database.column("select oid::regclass from pg_class where relrowsecurity")));
         } else {

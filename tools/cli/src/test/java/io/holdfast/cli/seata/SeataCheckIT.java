@@ -64,6 +64,9 @@ class SeataCheckIT {
             execute("create table item (id int) engine MyISAM");
             assertThat(CheckRun.ofSchema("--non-at-database " + url).code()).isOne();
             execute("drop table item");
+            execute("set global innodb_flush_log_at_trx_commit = 2");
+            assertThat(CheckRun.ofSchema("--non-at-database " + url).output()).contains("a crash loses");
+            execute("set global innodb_flush_log_at_trx_commit = 1");
             checksHiddenFence();
             prepareOnMariaDb("'of-another-program'");
             expect(0, "Safe", "");
@@ -90,6 +93,14 @@ class SeataCheckIT {
             expectUnsafe("a trigger", "create table item (id int primary key)",
                     "create rule skip as on update to item do instead nothing");
             expectUnsafe("a column", "create table item (id int generated always as identity primary key)");
+            assertThat(CheckRun.ofSchema("--non-at-database " + url + "&options=-csynchronous_commit%3Doff").output())
+                    .contains("set synchronous_commit=on");
+            execute("create schema west", "create table item (id int primary key)",
+                    "create table west.item (id int primary key)");
+            expect(0, "Safe", "");
+            execute("alter table west.item alter id type numeric");
+            expect(1, "confuse: item,west.item", "");
+            execute("drop schema west cascade", "drop table item");
             String encoded = Base64.getEncoder().encodeToString(XID.getBytes(UTF_8));
             for (String id : new String[]{"'9752_" + encoded + "_LTc='", "'" + XID + "-7'"}) {
                 execute("begin", "prepare transaction " + id);

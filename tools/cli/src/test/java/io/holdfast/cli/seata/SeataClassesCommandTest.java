@@ -24,11 +24,12 @@ class SeataClassesCommandTest {
             @Retention(RetentionPolicy.RUNTIME) @interface BusinessActionContextParameter { String value(); }
             @Retention(RetentionPolicy.RUNTIME) @interface RefreshScope {}
             @Retention(RetentionPolicy.RUNTIME) @interface Scope { String value(); }
+            @Retention(RetentionPolicy.RUNTIME) @interface Bean { String[] value() default {}; }
             interface Stock { @TwoPhaseBusinessAction void reserve(@BusinessActionContextParameter("item") String item); }
             interface Other { void reserve(String item); }
             class Store implements Stock { public void reserve(@BusinessActionContextParameter(value = "item") String item) {} }
             @Scope("singleton") class Shop { @GlobalTransactional public Object order() { return null; } }
-            class Beans { Other other() { return null; } Stock stock() { return new Store(); } }
+            class Beans { @Bean Other other() { return null; } @Bean({}) Stock stock() { return new Store(); } }
             """;
 
     private final Path directory;
@@ -47,6 +48,9 @@ class SeataClassesCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            Shop             | ShopProperties                    | ShopProperties: rename
+            stock()          | stockConfig()                     | Beans.stockConfig: rename
+            @Bean({})        | @Bean("stockConfig")              | Beans.stock: rename
             singleton        | prototype                         | Shop: make the bean a singleton
             class Store      | @RefreshScope class Store         | Store: make the bean a singleton
             Stock stock      | @RefreshScope Stock stock         | Beans.stock: make the bean a singleton
