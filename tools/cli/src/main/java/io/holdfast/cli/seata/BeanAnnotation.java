@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The annotations that decide whether Seata's client intercepts a call. Their packages differ between versions, so only names count. */
 enum BeanAnnotation {
@@ -17,12 +16,13 @@ enum BeanAnnotation {
     ACTION("TwoPhaseBusinessAction", "CompensationBusinessAction"),
     CONTEXT_PARAMETER("BusinessActionContextParameter"),
     COMPONENT("Component", "Service", "Repository", "Controller", "RestController", "Configuration", "Named"),
+    PARTICIPANT("LocalTCC", "SagaTransactional", "DubboService", "SofaService"),
     FACTORY("Bean"),
     SCOPE("Scope"),
     TEMPORARY_SCOPE("RefreshScope", "RequestScope", "SessionScope", "StepScope", "JobScope"),
     ASYNC("Async");
 
-    private static final Set<String> NAMING_ELEMENTS = Set.of("value", "name", "paramName", "scopeName");
+    private static final Set<String> NAMING_ELEMENTS = Set.of("value", "paramName", "scopeName");
 
     private final Pattern descriptors;
 
@@ -52,10 +52,7 @@ enum BeanAnnotation {
     /** Its name or value; empty for none. */
     static String textOf(Annotation annotation) {
         return annotation.elements().stream().filter(element -> NAMING_ELEMENTS.contains(element.name().stringValue()))
-                .flatMap(element -> element.value() instanceof AnnotationValue.OfArray array
-                        ? array.values().stream()
-                        : Stream.of(element.value()))
-                .map(value -> value instanceof AnnotationValue.OfString text ? text.stringValue() : "")
+                .map(element -> element.value() instanceof AnnotationValue.OfString text ? text.stringValue() : "")
                 .filter(text -> !text.isEmpty()).findFirst().orElse("");
     }
 }

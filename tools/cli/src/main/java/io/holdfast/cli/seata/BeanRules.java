@@ -5,6 +5,8 @@ import java.lang.classfile.AttributedElement;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.NewObjectInstruction;
+import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.reflect.AccessFlag;
 import java.util.LinkedHashSet;
@@ -55,7 +57,8 @@ final class BeanRules {
             return;
         }
         beans++;
-        require(!isSkipped(BeanAnnotation.COMPONENT, type, name), name, RENAME);
+        require(!SKIPPED_BEAN.matcher(BeanAnnotation.COMPONENT.on(type).map(BeanAnnotation::textOf)
+                .filter(text -> !text.isEmpty()).orElse(name)).matches(), name, RENAME);
         require(isSingleton(type), name, SINGLETON);
         require(annotated.stream().noneMatch(BeanAnnotation.LAUNCHER::isOn)
                 || annotated.stream().noneMatch(BeanAnnotation.ACTION::isOn), name,
@@ -64,19 +67,22 @@ final class BeanRules {
     }
 
     private void checkFactory(MethodModel factory, String name) {
-        boolean isSkipped = isSkipped(BeanAnnotation.FACTORY, factory, name);
-        if ((isSkipped || !isSingleton(factory))
-                && classes.find(factory.methodTypeSymbol().returnType().descriptorString())
-                        .filter(this::mayBeIntercepted).isPresent()) {
-            violations.add(name + ": " + (isSkipped ? RENAME : SINGLETON));
-        }
+        Stream<ClassDesc> created = factory.code().stream().flatMap(code -> code.elementStream())
+                .flatMap(element -> element instanceof NewObjectInstruction creation
+                        ? Stream.of(creation.className().asSymbol())
+                        : Stream.empty());
+        require(Stream.concat(Stream.of(factory.methodTypeSymbol().returnType()), created)
+                .flatMap(type -> classes.find(type.descriptorString()).stream())
+                .allMatch(type -> annotatedMethodsOf(type).isEmpty()),
+                name, "use component scanning or @Import: the client can skip the result of a @Bean method");
     }
 
-    private static boolean isSkipped(BeanAnnotation naming, AttributedElement bean, String defaultName) {
-        return SKIPPED_BEAN
-                .matcher(
-                        naming.on(bean).map(BeanAnnotation::textOf).filter(text -> !text.isEmpty()).orElse(defaultName))
-                .matches();
+    /** The client does not search the interfaces of an interface. */
+    private boolean isMarkedAsParticipant(ClassModel type, ClassModel declaring) {
+        return (BeanAnnotation.PARTICIPANT.isOn(type) || BeanAnnotation.PARTICIPANT.isOn(declaring))
+                && classes.hierarchyOf(type).stream().filter(each -> !each.flags().has(AccessFlag.INTERFACE))
+                        .flatMap(each -> each.interfaces().stream())
+                        .anyMatch(direct -> direct.asSymbol().equals(declaring.thisClass().asSymbol()));
     }
 
     private void checkMethod(ClassModel type, MethodModel annotated, String name) {
@@ -97,6 +103,8 @@ final class BeanRules {
             require(isOfInterface(annotated) && namesakes.size() == declarations.size()
                     && declarations.stream().filter(BeanRules::isOfInterface).count() == 1, name,
                     "declare and annotate this action in exactly one interface, without overloads or type variables");
+            require(!isOfInterface(annotated) || isMarkedAsParticipant(type, annotated.parent().orElseThrow()), name,
+                    "implement its interface directly, with @LocalTCC, @SagaTransactional, @DubboService or @SofaService");
             checkParameters(annotated, implementation, name);
         } else {
             require(BeanAnnotation.LAUNCHER.isOn(implementation), name,
@@ -130,12 +138,6 @@ final class BeanRules {
                         && call.owner().asInternalName().equals(own)
                         && call.name().equalsString(target.methodName().stringValue())
                         && call.typeSymbol().equals(target.methodTypeSymbol()));
-    }
-
-    /** A factory method can return any subtype. */
-    private boolean mayBeIntercepted(ClassModel type) {
-        return classes.all().stream().anyMatch(
-                subtype -> classes.hierarchyOf(subtype).contains(type) && !annotatedMethodsOf(subtype).isEmpty());
     }
 
     private List<MethodModel> annotatedMethodsOf(ClassModel type) {

@@ -133,6 +133,9 @@ final class MachineRules {
         require(!task.json().path("IsForCompensation").booleanValue(), task,
                 "remove IsForCompensation: it is no state's CompensateState");
         if (!task.compensation().isEmpty()) {
+            List<String> inputs = machine.state(task.compensation()).variableInputs();
+            require(!inputs.isEmpty() && task.variableInputs().containsAll(inputs), task,
+                    "give its compensation some of its own Input variables, and no others: a missing one is null");
             require(compensations.add(task.compensation()), task,
                     "give it a CompensateState of its own: a shared one has the same Input");
             require(machine.hasType(task.compensation(), Type.SERVICE_TASK), task,

@@ -64,6 +64,12 @@ record MachineState(String name, JsonNode json) {
         return Stream.concat(regularSuccessors().stream(), handlers().stream()).toList();
     }
 
+    /** The arguments that are variables. */
+    List<String> variableInputs() {
+        return json.path("Input").valueStream().map(JsonNode::asText).filter(text -> text.startsWith("$"))
+                .map(text -> text.replace("'", "")).toList();
+    }
+
     List<String> outputs() {
         return json.path("Output").properties().stream().map(Map.Entry::getKey).toList();
     }

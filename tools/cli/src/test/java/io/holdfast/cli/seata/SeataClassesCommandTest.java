@@ -24,12 +24,14 @@ class SeataClassesCommandTest {
             @Retention(RetentionPolicy.RUNTIME) @interface BusinessActionContextParameter { String value(); }
             @Retention(RetentionPolicy.RUNTIME) @interface RefreshScope {}
             @Retention(RetentionPolicy.RUNTIME) @interface Scope { String value(); }
-            @Retention(RetentionPolicy.RUNTIME) @interface Bean { String[] value() default {}; }
-            interface Stock { @TwoPhaseBusinessAction void reserve(@BusinessActionContextParameter("item") String item); }
+            @Retention(RetentionPolicy.RUNTIME) @interface Bean {}
+            @Retention(RetentionPolicy.RUNTIME) @interface LocalTCC {}
+            interface Derived extends Stock {}
+            @LocalTCC interface Stock { @TwoPhaseBusinessAction void reserve(@BusinessActionContextParameter("item") String item); }
             interface Other { void reserve(String item); }
             class Store implements Stock { public void reserve(@BusinessActionContextParameter(value = "item") String item) {} }
             @Scope("singleton") class Shop { @GlobalTransactional public Object order() { return null; } }
-            class Beans { @Bean Other other() { return null; } @Bean({}) Stock stock() { return new Store(); } }
+            class Beans { @Bean Other other() { return null; } Stock stock() { return new Store(); } }
             """;
 
     private final Path directory;
@@ -49,11 +51,12 @@ class SeataClassesCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             Shop             | ShopProperties                    | ShopProperties: rename
-            stock()          | stockConfig()                     | Beans.stockConfig: rename
-            @Bean({})        | @Bean("stockConfig")              | Beans.stock: rename
+            @LocalTCC        | ''                                | implement its interface directly
+            implements Stock | implements Derived                | implement its interface directly
+            Other other      | Shop other                        | Beans.other: use component scanning
             singleton        | prototype                         | Shop: make the bean a singleton
             class Store      | @RefreshScope class Store         | Store: make the bean a singleton
-            Stock stock      | @RefreshScope Stock stock         | Beans.stock: make the bean a singleton
+            Stock stock      | @Bean Object stock                | Beans.stock: use component scanning
             class Beans      | @GlobalTransactional class Beans  | Beans: annotate each method
             class Store      | class Store extends Shop          | Store: move its actions
             public Object    | Object                            | Shop.order: make it public

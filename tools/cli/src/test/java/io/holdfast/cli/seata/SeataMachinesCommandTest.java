@@ -73,6 +73,8 @@ class SeataMachinesCommandTest {
             /States/Paid   | {"Choices": [{"Expression": "${[a]} && ${[b]}"}]} | replace the expression
             /States/Done   | {"Type": "ServiceTask", "CompensateState": "Refund"} | of its own
             /States/Refund | {"Status": {"#root instanceof T(String)": "SU", "#root == 'NO'": "UN"}} | move instanceof
+            /States/Refund | {"Input": null}                                 | a missing one is null
+            /States/Refund | {"Input": ["$.[order]", "$.[other]"]}           | a missing one is null
             /States/Failed | {"ErrorCode": null}                             | and an ErrorCode
             /States/Failed | {"Message": ""}                                 | add a Message
             /States/Done   | {"Type": "ServiceTask", "Output": {"paid": ""}} | rename its Output 'paid'
