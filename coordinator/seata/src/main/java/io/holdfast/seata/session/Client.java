@@ -20,6 +20,7 @@ public record Client(int version, boolean isJava, String application, String gro
 
     public static final int VERSION_1_5 = 105;
     public static final int VERSION_1_6 = 106;
+    public static final int VERSION_1_7 = 107;
     public static final int VERSION_2_0 = 200;
     public static final int VERSION_2_3 = 203;
     public static final int VERSION_2_6 = 206;

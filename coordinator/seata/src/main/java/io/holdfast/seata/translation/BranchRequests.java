@@ -20,6 +20,7 @@ import io.holdfast.seata.codec.MessageType;
 import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.Request;
 import io.holdfast.seata.codec.ResourceIds;
+import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -130,6 +131,11 @@ final class BranchRequests {
         if (isAt && invocation.client().hasDuplicateDataSource() && !options.accepts(Risk.DUPLICATE_DATA_SOURCES)) {
             throw new IllegalArgumentException("two data sources of this process have one URL. See the server's risk "
                     + Risk.DUPLICATE_DATA_SOURCES.key());
+        }
+        if (isAt && invocation.client().isJava() && invocation.client().version() < Client.VERSION_1_7
+                && request.resourceId().startsWith("jdbc:postgresql:") && !options.accepts(Risk.LEGACY_POSTGRES)) {
+            throw new IllegalArgumentException("AT on PostgreSQL needs a client 1.7 or later. See the server's risk "
+                    + Risk.LEGACY_POSTGRES.key());
         }
         if (isAt && !options.accepts(Risk.AMBIGUOUS_KEYS) && LockKeys.hasAmbiguousKeys(request.lockKey())) {
             throw new IllegalArgumentException("two rows of a statement have the same lock key. See the server's risk "

@@ -109,7 +109,8 @@ final class UnsafeTables {
                             .filter(table -> defect != Defect.COLUMN_TYPE || !isOfClient(table)).toList()));
         }
         if (isPostgres) {
-            findings.addAll(report("a different table of that name in another schema, which clients before 2.2 confuse",
+            findings.addAll(report(
+                    "a different table of that name in another schema or letter case, which clients before 2.2 confuse",
                     database.column(NAMESAKES)));
             findings.addAll(report("row security, which can hide rows from a rollback",
                     database.column("select oid::regclass from pg_class where relrowsecurity")));

@@ -23,7 +23,7 @@ final class Deployment {
         this.dialect = dialect;
         server = Server.launch(
                 "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls,"
-                        + " locking-reads, state-machines, legacy-state-machines, state-machine-timeouts, unlisted-aliases, table-aliases]");
+                        + " legacy-postgres, locking-reads, state-machines, legacy-state-machines, state-machine-timeouts, unlisted-aliases, table-aliases]");
         orders = dialect.database("orders");
         billing = dialect.database("billing");
     }

@@ -48,6 +48,22 @@ class SeataModesIT {
     }
 
     @Test
+    void atOnPostgresNeedsARecentClient() throws Exception {
+        try (Server server = Server.launch("{}").awaitReady()) {
+            for (String version : List.of("1.4.2", "1.6.1", "1.7.0")) {
+                try (RawClient client = new RawClient(server).register(RawClient.REQUEST, version, "shop")) {
+                    client.begin(Requests.AT, "jdbc:mysql://db.invalid/shop", "");
+
+                    assertThat(client
+                            .call(Requests.branch(client.begin(), Requests.AT, "jdbc:postgresql://db.invalid/shop", ""))
+                            .isSuccess())
+                            .isEqualTo(version.equals("1.7.0"));
+                }
+            }
+        }
+    }
+
+    @Test
     void branchCompletesAfterItsModeIsDisabled() throws Exception {
         try (Server server = Server.launch("seata.acceptedRisks: [tcc-mode]").awaitReady()) {
             String xid;

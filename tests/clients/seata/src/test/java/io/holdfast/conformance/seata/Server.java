@@ -63,7 +63,7 @@ final class Server implements Endpoint, AutoCloseable {
         for (int i = 0; i < size; i++) {
             nodes.add(new Server(ports.get(i),
                     "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, go-clients, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls,"
-                            + " locking-reads, xa-visibility, state-machines, legacy-state-machines, state-machine-timeouts]\n"
+                            + " legacy-postgres, locking-reads, xa-visibility, state-machines, legacy-state-machines, state-machine-timeouts]\n"
                             + "cluster:\n  node: n" + i + "\n  members:\n" + members));
         }
         return nodes;
