@@ -38,6 +38,7 @@
     <module>sdk/fence</module>
     <module>migration/router</module>
     <module>migration/controller</module>
+    <module>migration/seata-agent</module>
     <module>sdk/client</module>
     <module>sdk/redis</module>
     <module>sdk/embedded</module>
@@ -157,6 +158,7 @@
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-redis</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-router</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-agent</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-move</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-processor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-simulator</artifactId><version>${project.version}</version></dependency>

@@ -18,6 +18,7 @@
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-server</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-check</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-fence</artifactId></dependency>
+    <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-agent</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-move</artifactId></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-examples</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.holdfast</groupId><artifactId>holdfast-bench</artifactId><scope>runtime</scope></dependency>
@@ -64,7 +65,10 @@
             <id>distribution-command</id><phase>prepare-package</phase><goals><goal>copy-resources</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/holdfast</outputDirectory>
-              <resources><resource><directory>src/main/dist</directory></resource></resources>
+              <resources>
+                <resource><directory>src/main/dist</directory></resource>
+                <resource><directory>../../migration/seata-agent/${holdfast.target}/agent</directory><targetPath>agent</targetPath></resource>
+              </resources>
             </configuration>
           </execution>
         </executions>

@@ -1,6 +1,7 @@
 package driver;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,6 +44,12 @@ final class Commands {
                     RootContext.bind(argument);
                     yield steps(command.get(2));
                 }
+                case "scenario" -> {
+                    if (!argument.isEmpty()) {
+                        RootContext.bind(argument);
+                    }
+                    yield scenario(command.get(2).asText().split("\\."), command.get(3));
+                }
                 case "transactional" -> transactional(command.get(1));
                 case "measure" ->
                     Load.measure(command.get(1).asInt(), command.get(2).asInt(), () -> transactional(command.get(3)));
@@ -53,6 +60,12 @@ final class Commands {
         } finally {
             RootContext.unbind();
         }
+    }
+
+    private String scenario(String[] name, JsonNode arguments) throws Exception {
+        return String.valueOf(
+                Class.forName("driver." + name[0]).getDeclaredMethod(name[1], ApplicationContext.class, String[].class)
+                        .invoke(null, beans, new ObjectMapper().convertValue(arguments, String[].class)));
     }
 
     private String begin(int timeoutMillis) throws Exception {

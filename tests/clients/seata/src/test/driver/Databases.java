@@ -35,6 +35,10 @@ public final class Databases {
         }
     }
 
+    DataSource source(String name) {
+        return sources.get(name);
+    }
+
     static DataSource pool(String name) {
         DruidDataSource pool = new DruidDataSource();
         // Some versions of Druid give up on a statement after ten seconds, which a queue of writers can exceed.

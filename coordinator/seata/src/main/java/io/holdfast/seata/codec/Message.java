@@ -10,7 +10,8 @@ public sealed interface Message {
      *
      * @param resourceIds empty for a transaction manager
      */
-    record Registration(MessageType type, String version, String application, String group, List<String> resourceIds)
+    record Registration(MessageType type, String version, String application, String group, boolean hasAgent,
+            List<String> resourceIds)
             implements
                 Message {}
 

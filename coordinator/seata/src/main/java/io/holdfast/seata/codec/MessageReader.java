@@ -36,9 +36,9 @@ public final class MessageReader {
         String version = in.text16();
         String application = in.text16();
         String group = in.text16();
-        in.text16();
+        boolean hasAgent = in.text16().lines().anyMatch("holdfast-agent=1"::equals);
         String resources = type == MessageType.REGISTER_RM ? in.text32() : "";
-        return new Message.Registration(type, version, application, group,
+        return new Message.Registration(type, version, application, group, hasAgent,
                 resources.isEmpty() ? List.of() : List.of(resources.split(",", -1)));
     }
 

@@ -35,5 +35,10 @@ public sealed interface Request {
         public MessageType type() {
             return MessageType.BRANCH_REPORT;
         }
+
+        /** Whether Holdfast's agent forbids the commit. The data is then its reason. */
+        public boolean isVeto() {
+            return branchId == Long.MIN_VALUE;
+        }
     }
 }

@@ -14,9 +14,10 @@ import java.util.regex.Pattern;
  * @param version     the major version times 100 plus the minor version; 0 if unknown
  * @param isJava      the Go client differs in how it registers, and in the responses that it can read
  * @param application empty if the client has not registered on this connection
+ * @param hasAgent    whether Holdfast's agent verifies its work
  */
 public record Client(int version, boolean isJava, String application, String group, String host, int port,
-        boolean hasDuplicateDataSource) {
+        boolean hasDuplicateDataSource, boolean hasAgent) {
 
     public static final int VERSION_1_5 = 105;
     public static final int VERSION_1_6 = 106;
@@ -30,7 +31,7 @@ public record Client(int version, boolean isJava, String application, String gro
 
     /** The Go client may send its registration on another of its connections. */
     static Client unregistered(InetSocketAddress address) {
-        return new Client(0, false, "", "", address.getAddress().getHostAddress(), address.getPort(), false);
+        return new Client(0, false, "", "", address.getAddress().getHostAddress(), address.getPort(), false, false);
     }
 
     /** @param awaitsResponse whether the frame is a request, and not a one-way message */
@@ -43,7 +44,7 @@ public record Client(int version, boolean isJava, String application, String gro
         return new Client(
                 number.matches() ? 100 * Integer.parseInt(number.group(1)) + Integer.parseInt(number.group(2)) : 0,
                 isJava(registration, awaitsResponse), registration.application(), registration.group(), host, port,
-                hasDuplicateDataSource);
+                hasDuplicateDataSource, registration.hasAgent());
     }
 
     /** The resource that a state machine engine registers. */
@@ -52,7 +53,7 @@ public record Client(int version, boolean isJava, String application, String gro
     }
 
     Client withDuplicateDataSource() {
-        return new Client(version, isJava, application, group, host, port, true);
+        return new Client(version, isJava, application, group, host, port, true, hasAgent);
     }
 
     /** Only the Java client awaits the response to the registration of a transaction manager, and has no data source names. */
@@ -69,8 +70,8 @@ public record Client(int version, boolean isJava, String application, String gro
      * client by default, it does not merge the requests of a resource manager.
      */
     Client afterUnmergedRequestOfResourceManager() {
-        return isJava && version == GO_RESOURCE_MANAGER_VERSION
-                ? new Client(version, false, application, group, host, port, hasDuplicateDataSource)
+        return isJava && !hasAgent && version == GO_RESOURCE_MANAGER_VERSION
+                ? new Client(version, false, application, group, host, port, hasDuplicateDataSource, false)
                 : this;
     }
 }

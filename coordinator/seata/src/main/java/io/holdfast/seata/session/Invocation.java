@@ -30,13 +30,14 @@ public record Invocation(Client client, String node, String newXid, long newId, 
     public byte[] encode() {
         return new FieldWriter().int32(client.version()).flag(client.isJava()).text16(client.application())
                 .text16(client.group()).text16(client.host()).int32(client.port()).flag(client.hasDuplicateDataSource())
-                .text16(node).text16(newXid)
+                .flag(client.hasAgent()).text16(node).text16(newXid)
                 .int64(newId).flag(mayWait).bytes32(message.encoded()).toBytes();
     }
 
     public static Invocation decode(byte[] bytes) {
         FieldReader in = new FieldReader(bytes);
-        Client client = new Client(in.int32(), in.flag(), in.text16(), in.text16(), in.text16(), in.int32(), in.flag());
+        Client client = new Client(in.int32(), in.flag(), in.text16(), in.text16(), in.text16(), in.int32(), in.flag(),
+                in.flag());
         String node = in.text16();
         String newXid = in.text16();
         long newId = in.int64();

@@ -24,6 +24,7 @@ import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -31,10 +32,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Translates the requests of resource managers. Thread-safe. */
 final class BranchRequests {
 
+    private static final Logger LOG = LoggerFactory.getLogger(BranchRequests.class);
+    private static final int MAX_REASON_BYTES = 1_000;
     /** The core ends a wait. This bounds it while the core has no leader. */
     private static final long WAIT_MARGIN_MILLIS = 5_000;
     /** The real id may contain a password. Since the ids differ, the core also refuses a repetition of the request. */
@@ -87,8 +92,24 @@ final class BranchRequests {
                         : CompletableFuture.failedFuture(failure));
     }
 
+    /** The agent has refused work, or has seen it fail. A transaction that has already committed lacks that work. */
+    CompletableFuture<byte[]> veto(Coordinator coordinator, Invocation invocation, Request.BranchReport veto) {
+        String reason = new String(veto.data(), 0, Math.min(veto.data().length, MAX_REASON_BYTES),
+                StandardCharsets.UTF_8);
+        LOG.atWarn().addKeyValue("gid", veto.xid()).addKeyValue("application", invocation.client().application())
+                .addKeyValue("reason", reason.replaceAll("\\p{Cntrl}", " ")).log("the agent has vetoed a transaction");
+        return forbidCommit(coordinator, invocation, veto.xid(), ResourceType.AT).thenCompose(reply -> {
+            Transaction transaction = GlobalRequests.ownTransaction(reply);
+            return transaction != null && Statuses.isCommitted(transaction)
+                    ? incidents
+                            .record(Incident.REFUSED_BRANCH, veto.xid(), "refused", invocation.origin(), Payload.EMPTY)
+                            .thenApply(recorded -> Messages.branchReported())
+                    : CompletableFuture.completedFuture(Messages.branchReported());
+        });
+    }
+
     /** An application does not expect this refusal, and may commit without noticing it. */
-    private CompletableFuture<?> forbidCommit(Coordinator coordinator, Invocation invocation, String xid,
+    private CompletableFuture<Reply> forbidCommit(Coordinator coordinator, Invocation invocation, String xid,
             ResourceType type) {
         return Failures.submit(coordinator,
                 new Command.Enlist(xid, new BranchSpec(Long.toString(invocation.newId()), "", "", Payload.EMPTY),

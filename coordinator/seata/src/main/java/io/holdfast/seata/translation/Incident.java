@@ -130,11 +130,11 @@ public enum Incident {
             "a process has two data sources with one URL, and rolls back only through the last one. Give each its"
                     + " own URL, look for remaining undo logs, then settle this transaction. See the risk duplicate-data-sources"),
     UNREVIEWED_AT(
-            "an application has used AT, which is not enabled. Review it as in docs/reference/seata-at.md, and check"
-                    + " its business data. Accept the risk at-mode, then settle this transaction"),
+            "an application has used AT without the agent. Check its business data, and see \"Modes\" in"
+                    + " docs/reference/seata.md. Add the agent or accept the risk at-mode, then settle this transaction"),
     UNREVIEWED_ACTION(
-            "an action was refused, because its mode is not enabled. Review it as in docs/reference/seata-tcc.md."
-                    + " Accept the risk tcc-mode or saga-actions, then settle this transaction"),
+            "an action was refused. TCC needs the agent or the risk tcc-mode, and Saga the risk saga-actions; see"
+                    + " \"Modes\" in docs/reference/seata.md. Then settle this transaction"),
     LOCKING_READ(
             "an application uses FOR UPDATE or @GlobalLock, whose lock ends with its local transaction. If a later one relies on that read,"
                     + " join them and check the business data for lost updates. Accept the risk locking-reads, then settle this"

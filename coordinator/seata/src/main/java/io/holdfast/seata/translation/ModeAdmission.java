@@ -4,7 +4,9 @@ import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.session.Invocation;
 import java.util.concurrent.CompletableFuture;
 
-/** Refuses AT, TCC and Saga actions until the operator has enabled them. An application can discard a refusal, so it is an incident too. */
+/**
+ * Refuses AT and TCC without the agent, and Saga actions, unless the operator has accepted that risk. An application can discard a refusal, so it is an incident too.
+ */
 record ModeAdmission(TranslationOptions options, Incident.Recorder incidents) {
 
     /** A refusal is an {@link IllegalArgumentException}. */
@@ -19,7 +21,7 @@ record ModeAdmission(TranslationOptions options, Incident.Recorder incidents) {
     }
 
     private CompletableFuture<?> require(Risk risk, Incident incident, Invocation invocation) {
-        if (options.accepts(risk)) {
+        if (options.accepts(risk) || risk != Risk.SAGA_ACTIONS && invocation.client().hasAgent()) {
             return CompletableFuture.completedFuture(risk);
         }
         CompletableFuture<String> recorded = new StandingIncident(incident, invocation.origin(), risk.key())
@@ -28,7 +30,9 @@ record ModeAdmission(TranslationOptions options, Incident.Recorder incidents) {
         return risk == Risk.AT_MODE && !invocation.client().isJava()
                 ? recorded
                 : recorded.thenCompose(gid -> CompletableFuture.failedFuture(new IllegalArgumentException(
-                        "this mode is not enabled. See the risk " + risk.key()
+                        (risk == Risk.SAGA_ACTIONS
+                                ? "this mode is not enabled"
+                                : "start this client with Holdfast's agent") + ". See the risk " + risk.key()
                                 + " of the server's seata.acceptedRisks")));
     }
 }

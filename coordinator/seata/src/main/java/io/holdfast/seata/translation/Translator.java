@@ -116,6 +116,7 @@ public final class Translator {
                     : request.branchType() == BranchType.SAGA
                             ? machines.registerState(coordinator, invocation, request.xid())
                             : branches.register(coordinator, invocation, request);
+            case Request.BranchReport report when report.isVeto() -> branches.veto(coordinator, invocation, report);
             case Request.BranchReport report -> reports.report(coordinator, invocation, report);
         };
     }

@@ -2,7 +2,6 @@ package io.holdfast.server.config;
 
 import io.holdfast.config.ConfigException;
 import io.holdfast.discovery.DiscoveryConfig;
-import io.holdfast.seata.translation.Risk;
 import io.holdfast.seata.translation.TranslationOptions;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -10,8 +9,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,14 +35,6 @@ public record SeataConfig(int port, String advertised, TranslationOptions transl
             if (predecessor.getAuthority().equals(advertised)) {
                 throw ConfigException.of(Setting.SEATA_PREDECESSORS, advertised, "the addresses of other servers");
             }
-        }
-        if (translation.acceptedRisks().stream().noneMatch(Risk::enablesMode)) {
-            throw new ConfigException(
-                    "seata.port requires a mode in seata.acceptedRisks (--seata-accept). Seata's clients can"
-                            + " report wrong results that no server sees, so first read \"Modes\" in docs/reference/seata.md; allowed: "
-                            + Stream.of(Risk.values()).filter(Risk::enablesMode).map(Risk::key)
-                                    .collect(Collectors.joining(", ")),
-                    Setting.SEATA_PORT);
         }
     }
 

@@ -51,7 +51,7 @@ public enum Setting implements ConfigKey {
     SEATA_SEQUENTIAL_CALLS("seata.sequentialCalls", new Form.Flag(true),
             "Calls the branches of a Seata transaction one at a time, as Seata does. Disable it only if their resources are independent."),
     SEATA_ACCEPTED_RISKS("seata.acceptedRisks", new Form.Texts(""),
-            "[Modes](seata.md#modes) to enable, such as `at-mode`, and other [guards](seata-guards.md) to disable. `seata.port` requires a mode.",
+            "[Modes](seata.md#modes) to enable, such as `state-machines`, and other [guards](seata-guards.md) to disable.",
             "--seata-accept"),
     ALLOW("allow", new Form.Texts("127.0.0.0/8, ::1/128"),
             "Host names, IP addresses and CIDR blocks of the participants that the server may call. All"

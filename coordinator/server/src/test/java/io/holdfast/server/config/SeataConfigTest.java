@@ -85,8 +85,6 @@ class SeataConfigTest {
             port: 8091, predecessors: [old]                                       | seata.predecessors
             port: 8091, resourceAliases: ['jdbc:mysql://db/shop']                 | seata.resourceAliases
             port: 8091, acceptedRisks: [all]                                      | allowed: at-mode, tcc-mode
-            port: 8091                                                            | requires a mode
-            port: 8091, acceptedRisks: [go-clients]                               | requires a mode
             port: 8091, lockWaitMillis: 5001                                      | seata.lockWaitMillis
             port: 8091, registry: 'redis://10.0.0.9:6379'                         | seata.registry
             """)

@@ -40,6 +40,7 @@ final class Production implements ImportOption {
             Map.entry("router", Set.of("api", "etcd")),
             Map.entry("move",
                     Set.of("api", "discovery", "etcd", "protocol", "rpc", "router", "files", "config", "console")),
+            Map.entry("agent", Set.of()),
             Map.entry("processor", Set.of("api")),
             Map.entry("client", Set.of("api", "fence", "rpc")),
             Map.entry("redis", Set.of("api", "client", "fence", "files")),
@@ -56,7 +57,8 @@ final class Production implements ImportOption {
                     Set.of("api", "core", "wire", "rpc", "engine", "log", "raft", "store", "server", "client", "fence",
                             "components", "testkit")),
             Map.entry("cli",
-                    Set.of("api", "discovery", "check", "fence", "move", "core", "wire", "rpc", "engine", "files",
+                    Set.of("agent", "api", "discovery", "check", "fence", "move", "core", "wire", "rpc", "engine",
+                            "files",
                             "log",
                             "store", "server",
                             "config")));

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 /** A child process with an unmodified Seata client. Its methods throw {@link ClientException}. Thread-safe. */
 final class Application implements AutoCloseable {
 
+    static final String WITH_AGENT = "-javaagent:" + Workspace.AGENT;
+
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int TRANSACTION_TIMEOUT_MILLIS = 300_000;
     /** A client repeats a commit five times, and waits 30 seconds for each. */
@@ -31,7 +33,7 @@ final class Application implements AutoCloseable {
     private final AtomicInteger ids = new AtomicInteger();
     private final Map<Integer, CompletableFuture<JsonNode>> pending = new ConcurrentHashMap<>();
 
-    /** @param properties system properties as {@code NAME=VALUE}, of Seata or of the driver's {@code Wiring} */
+    /** @param properties system properties as {@code NAME=VALUE}, of Seata or of the driver's {@code Wiring}, or JVM options */
     Application(ClientVersion version, String name, Dialect dialect, List<? extends Endpoint> servers,
             String... properties)
             throws Exception {
@@ -59,7 +61,7 @@ final class Application implements AutoCloseable {
                 "-Dservice.default.grouplist="
                         + servers.stream().map(Endpoint::address).collect(Collectors.joining(";")),
                 "-Ddriver.application=" + name, "-Ddriver.url=" + dialect.driverUrl()));
-        Stream.of(properties).forEach(property -> arguments.add("-D" + property));
+        Stream.of(properties).forEach(property -> arguments.add(property.startsWith("-") ? property : "-D" + property));
         arguments.addAll(List.of("-cp", version.classPath() + File.pathSeparator + Workspace.DRIVER, "driver.Driver"));
         return Workspace.java(arguments);
     }
@@ -104,6 +106,11 @@ final class Application implements AutoCloseable {
 
     String status(String xid) {
         return call("status", xid);
+    }
+
+    /** Calls a static method {@code CLASS.METHOD(ApplicationContext, String...)} of the driver, within the xid unless that is empty. */
+    String scenario(String xid, String method, String... arguments) {
+        return call("scenario", xid, method, arguments);
     }
 
     /** Reads with {@code SELECT ... FOR UPDATE} under {@code @GlobalLock}. */

@@ -21,6 +21,8 @@ final class Workspace {
     static final Path DRIVER = MODULE.resolve("src/test/driver");
     static final Path BUILD = MODULE.resolve(TARGET);
     static final Path SERVER_LIBRARIES = ROOT.resolve("tools/cli").resolve(TARGET).resolve("holdfast/lib");
+    static final Path AGENT = ROOT.resolve("migration/seata-agent").resolve(TARGET)
+            .resolve("agent/holdfast-seata-agent.jar");
 
     private Workspace() {
     }

@@ -1,0 +1,74 @@
+package io.holdfast.agent.hook;
+
+import java.lang.instrument.Instrumentation;
+import java.util.Collections;
+import java.util.List;
+import net.bytebuddy.agent.builder.AgentBuilder;
+import net.bytebuddy.asm.Advice;
+import net.bytebuddy.matcher.ElementMatchers;
+import net.bytebuddy.utility.JavaModule;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the hooks to classes as they load, and records whether any could not be applied. Thread-safe. */
+public final class Installation {
+
+    private static volatile List<Hook> hooks = Collections.emptyList();
+    private static volatile @Nullable String failure;
+
+    private Installation() {
+    }
+
+    /** Does nothing if the agent is given twice. Of two hooks on one method, the later one runs inside the earlier one. */
+    public static void install(Instrumentation instrumentation, List<Hook> all) {
+        if (!hooks.isEmpty()) {
+            return;
+        }
+        hooks = all;
+        AgentBuilder builder = new AgentBuilder.Default().disableClassFormatChanges()
+                .with(AgentBuilder.TypeStrategy.Default.DECORATE)
+                .ignore(ElementMatchers.nameStartsWith("io.holdfast.agent."))
+                .or(ElementMatchers.any(),
+                        ElementMatchers.isBootstrapClassLoader().or(ElementMatchers.isExtensionClassLoader()))
+                .with(new AgentBuilder.Listener.Adapter() {
+                    @Override
+                    public void onError(String name, @Nullable ClassLoader loader, @Nullable JavaModule module,
+                            boolean isLoaded, Throwable cause) {
+                        fail("cannot instrument " + name + ": " + cause);
+                    }
+                });
+        for (int index = 0; index < all.size(); index++) {
+            builder = builder.type(all.get(index).types).transform(transformer(index));
+        }
+        builder.installOn(instrumentation);
+    }
+
+    private static AgentBuilder.Transformer transformer(int index) {
+        Hook hook = hooks.get(index);
+        Advice advice = Advice.withCustomMapping().bind(CallAdvice.Index.class, index).to(CallAdvice.class);
+        return (builder, type, loader, module, domain) -> {
+            if (hook.isRequired && type.getDeclaredMethods().filter(hook.methods).isEmpty()) {
+                fail("this version of " + type.getName() + " is not supported");
+            }
+            return builder.visit(advice.on(hook.methods));
+        };
+    }
+
+    /** The JVM ignores the exceptions of a transformer, so work that relies on the hooks must call this. */
+    public static void requireComplete() {
+        if (failure != null) {
+            throw new IllegalStateException(failure);
+        }
+    }
+
+    static void fail(String reason) {
+        if (failure == null) {
+            failure = "Holdfast agent: " + reason + ". This process cannot take part in global transactions";
+            // Logging frameworks must not be initialized while a class loads.
+            System.err.println(failure);
+        }
+    }
+
+    static Interceptor interceptor(int index) {
+        return hooks.get(index).interceptor;
+    }
+}

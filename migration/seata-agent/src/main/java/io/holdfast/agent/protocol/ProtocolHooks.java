@@ -1,0 +1,61 @@
+package io.holdfast.agent.protocol;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Installation;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Announces the agent, and stops requests that it cannot vouch for. */
+public final class ProtocolHooks {
+
+    /** A line of the extra data of a registration, which Seata's server ignores. */
+    private static final String ANNOUNCEMENT = "holdfast-agent=1\n";
+    private static final Pattern VERSIONS = Pattern.compile("(1\\.4\\.2|1\\.[5-8]\\.|2\\.[0-6]\\.).*");
+
+    private ProtocolHooks() {
+    }
+
+    public static List<Hook> hooks() {
+        return Arrays.asList(
+                Hook.onSeata("core.protocol.AbstractIdentifyRequest", "getExtraData",
+                        call -> () -> call.returnInstead(ANNOUNCEMENT + Objects.toString(call.result(), ""))),
+                Hook.onSeata("core.context.RootContext", "bind", ProtocolHooks::requireSupport),
+                Hook.onSeata("rm.AbstractResourceManager", "branchRegister", ProtocolHooks::requireSupport),
+                Hook.onSeata("tm.DefaultTransactionManager", "begin", ProtocolHooks::requireSupport),
+                Hook.onSeata("tm.DefaultTransactionManager", "commit", ProtocolHooks::beforeCommit));
+    }
+
+    private static @Nullable Completion requireSupport(Call call) {
+        Installation.requireComplete();
+        String version = (String) Members.get(Seata.type("core.protocol.Version"), "getCurrent");
+        if (!VERSIONS.matcher(version).matches()) {
+            throw new IllegalStateException("Holdfast agent: " + call.name() + " was refused for Seata " + version
+                    + "; supported: 1.4.2 to 2.6");
+        }
+        return null;
+    }
+
+    private static @Nullable Completion beforeCommit(Call call) {
+        Installation.requireComplete();
+        String xid = (String) call.argument(0);
+        String reason = Veto.reasonFor(xid);
+        if (reason == null) {
+            return null;
+        }
+        IllegalStateException vetoed = new IllegalStateException(
+                "Holdfast agent: " + xid + " cannot commit: " + reason);
+        try {
+            Members.call(call.target(), "rollback", xid);
+        } catch (Exception e) {
+            vetoed.addSuppressed(e);
+        }
+        throw vetoed;
+    }
+}
