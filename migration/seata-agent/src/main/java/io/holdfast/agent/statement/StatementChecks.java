@@ -1,16 +1,101 @@
 package io.holdfast.agent.statement;
 
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import net.bytebuddy.matcher.ElementMatchers;
+import org.jspecify.annotations.Nullable;
 
 /** The hooks of this package. */
 public final class StatementChecks {
+
+    private static final String EXECUTORS = "rm.datasource.exec.";
+    private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
 
     private StatementChecks() {
     }
 
     public static List<Hook> hooks() {
-        return Collections.emptyList();
+        List<Hook> hooks = new ArrayList<>(Bindings.hooks());
+        hooks.addAll(AbortedTransactions.hooks());
+        Collections.addAll(hooks,
+                Hook.onSeata("rm.datasource.StatementProxy", "addBatch", StatementChecks::refuseTextBatch),
+                Hook.onSeata("rm.datasource.StatementProxy", "executeBatch", StatementChecks::beforeBatch),
+                Hook.onSeata(EXECUTORS + "ExecuteTemplate",
+                        ElementMatchers.named("execute").and(ElementMatchers.takesArguments(4)),
+                        StatementChecks::beforeStatement),
+                step("PlainExecutor", "execute", (execution, call) -> execution.beforePlainRead()),
+                step("SelectForUpdateExecutor", "doExecute",
+                        (execution, call) -> execution.beforeLockingRead(call.target())),
+                around("AbstractDMLBaseExecutor", "executeAutoCommitFalse", Execution::beforeWrite),
+                step("BaseTransactionalExecutor", "prepareUndoLog",
+                        (execution, call) -> execution.recordImages(call.argument(0), call.argument(1))));
+        return hooks;
+    }
+
+    private static boolean isAt() {
+        return Seata.mode() == Seata.Mode.AT || Seata.requiresGlobalLock();
+    }
+
+    private static @Nullable Completion refuseTextBatch(Call call) throws SQLException {
+        if (isAt()) {
+            throw new SQLException(Veto.refuse(
+                    "in AT mode, " + call.name() + " needs a PreparedStatement with parameters instead of SQL texts"));
+        }
+        return null;
+    }
+
+    private static @Nullable Completion beforeBatch(Call call) throws SQLException {
+        Bindings bindings = Bindings.of(call.target());
+        if (bindings == null) {
+            return refuseTextBatch(call);
+        }
+        if (!bindings.hasBatch() && isAt()) {
+            call.returnInstead(new int[0]);
+        }
+        return bindings.beginBatch();
+    }
+
+    private static @Nullable Completion beforeStatement(Call call) throws SQLException {
+        if (!isAt()) {
+            return null;
+        }
+        Execution execution = new Execution(call.argument(1));
+        try {
+            Unverifiable.require(CURRENT.get() == null, "its data source has two AT proxies. Remove one");
+            execution.analyze(((Object[]) call.argument(3)).length > 0);
+        } catch (Unverifiable e) {
+            throw execution.refusal(e);
+        }
+        CURRENT.set(execution);
+        return CURRENT::remove;
+    }
+
+    private static Hook step(String executor, String method, BiConsumer<Execution, Call> check) {
+        return around(executor, method, (execution, call) -> {
+            check.accept(execution, call);
+            return null;
+        });
+    }
+
+    private static Hook around(String executor, String method,
+            BiFunction<Execution, Call, @Nullable Completion> check) {
+        return Hook.onSeata(EXECUTORS + executor, method, call -> {
+            Execution execution = Objects.requireNonNull(CURRENT.get());
+            try {
+                return check.apply(execution, call);
+            } catch (Unverifiable e) {
+                throw execution.refusal(e);
+            }
+        });
     }
 }

@@ -1,0 +1,100 @@
+package io.holdfast.agent.statement;
+
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.sql.PreparedStatement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the parameter map of the client's prepared statement. The client appends each value that is ever set, so after a reuse, or in a
+ * batch that sets a parameter only once, it looks for other rows than the driver writes. Confined like its statement.
+ */
+final class Bindings extends HashMap<Integer, ArrayList<Object>> {
+
+    private static final String PROXY = "rm.datasource.AbstractPreparedStatementProxy";
+    private static final String FIELD = "parameters";
+
+    private final Map<Integer, Object> current = new HashMap<>();
+    private final List<Map<Integer, Object>> batch = new ArrayList<>();
+    private boolean isBatchRunning;
+
+    static List<Hook> hooks() {
+        return Arrays.asList(
+                Hook.onSeata(PROXY, "initParameterHolder", call -> {
+                    Bindings bindings = of(call.target());
+                    if (bindings == null) {
+                        Members.setField(call.target(), FIELD, new Bindings());
+                    } else {
+                        bindings.current.clear();
+                    }
+                    call.returnInstead(null);
+                    return null;
+                }),
+                Hook.onSeata(PROXY, "setParamByIndex", call -> {
+                    Object value = call.arguments()[1];
+                    Objects.requireNonNull(of(call.target())).current.put((Integer) call.argument(0),
+                            value == null ? Members.get(nullType(), "get") : value);
+                    call.returnInstead(null);
+                    return null;
+                }),
+                Hook.onSeata(PROXY, "addBatch", call -> () -> {
+                    Bindings bindings = Objects.requireNonNull(of(call.target()));
+                    if (call.failure() == null) {
+                        bindings.batch.add(new HashMap<>(bindings.current));
+                    }
+                }),
+                Hook.onSeata("rm.datasource.AbstractStatementProxy", "clearBatch", call -> {
+                    Bindings bindings = of(call.target());
+                    Object sql = Members.call(call.target(), "getTargetSQL");
+                    return bindings == null ? null : () -> {
+                        bindings.batch.clear();
+                        // The client forgets the text of a prepared statement too.
+                        Members.setField(call.target(), "targetSQL", sql);
+                    };
+                }));
+    }
+
+    /** Returns null if the statement is not a prepared one. */
+    static @Nullable Bindings of(Object statementProxy) {
+        return statementProxy instanceof PreparedStatement ? (Bindings) Members.field(statementProxy, FIELD) : null;
+    }
+
+    static @Nullable Object value(Map<Integer, Object> parameters, int index) {
+        Object value = parameters.get(index);
+        return nullType().isInstance(value) ? null : value;
+    }
+
+    private static Class<?> nullType() {
+        return Seata.type("sqlparser.struct.Null");
+    }
+
+    boolean hasBatch() {
+        return !batch.isEmpty();
+    }
+
+    Completion beginBatch() {
+        isBatchRunning = true;
+        return () -> {
+            isBatchRunning = false;
+            batch.clear();
+        };
+    }
+
+    /** Shows the client the parameter sets that the driver is about to execute, and returns them. */
+    List<Map<Integer, Object>> publish() {
+        List<Map<Integer, Object>> sets = isBatchRunning ? batch : Collections.singletonList(current);
+        clear();
+        sets.forEach(
+                set -> set.forEach((index, value) -> computeIfAbsent(index, unused -> new ArrayList<>()).add(value)));
+        return sets;
+    }
+}

@@ -1,0 +1,105 @@
+package io.holdfast.agent.statement;
+
+import java.time.temporal.Temporal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import net.sf.jsqlparser.expression.Expression;
+import net.sf.jsqlparser.expression.Parenthesis;
+import net.sf.jsqlparser.expression.operators.conditional.AndExpression;
+import net.sf.jsqlparser.expression.operators.relational.Between;
+import net.sf.jsqlparser.expression.operators.relational.ComparisonOperator;
+import net.sf.jsqlparser.expression.operators.relational.EqualsTo;
+import net.sf.jsqlparser.expression.operators.relational.ExpressionList;
+import net.sf.jsqlparser.expression.operators.relational.InExpression;
+import net.sf.jsqlparser.expression.operators.relational.IsNullExpression;
+import net.sf.jsqlparser.schema.Column;
+import org.jspecify.annotations.Nullable;
+
+/** The {@code WHERE} clause of a statement, which the client prints and binds again to find its rows. Not modified after its construction. */
+final class Condition {
+
+    private static final Pattern VOLATILE_NAME = Pattern
+            .compile("(current_|local|utc_)(date|time|timestamp)|sysdate|rownum");
+
+    private final Map<String, Operand> equalities = new HashMap<>();
+    private final List<Operand> operands = new ArrayList<>();
+    private final boolean isConjunction;
+    private final boolean isLimited;
+
+    Condition(@Nullable Expression where, boolean isLimited) {
+        this.isLimited = isLimited;
+        isConjunction = where == null || collect(where);
+    }
+
+    /** Whether each row that the client has found and locked is certain to match the statement too. */
+    boolean isRepeatable(List<String> key, List<Map<Integer, Object>> parameterSets) {
+        return isConjunction && (!isLimited || determines(key)) && parameterSets.stream()
+                .allMatch(set -> operands.stream().allMatch(operand -> isBoundAlike(operand.value(set))));
+    }
+
+    boolean determines(List<String> key) {
+        return equalities.keySet().containsAll(key);
+    }
+
+    /** For a column that this condition {@link #determines}. */
+    @Nullable
+    Object valueOf(String column, Map<Integer, Object> parameters) {
+        return Objects.requireNonNull(equalities.get(column)).value(parameters);
+    }
+
+    /** The client drops the calendar of a date, and cannot read a stream twice. */
+    private static boolean isBoundAlike(@Nullable Object value) {
+        return value == null || value instanceof String || value instanceof Number || value instanceof Boolean
+                || value instanceof UUID || value instanceof Temporal;
+    }
+
+    /** Returns whether the expression has only comparisons of columns and operands, joined by {@code AND}. */
+    private boolean collect(Expression expression) {
+        if (expression instanceof Parenthesis) {
+            return collect(((Parenthesis) expression).getExpression());
+        }
+        if (expression instanceof AndExpression) {
+            boolean isLeftSimple = collect(((AndExpression) expression).getLeftExpression());
+            return collect(((AndExpression) expression).getRightExpression()) && isLeftSimple;
+        }
+        if (expression instanceof ComparisonOperator) {
+            Expression left = ((ComparisonOperator) expression).getLeftExpression();
+            Expression right = ((ComparisonOperator) expression).getRightExpression();
+            Operand operand = Operand.of(right);
+            if (expression instanceof EqualsTo && left instanceof Column && operand != null) {
+                equalities.put(SqlText.columnName(((Column) left).getColumnName()), operand);
+            }
+            return collectTerm(left) && collectTerm(right);
+        }
+        if (expression instanceof InExpression) {
+            InExpression in = (InExpression) expression;
+            return collectTerm(in.getLeftExpression()) && collectTerm(in.getRightExpression());
+        }
+        if (expression instanceof Between) {
+            Between range = (Between) expression;
+            return collectTerm(range.getLeftExpression()) && collectTerm(range.getBetweenExpressionStart())
+                    && collectTerm(range.getBetweenExpressionEnd());
+        }
+        return expression instanceof IsNullExpression
+                && collectTerm(((IsNullExpression) expression).getLeftExpression());
+    }
+
+    private boolean collectTerm(Expression term) {
+        if (term instanceof Parenthesis) {
+            return collectTerm(((Parenthesis) term).getExpression());
+        }
+        if (term instanceof ExpressionList) {
+            return ((ExpressionList<?>) term).stream().allMatch(this::collectTerm);
+        }
+        if (term instanceof Column) {
+            return !VOLATILE_NAME.matcher(SqlText.columnName(((Column) term).getColumnName())).matches();
+        }
+        Operand operand = Operand.of(term);
+        return operand != null && operands.add(operand);
+    }
+}

@@ -1,0 +1,106 @@
+package io.holdfast.agent.statement;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.Veto;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One statement on its way through the client. Its methods throw {@link Unverifiable}. Confined to its thread. */
+final class Execution {
+
+    private static final String CALLBACK = "statementCallback";
+
+    private final Object statement;
+    private final Object connection;
+    private final String sql;
+    private final boolean isPostgres;
+    private final List<Map<Integer, Object>> parameterSets;
+    private @Nullable Effect effect;
+    private @Nullable Outcome outcome;
+
+    Execution(Object statementProxy) {
+        statement = statementProxy;
+        connection = Members.get(statementProxy, "getConnectionProxy");
+        sql = Objects.toString(Members.call(statementProxy, "getTargetSQL"), "");
+        isPostgres = Members.get(connection, "getDbType").equals("postgresql");
+        Bindings bindings = Bindings.of(statementProxy);
+        parameterSets = bindings == null ? Collections.singletonList(Collections.emptyMap()) : bindings.publish();
+    }
+
+    void analyze(boolean hasOwnText) throws SQLException {
+        Unverifiable.require(!hasOwnText || !(statement instanceof PreparedStatement),
+                "do not pass another text to a PreparedStatement");
+        Analysis analysis = Analysis.of(sql, isPostgres);
+        WritingFunctions.requireNone(analysis.calledNames, connection, isPostgres);
+        effect = analysis.effect;
+    }
+
+    void beforePlainRead() {
+        requireAgreement(Effect.READ.equals(effect));
+    }
+
+    void beforeLockingRead(Object executor) {
+        requireAgreement(effect instanceof Effect.LockingRead);
+        Condition condition = ((Effect.LockingRead) Objects.requireNonNull(effect)).condition;
+        Unverifiable.require(condition.isRepeatable(Outcome.keyOf(executor), parameterSets),
+                "the client could wait for other rows than it returns. Lock by primary key, or only by comparisons with AND and without LIMIT");
+    }
+
+    /** Runs once per attempt, before the client reads its before image. */
+    Completion beforeWrite(Call call) {
+        requireAgreement(effect instanceof Effect.Write);
+        Effect.Write write = (Effect.Write) Objects.requireNonNull(effect);
+        Object executor = call.target();
+        Object callback = Objects.requireNonNull(Members.field(executor, CALLBACK));
+        Outcome attempt = new Outcome(executor, parameterSets);
+        outcome = attempt;
+        Members.setField(executor, CALLBACK, attempt.observe(callback));
+        return () -> {
+            Members.setField(executor, CALLBACK, callback);
+            if (call.failure() == null) {
+                verify(write, attempt);
+            } else if (attempt.mayHaveWritten()) {
+                Veto.refuse(describe("it has failed after a write, which has no undo log"));
+                AbortedTransactions.abort(connection);
+            }
+        };
+    }
+
+    void recordImages(Object before, Object after) {
+        Objects.requireNonNull(outcome).before = Image.of(before);
+        outcome.after = Image.of(after);
+    }
+
+    SQLException refusal(Exception cause) {
+        return cause instanceof Unverifiable
+                ? new SQLException(Veto.refuse(describe(String.valueOf(cause.getMessage()))))
+                : new SQLException(Veto.refuse(describe("its verification has failed")), cause);
+    }
+
+    private void verify(Effect.Write write, Outcome attempt) throws SQLException {
+        try {
+            Unverifiable.require(attempt.counts.length == parameterSets.size(),
+                    "the client cannot repeat a batch after a lock conflict. Run it in a local transaction");
+            write.verify(attempt);
+        } catch (Exception e) {
+            SQLException refusal = refusal(e);
+            AbortedTransactions.abort(connection);
+            throw refusal;
+        }
+    }
+
+    private String describe(String reason) {
+        return "refused [" + new SqlText(sql, isPostgres).summary() + "]: " + reason;
+    }
+
+    private static void requireAgreement(boolean agrees) {
+        Unverifiable.require(agrees, "the client does not recognize this form of the statement");
+    }
+}

@@ -1,0 +1,118 @@
+package io.holdfast.agent.statement;
+
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** What the driver and the client have reported for one attempt at a write. Confined to its thread. */
+final class Outcome {
+
+    final List<Map<Integer, Object>> parameterSets;
+    /** One per parameter set, and negative if the driver does not know it. */
+    int[] counts = {};
+    Image before = Image.EMPTY;
+    Image after = Image.EMPTY;
+
+    private final Object executor;
+    private boolean mayHaveWritten;
+
+    Outcome(Object executor, List<Map<Integer, Object>> parameterSets) {
+        this.executor = executor;
+        this.parameterSets = parameterSets;
+    }
+
+    static List<String> keyOf(Object executor) {
+        return ((List<?>) Members.get(Members.get(executor, "getTableMeta"), "getPrimaryKeyOnlyName")).stream()
+                .map(name -> SqlText.columnName((String) name)).collect(Collectors.toList());
+    }
+
+    /** Wraps the callback that runs the statement. Its count must be read at once, because the client can reuse the statement for a query. */
+    Object observe(Object callback) {
+        Class<?> type = Seata.type("rm.datasource.exec.StatementCallback");
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (proxy, method, arguments) -> {
+            // A failed batch keeps the writes of its other elements.
+            mayHaveWritten = parameterSets.size() > 1;
+            Object result;
+            try {
+                result = method.invoke(callback, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            }
+            mayHaveWritten = true;
+            counts = result instanceof int[]
+                    ? (int[]) result
+                    : new int[]{result instanceof Integer
+                            ? (Integer) result
+                            : ((Statement) arguments[0]).getUpdateCount()};
+            return result;
+        });
+    }
+
+    boolean mayHaveWritten() {
+        return mayHaveWritten;
+    }
+
+    /** Negative if unknown. */
+    long total() {
+        return IntStream.of(counts).anyMatch(count -> count < 0) ? -1 : IntStream.of(counts).asLongStream().sum();
+    }
+
+    List<String> key() {
+        return keyOf(executor);
+    }
+
+    List<String> columns() {
+        return ((Map<?, ?>) Members.get(Members.get(executor, "getTableMeta"), "getAllColumns")).values().stream()
+                .map(column -> SqlText.columnName((String) Members.get(column, "getColumnName")))
+                .collect(Collectors.toList());
+    }
+
+    Image repeatBeforeImage() {
+        return Image.of(Members.get(executor, "beforeImage"));
+    }
+
+    /** The drivers of MySQL and MariaDB can be set to count only changed rows. */
+    boolean countsMatchedRows() {
+        Object source = Members.get(Members.get(statementProxy(), "getConnectionProxy"), "getDataSourceProxy");
+        return !String.valueOf(Members.field(source, "jdbcUrl")).contains("useAffectedRows=true");
+    }
+
+    private Object statementProxy() {
+        return Objects.requireNonNull(Members.field(executor, "statementProxy"));
+    }
+
+    /** Otherwise the client guesses them from the last one. */
+    boolean driverReturnsKeys() {
+        Object statement = Members.get(statementProxy(), "getTargetStatement");
+        try {
+            return ((Statement) statement).getGeneratedKeys() != null;
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    /** Whether the condition names the key of each written row, and the before image has it. */
+    boolean hasEachAddressedRow(Condition condition) {
+        List<String> key = key();
+        Set<List<String>> recorded = before.keys(key);
+        return condition.determines(key) && IntStream.range(0, counts.length).allMatch(i -> counts[i] == 0
+                || counts[i] <= 1 && recorded
+                        .contains(before.keyOf(key, column -> condition.valueOf(column, parameterSets.get(i)))));
+    }
+
+    Unverifiable mismatch() {
+        return new Unverifiable("the driver reports " + (total() < 0 ? "an unknown number of" : total())
+                + " written rows, and the "
+                + before.size()
+                + " rows of the undo log may be others. Lock the rows with SELECT ... FOR UPDATE first, and write them by primary key");
+    }
+}

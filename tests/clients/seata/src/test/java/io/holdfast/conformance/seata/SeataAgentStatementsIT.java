@@ -1,0 +1,137 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** With the agent, an AT statement is either undone exactly, or refused without an effect. */
+@Tag("nightly")
+@ParameterizedClass
+@MethodSource(Dialect.SELECTED)
+@SuppressWarnings("NullAway.Init")
+class SeataAgentStatementsIT {
+
+    private static final List<String> ORIGINAL = List.of("901:10", "902:20", "903:30");
+
+    private static Application shop;
+    private static Database orders;
+
+    private final Dialect dialect;
+
+    SeataAgentStatementsIT(Dialect dialect) {
+        this.dialect = dialect;
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void start(Dialect dialect) throws Exception {
+        orders = dialect.database("orders");
+        if (dialect == Dialect.POSTGRESQL) {
+            orders.execute("create table purse (id serial primary key, amount int)",
+                    "create function drain() returns int language sql as 'update purse set amount = 0 returning 1'");
+        } else {
+            orders.execute("create table purse (id int auto_increment primary key, amount int)",
+                    "create function drain() returns int begin update purse set amount = 0; return 1; end");
+        }
+        shop = Deployment.on(dialect).start("purses", Application.WITH_AGENT, "driver.mode=at");
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stop() {
+        shop.close();
+    }
+
+    @BeforeEach
+    void fill() throws SQLException {
+        orders.execute("delete from purse", "insert into purse values (901, 10), (902, 20), (903, 30)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            update purse set amount = amount - ? where id = ? and amount >= ? | 1=5 2=901 3=5 run | 55
+            update purse set amount = amount - ? where id = ? and amount >= ? | 1=50 2=901 3=50 run | 60
+            /* it's; */ update purse set amount = 20 where id in (?, ?) and amount > 0 | 1=901 2=902 run | 70
+            update purse set amount = 0 where id = 901 or abs(amount) = 30 | run | 20
+            update purse set id = ?, amount = 0 where (id = ?) | 1=901 2=901 run | 50
+            update purse set amount = amount + ? where id = ? | 1=1 2=901 add add 2=902 add batch clear add batch | 64
+            update purse set amount = ? | batch | 60
+            delete from purse where id = ? | 1=903 1=901 run 1=902 run | 30
+            delete from purse where abs(amount) < 25 | run | 30
+            insert into purse values (?, ?) | 1=901 1=801 2=1 run 1=802 run | 62
+            insert into purse (amount, id) values (?, ?), (2, 802) | 1=1 2=801 run | 63
+            insert into purse (id, amount) values (?, abs(?)) | 2=-1 1=801 add 1=802 add batch | 62
+            insert into purse (amount) values (?) | 1=1 run run | 62
+            insert into purse (amount) values (1), (2) | run | 63
+            insert into purse (amount) values (?) | 1=1 add add batch | 62
+            select count(*), 'delete; for update' from purse | run | 60
+            select amount from purse where id = ? for update | 1=901 run | 60
+            """)
+    void acceptedStatementIsUndone(String sql, String script, String sum) throws SQLException {
+        String xid = shop.begin();
+
+        assertThat(shop.scenario(xid, "AtStatements.run", sql, script)).isEmpty();
+
+        assertThat(orders.column("select sum(amount) from purse")).containsExactly(sum);
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(rows()).isEqualTo(ORIGINAL);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            insert into purse (amount, id) values (abs(?), ?) | 1=902 2=801 run | does not have the inserted rows
+            insert into purse values (?, 1) | 1=801 add 1=901 add batch | rolled back after a failed
+            select drain() | run | function drain
+            select amount from purse where id = 901 or id = 902 for update | run | other rows
+            /*M! delete from purse where id = ( */ select 901 /*M! ) */ | run | comments
+            update purse set amount = 0; update purse set amount = 1 | run | one statement
+            truncate table purse | run | AT supports
+            """)
+    void refusedStatementHasNoEffectAndPreventsTheCommit(String sql, String script, String reason) throws SQLException {
+        String xid = shop.begin();
+
+        assertThat(shop.scenario(xid, "AtStatements.run", sql, script)).contains(reason);
+
+        assertThat(rows()).isEqualTo(ORIGINAL);
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("cannot commit");
+    }
+
+    @Test
+    void debitOfARowThatStartsToMatchAfterItsBeforeImageIsRefused() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        String xid = shop.begin();
+        try (Connection other = DriverManager.getConnection(orders.url()); Statement credit = other.createStatement()) {
+            other.setAutoCommit(false);
+            // This lock admits the query for the before image, but delays the update.
+            credit.execute("lock table purse in share mode");
+            CompletableFuture<String> debit = CompletableFuture.supplyAsync(() -> shop.scenario(xid, "AtStatements.run",
+                    "update purse set amount = amount - 50 where id = 901 and amount >= 50", "run"));
+            eventually(() -> assertThat(orders.column("select pid from pg_locks where not granted")).isNotEmpty());
+            credit.execute("update purse set amount = 70 where id = 901");
+            other.commit();
+
+            assertThat(debit.get()).contains("1 written rows, and the 0 rows of the undo log");
+        }
+        shop.rollback(xid);
+        assertThat(rows()).contains("901:70");
+    }
+
+    private static List<String> rows() throws SQLException {
+        return orders.column("select concat(id, ':', amount) from purse order by id");
+    }
+}
