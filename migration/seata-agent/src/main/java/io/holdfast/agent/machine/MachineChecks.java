@@ -1,16 +1,46 @@
 package io.holdfast.agent.machine;
 
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 
-/** The hooks of this package. */
+/** The hooks of this package. Since 2.1, the engine in {@code io.seata} delegates to the same methods. */
 public final class MachineChecks {
+
+    private static final String ENGINE = "saga.engine.impl.ProcessCtrlStateMachineEngine";
+    private static final String INVOKER = "saga.engine.invoker.impl.SpringBeanServiceInvoker";
 
     private MachineChecks() {
     }
 
     public static List<Hook> hooks() {
-        return Collections.emptyList();
+        return Arrays.asList(
+                Hook.onSeata(ENGINE, "startInternal", Start::enter),
+                Hook.onSeata(ENGINE, "createMachineInstance", call -> afterReturn(call, () -> Start.admit(call))),
+                Hook.onSeata(ENGINE, "forwardInternal", Recovery::forward),
+                Hook.onSeata(ENGINE, "compensateInternal", Recovery::compensate),
+                Hook.onSeata(ENGINE, "reloadStateMachineInstance",
+                        call -> afterReturn(call, () -> Recovery.reloaded(call))),
+                Hook.onSeata("saga.proctrl.eventing.impl.ProcessCtrlEventConsumer", "process", Step::enter),
+                Hook.onSeata("saga.engine.pcext.StateInstruction", "getState", OriginalDefinition::lookUp),
+                Hook.onSeata("saga.engine.pcext.StateMachineProcessRouter", "route", OriginalDefinition::route),
+                Hook.onSeata(INVOKER, "invokeMethod", ServiceCall::enter),
+                Hook.onSeata("saga.engine.pcext.interceptors.ServiceTaskHandlerInterceptor", "decideExecutionStatus",
+                        Outcomes::ofState),
+                Hook.onSeata("saga.engine.pcext.utils.CompensationHolder", "findStateInstListToBeCompensated",
+                        call -> afterReturn(call, () -> Outcomes.ofCompensation(call))),
+                Hook.onSeata("saga.engine.store.db.AbstractStore", "executeUpdate",
+                        call -> () -> Outcomes.ofUpdate(call)),
+                Hook.onSeata(EngineSettings.STORE, "branchReport", EngineSettings::skipUnregisteredState));
+    }
+
+    private static Completion afterReturn(Call call, Completion completion) {
+        return () -> {
+            if (call.failure() == null) {
+                completion.run();
+            }
+        };
     }
 }

@@ -1,6 +1,9 @@
 package io.holdfast.cli.seata;
 
+import io.holdfast.agent.machine.MachineDefinition;
+import io.holdfast.agent.machine.MachineRules;
 import io.holdfast.cli.seata.Finding.Status;
+import io.holdfast.files.TextFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -42,9 +45,9 @@ final class SeataMachinesCommand implements Callable<Integer> {
 
     private Stream<Finding> check(Path file) {
         try {
-            MachineDefinition machine = MachineDefinition.read(file);
+            MachineDefinition machine = MachineDefinition.read(TextFile.read(file));
             List<String> violations = new ArrayList<>(MachineRules.violationsOf(machine));
-            Path other = filesByName.putIfAbsent(machine.json().path("Name").asText(), file);
+            Path other = filesByName.putIfAbsent(machine.name(), file);
             if (other != null && !Files.isSameFile(other, file)) {
                 violations.add(other + " has the same Name, and the engine runs only one of them");
             }

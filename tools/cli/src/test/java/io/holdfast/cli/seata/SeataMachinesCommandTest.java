@@ -45,6 +45,7 @@ class SeataMachinesCommandTest {
             /States        | {"a-loop-b": {"Type": "Succeed"}}               | remove -loop-
             /States/Debit  | {"Type": "ScriptTask"}                          | the Type is 'ScriptTask'
             /States/Debit  | {"Type": "SubStateMachine"}                     | the Type is 'SubStateMachine'
+            /States/Debit  | {"ServiceType": "Http"}                         | remove its ServiceType
             /States/Debit  | {"Loop": {}}                                    | remove 'Loop'
             /States/Debit  | {"IsAsync": true}                               | remove 'IsAsync'
             /States/Debit  | {"IsForCompensation": true}                     | remove IsForCompensation
@@ -101,6 +102,16 @@ class SeataMachinesCommandTest {
 
         assertThat(run.output()).contains(message);
         assertThat(run.code()).isEqualTo(3);
+    }
+
+    @Test
+    void variableThatOnlyOnePathAssignsIsRejected() throws IOException {
+        ObjectNode definition = ((ObjectNode) JSON.readTree(example)).put("StartState", "Free");
+        definition.withObject("/States").set("Free", JSON.readTree(
+                """
+                        {"Type": "Choice", "Choices": [{"Expression": "[free] == true", "Next": "Paid"}], "Default": "Debit"}"""));
+
+        assertThat(check(definition.toString()).output()).contains("reads 'paid', which Debit may not have assigned");
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.holdfast.cli.seata;
+package io.holdfast.agent.machine;
 
 import java.util.regex.Pattern;
 

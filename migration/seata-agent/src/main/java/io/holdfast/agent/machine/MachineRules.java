@@ -1,24 +1,27 @@
-package io.holdfast.cli.seata;
+package io.holdfast.agent.machine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.holdfast.cli.seata.MachineState.Type;
+import io.holdfast.agent.machine.MachineState.Type;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The subset of the state language for which Seata's engine is not known to report a wrong outcome. */
-final class MachineRules {
+public final class MachineRules {
 
     private static final String ANY_EXCEPTION = "$Exception{java.lang.Throwable}";
-    private static final Set<String> MACHINE_ATTRIBUTES = Set.of("Name", "Comment", "Version", "StartState", "States",
+    private static final List<String> MACHINE_ATTRIBUTES = Arrays.asList("Name", "Comment", "Version", "StartState",
+            "States",
             "RecoverStrategy", "style", "edge");
-    /** Unsupported, unless they have these values. */
-    private static final Map<String, Boolean> DEFAULTS = Map.of("IsPersist", true, "IsAsync", false,
-            "IsRetryPersistModeUpdate", false, "IsCompensatePersistModeUpdate", false);
+    private static final List<String> FALSE_BY_DEFAULT = Arrays.asList("IsAsync", "IsRetryPersistModeUpdate",
+            "IsCompensatePersistModeUpdate");
 
     private final MachineDefinition machine;
     private final Set<String> violations = new LinkedHashSet<>();
@@ -30,18 +33,20 @@ final class MachineRules {
     }
 
     /** Each violation names its state and the remedy. */
-    static List<String> violationsOf(MachineDefinition machine) {
+    public static List<String> violationsOf(MachineDefinition machine) {
         MachineRules rules = new MachineRules(machine);
         rules.checkAttributes("the state machine", machine.json(), MACHINE_ATTRIBUTES::contains);
         machine.states().values().forEach(rules::check);
-        return List.copyOf(rules.violations);
+        return new ArrayList<>(rules.violations);
     }
 
     private void checkAttributes(String owner, JsonNode json, Predicate<String> isAllowed) {
         for (Map.Entry<String, JsonNode> attribute : json.properties()) {
             JsonNode value = attribute.getValue();
             boolean isDefault = value.isNull()
-                    || value.isBoolean() && Objects.equals(DEFAULTS.get(attribute.getKey()), value.booleanValue());
+                    || value.isBoolean() && (value.booleanValue()
+                            ? attribute.getKey().equals("IsPersist")
+                            : FALSE_BY_DEFAULT.contains(attribute.getKey()));
             if (!isDefault && !isAllowed.test(attribute.getKey())) {
                 violations.add(owner + ": remove '" + attribute.getKey() + "', which is unknown or not supported");
             }
@@ -55,17 +60,24 @@ final class MachineRules {
                 "remove the cycle: every run would be compensated with the variables of the last");
         checkExpressions(state);
         switch (state.type()) {
-            case SERVICE_TASK -> checkTask(state);
-            case COMPENSATION_TRIGGER -> checkTrigger(state);
-            case FAIL ->
-                require(!state.text("Message").isBlank() && !state.text("ErrorCode").isBlank(), state,
+            case SERVICE_TASK :
+                checkTask(state);
+                break;
+            case COMPENSATION_TRIGGER :
+                checkTrigger(state);
+                break;
+            case FAIL :
+                require(!state.text("Message").trim().isEmpty() && !state.text("ErrorCode").trim().isEmpty(), state,
                         "add a Message and an ErrorCode, or the client may not report the end");
-            case CHOICE -> require(!state.text("Default").isEmpty(), state, "add a Default");
-            case SUCCEED -> {
-                // It has no rules of its own.
-            }
-            case UNSUPPORTED -> violations.add(state.name() + ": the Type is '" + state.text("Type")
-                    + "'; allowed: ServiceTask, Choice, CompensationTrigger, Succeed, Fail");
+                break;
+            case CHOICE :
+                require(!state.text("Default").isEmpty(), state, "add a Default");
+                break;
+            case SUCCEED :
+                break;
+            case UNSUPPORTED :
+                violations.add(state.name() + ": the Type is '" + state.text("Type")
+                        + "'; allowed: ServiceTask, Choice, CompensationTrigger, Succeed, Fail");
         }
     }
 
@@ -94,29 +106,34 @@ final class MachineRules {
         require(machine.hasType(trigger.text("Next"), Type.FAIL), trigger,
                 "make a Fail state its Next: later states count as compensated");
         require(!machine
-                .reachable(List.of(machine.start()),
-                        state -> state.compensation().isEmpty() ? state.regularSuccessors() : List.of())
+                .fromStart(
+                        state -> state.compensation().isEmpty() ? state.regularSuccessors() : Collections.emptyList())
                 .contains(trigger.name()), trigger,
                 "with nothing to compensate, it ends as a success. Route a decline before the first write to a Fail state");
     }
 
     private void checkTask(MachineState task) {
-        List<Map.Entry<String, JsonNode>> statuses = List.copyOf(task.json().path("Status").properties());
-        require(!statuses.isEmpty() && statuses.getFirst().getKey().equals(ANY_EXCEPTION)
-                && statuses.getFirst().getValue().asText().equals("UN"),
+        require(Arrays.asList("", "SpringBean").contains(task.text("ServiceType")), task,
+                "remove its ServiceType: only the calls of Spring beans are verified");
+        List<Map.Entry<String, JsonNode>> statuses = new ArrayList<>(task.json().path("Status").properties());
+        require(!statuses.isEmpty() && statuses.get(0).getKey().equals(ANY_EXCEPTION)
+                && statuses.get(0).getValue().asText().equals("UN"),
                 task, "begin its Status with \"" + ANY_EXCEPTION
                         + "\": \"UN\", or an exception can count as a success or as without effect");
-        require(statuses.stream().map(Map.Entry::getKey).dropWhile(key -> !key.contains("instanceof"))
-                .noneMatch(key -> key.endsWith("'")), task,
-                "move instanceof to the end of its Status, because the first match wins");
+        boolean matchesAllStrings = false;
+        for (Map.Entry<String, JsonNode> status : statuses) {
+            require(!matchesAllStrings || !status.getKey().endsWith("'"), task,
+                    "move instanceof to the end of its Status, because the first match wins");
+            matchesAllStrings |= status.getKey().contains("instanceof");
+        }
         List<String> ofResults = statuses.stream().filter(entry -> !entry.getKey().startsWith("$Exception"))
-                .map(entry -> entry.getValue().asText()).toList();
-        require(ofResults.contains("SU") && Set.of("SU", "FA", "UN").containsAll(ofResults), task,
+                .map(entry -> entry.getValue().asText()).collect(Collectors.toList());
+        require(ofResults.contains("SU") && Arrays.asList("SU", "FA", "UN").containsAll(ofResults), task,
                 "map its return values in Status, to SU and optionally to FA or UN");
         if (machine.isCompensation(task)) {
             require(task.successors().isEmpty() && task.outputs().isEmpty() && task.compensation().isEmpty(), task,
                     "remove Next, Catch, Output and CompensateState from this compensation");
-            require(!machine.reachable(List.of(machine.start()), MachineState::successors).contains(task.name()), task,
+            require(!machine.fromStart(MachineState::successors).contains(task.name()), task,
                     "use it only as a CompensateState");
             return;
         }
@@ -153,6 +170,7 @@ final class MachineRules {
     /** A compensation reads the latest variables, and a null result or an exception assigns none. */
     private void checkVariables(MachineState task) {
         Set<String> later = machine.after(task);
+        later.removeAll(machine.fromStart(state -> state.equals(task) ? state.handlers() : state.successors()));
         for (String variable : task.outputs()) {
             require(assigned.add(variable), task,
                     "rename its Output '" + variable + "', which another state assigns too");
@@ -161,7 +179,7 @@ final class MachineRules {
                         || !other.compensation().isEmpty() && machine.state(other.compensation()).reads(variable);
                 require(!reads || later.contains(other.name()) || machine.isCompensation(other), other,
                         "it or its compensation reads '" + variable + "', which " + task.name()
-                                + " may not have assigned. Use start parameters that no state assigns, or the outputs of earlier states");
+                                + " may not have assigned. Use start parameters that no state assigns, or the outputs of states on every path to it");
             }
         }
     }

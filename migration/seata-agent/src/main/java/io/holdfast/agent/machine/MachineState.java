@@ -1,13 +1,14 @@
-package io.holdfast.cli.seata;
+package io.holdfast.agent.machine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A state in the definition of a state machine. */
-record MachineState(String name, JsonNode json) {
+final class MachineState {
 
     /** The supported types, with the attributes that are specific to them. */
     enum Type {
@@ -34,6 +35,22 @@ record MachineState(String name, JsonNode json) {
         }
     }
 
+    private final String name;
+    private final JsonNode json;
+
+    MachineState(String name, JsonNode json) {
+        this.name = name;
+        this.json = json;
+    }
+
+    String name() {
+        return name;
+    }
+
+    JsonNode json() {
+        return json;
+    }
+
     Type type() {
         return Stream.of(Type.values()).filter(type -> type.text.equalsIgnoreCase(text("Type"))).findFirst()
                 .orElse(Type.UNSUPPORTED);
@@ -53,7 +70,7 @@ record MachineState(String name, JsonNode json) {
         return Stream
                 .concat(Stream.of(text("Next"), text("Default")),
                         json.path("Choices").findValuesAsText("Next").stream())
-                .filter(next -> !next.isEmpty()).toList();
+                .filter(next -> !next.isEmpty()).collect(Collectors.toList());
     }
 
     List<String> handlers() {
@@ -61,17 +78,17 @@ record MachineState(String name, JsonNode json) {
     }
 
     List<String> successors() {
-        return Stream.concat(regularSuccessors().stream(), handlers().stream()).toList();
+        return Stream.concat(regularSuccessors().stream(), handlers().stream()).collect(Collectors.toList());
     }
 
     /** The arguments that are variables. */
     List<String> variableInputs() {
         return json.path("Input").valueStream().map(JsonNode::asText).filter(text -> text.startsWith("$"))
-                .map(text -> text.replace("'", "")).toList();
+                .map(text -> text.replace("'", "")).collect(Collectors.toList());
     }
 
     List<String> outputs() {
-        return json.path("Output").properties().stream().map(Map.Entry::getKey).toList();
+        return json.path("Output").properties().stream().map(Map.Entry::getKey).collect(Collectors.toList());
     }
 
     /** Recognizes the forms of {@link MachineExpression}. */

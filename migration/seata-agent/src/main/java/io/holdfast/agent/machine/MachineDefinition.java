@@ -1,4 +1,4 @@
-package io.holdfast.cli.seata;
+package io.holdfast.agent.machine;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -6,11 +6,10 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.holdfast.cli.seata.MachineState.Type;
-import io.holdfast.files.TextFile;
+import io.holdfast.agent.machine.MachineState.Type;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -21,7 +20,7 @@ import java.util.Set;
 import java.util.function.Function;
 
 /** A state machine in Seata's state language. Every state that it refers to exists. */
-record MachineDefinition(JsonNode json, Map<String, MachineState> states) {
+public final class MachineDefinition {
 
     private static final int MAX_STATES = 1_000;
     /** As lenient as the client's default parser, except where that would drop a part of the file. */
@@ -32,9 +31,17 @@ record MachineDefinition(JsonNode json, Map<String, MachineState> states) {
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
-    /** @throws IOException if the file is no such definition; the message says why */
-    static MachineDefinition read(Path file) throws IOException {
-        JsonNode json = parse(TextFile.read(file));
+    private final JsonNode json;
+    private final Map<String, MachineState> states;
+
+    private MachineDefinition(JsonNode json, Map<String, MachineState> states) {
+        this.json = json;
+        this.states = states;
+    }
+
+    /** @throws IOException if the text is no such definition; the message says why */
+    public static MachineDefinition read(String text) throws IOException {
+        JsonNode json = parse(text.startsWith("\uFEFF") ? text.substring(1) : text);
         if (!json.path("States").isObject() || json.path("States").size() > MAX_STATES || json.has("nodes")) {
             throw new IOException("expected an object with StartState and up to " + MAX_STATES
                     + " States, without a designer's nodes");
@@ -70,6 +77,18 @@ record MachineDefinition(JsonNode json, Map<String, MachineState> states) {
         }
     }
 
+    public String name() {
+        return json.path("Name").asText();
+    }
+
+    JsonNode json() {
+        return json;
+    }
+
+    Map<String, MachineState> states() {
+        return states;
+    }
+
     String start() {
         return json.path("StartState").asText();
     }
@@ -91,8 +110,12 @@ record MachineDefinition(JsonNode json, Map<String, MachineState> states) {
         return reachable(state.successors(), MachineState::successors);
     }
 
+    Set<String> fromStart(Function<MachineState, List<String>> edges) {
+        return reachable(Collections.singletonList(start()), edges);
+    }
+
     /** Includes the origins. */
-    Set<String> reachable(List<String> origins, Function<MachineState, List<String>> edges) {
+    private Set<String> reachable(List<String> origins, Function<MachineState, List<String>> edges) {
         Set<String> reached = new LinkedHashSet<>();
         Deque<String> pending = new ArrayDeque<>(origins);
         while (!pending.isEmpty()) {

@@ -1,0 +1,75 @@
+package io.holdfast.agent.machine;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A view of Seata's {@code StateMachineConfig}. */
+final class EngineSettings {
+
+    static final String STORE = "saga.engine.store.db.DbAndReportTcStateLogStore";
+
+    /** A branch id, and the suffixes of retries and compensations. */
+    private static final Pattern REGISTERED_ID = Pattern.compile("\\d{1,19}(\\.\\d+)*(-\\d+)?");
+
+    private final Object config;
+
+    EngineSettings(Object config) {
+        this.config = config;
+    }
+
+    static EngineSettings of(Object engine) {
+        return new EngineSettings(Members.get(engine, "getStateMachineConfig"));
+    }
+
+    boolean reportsToServer() {
+        Object store = store();
+        return store != null && Members.call(store, "getSagaTransactionalTemplate") != null;
+    }
+
+    boolean overwritesAttempts() {
+        return Stream.of("isSagaRetryPersistModeUpdate", "isSagaCompensatePersistModeUpdate")
+                .anyMatch(getter -> Members.has(config, getter) && (Boolean) Members.get(config, getter));
+    }
+
+    /** Gives states ordered ids, and shows their failures to the server. An engine without these settings always does so. */
+    void reportStates() {
+        Stream.of("setSagaBranchRegisterEnable", "setRmReportSuccessEnable")
+                .filter(setter -> Members.has(config, setter))
+                .forEach(setter -> Members.call(config, setter, true));
+    }
+
+    /** The client would fail to parse the id of a state from before {@link #reportStates}, and abort its recovery. */
+    static @Nullable Completion skipUnregisteredState(Call report) {
+        if (!REGISTERED_ID.matcher((String) Members.get(report.argument(0), "getId")).matches()) {
+            report.returnInstead(null);
+        }
+        return null;
+    }
+
+    /** After its timeout, an instance begins no further state, but its last one may still run. */
+    boolean hasTimedOut(Instance instance) {
+        return hasPassed("getTransOperationTimeout", Members.call(instance.target, "getGmtUpdated"))
+                && instance.states().stream().filter(state -> Instance.hasStatus(state, "RU"))
+                        .allMatch(state -> hasPassed("getServiceInvokeTimeout", Members.call(state, "getGmtStarted")));
+    }
+
+    private boolean hasPassed(String timeout, @Nullable Object since) {
+        return (Boolean) Members.get(Seata.type("saga.engine.pcext.utils.EngineUtils"), "isTimeout", since,
+                Members.get(config, timeout));
+    }
+
+    LogFormat logFormat() {
+        Object store = store();
+        return new LogFormat(store == null ? null : Members.get(store, "getParamsSerializer"));
+    }
+
+    private @Nullable Object store() {
+        Object store = Members.call(config, "getStateLogStore");
+        return Seata.type(STORE).isInstance(store) ? store : null;
+    }
+}

@@ -1,0 +1,132 @@
+package io.holdfast.agent.machine;
+
+import io.holdfast.agent.hook.Members;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Compares a value with its copy, field by field, because an application's {@code equals} may be missing or partial. */
+enum Equivalence {
+    /** Only the implementation of a collection may differ. */
+    EXACT,
+    /** The copy may have another type, such as a bean for a map, if it holds the same data. */
+    CONVERTED;
+
+    private static final int MAX_DEPTH = 64;
+
+    /** False for a cycle, and for a key with which input data could make the JSON parser instantiate a class. */
+    static boolean isPlainData(Object value) {
+        return EXACT.holds(value, value);
+    }
+
+    boolean holds(@Nullable Object value, @Nullable Object copy) {
+        return holds(value, copy, 0);
+    }
+
+    private boolean holds(@Nullable Object value, @Nullable Object copy, int depth) {
+        if (value == null || copy == null) {
+            return value == null && copy == null;
+        }
+        if (depth > MAX_DEPTH || this == EXACT && !kind(value).equals(kind(copy))) {
+            return false;
+        }
+        if (isSequence(value) && isSequence(copy)) {
+            return holdsForElements(elements(value), elements(copy), copy instanceof Set, depth + 1);
+        }
+        if (hasProperties(value) && hasProperties(copy)) {
+            Map<?, ?> expected = properties(value);
+            Map<?, ?> actual = properties(copy);
+            return !expected.containsKey("@type") && (this == CONVERTED || expected.size() == actual.size())
+                    && expected.entrySet().stream()
+                            .allMatch(entry -> holds(entry.getValue(), actual.get(entry.getKey()), depth + 1));
+        }
+        return value.equals(copy) || this == CONVERTED && text(value).equals(text(copy));
+    }
+
+    private boolean holdsForElements(List<?> expected, List<?> actual, boolean isUnordered, int depth) {
+        if (expected.size() != actual.size()) {
+            return false;
+        }
+        for (int i = 0; i < expected.size(); i++) {
+            int match = i;
+            while (!holds(expected.get(i), actual.get(match), depth)) {
+                // Searching for an element that equals nothing would take exponential time in a cycle.
+                if (!isUnordered || isSameObject(expected.get(i), actual.get(match)) || ++match == actual.size()) {
+                    return false;
+                }
+            }
+            Collections.swap(actual, i, match);
+        }
+        return true;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    static boolean isSameObject(@Nullable Object value, @Nullable Object copy) {
+        return value == copy;
+    }
+
+    private static Class<?> kind(Object value) {
+        return Stream.<Class<?>>of(Map.class, Set.class, List.class).filter(type -> type.isInstance(value)).findFirst()
+                .orElse(value.getClass());
+    }
+
+    private static Object text(Object value) {
+        if (value instanceof Number && Double.isFinite(((Number) value).doubleValue())) {
+            return new BigDecimal(value.toString()).stripTrailingZeros().toPlainString();
+        }
+        // The text of a date omits its milliseconds.
+        return value instanceof Date ? value : value instanceof Enum ? ((Enum<?>) value).name() : value.toString();
+    }
+
+    private static boolean isSequence(Object value) {
+        return value instanceof Collection || value.getClass().isArray();
+    }
+
+    private static List<?> elements(Object sequence) {
+        return sequence instanceof Collection
+                ? new ArrayList<>((Collection<?>) sequence)
+                : Arrays.asList(
+                        IntStream.range(0, Array.getLength(sequence)).mapToObj(i -> Array.get(sequence, i)).toArray());
+    }
+
+    /** The fields of the JDK's classes are inaccessible, so those classes and their subclasses are compared as a whole. */
+    private static boolean hasProperties(Object value) {
+        return value instanceof Map || !isSequence(value) && !isOfJdk(value.getClass())
+                && fields(value.getClass()).noneMatch(field -> isOfJdk(field.getDeclaringClass()));
+    }
+
+    private static boolean isOfJdk(Class<?> type) {
+        return type.getClassLoader() == null || type.getName().startsWith("java.");
+    }
+
+    private static Stream<Field> fields(@Nullable Class<?> type) {
+        return type == null
+                ? Stream.empty()
+                : Stream.concat(Stream.of(type.getDeclaredFields()), fields(type.getSuperclass()))
+                        .filter(field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic());
+    }
+
+    private static Map<?, ?> properties(Object value) {
+        if (value instanceof Map) {
+            // A sorted map would reject a key of another type.
+            return new HashMap<>((Map<?, ?>) value);
+        }
+        Map<String, @Nullable Object> properties = new HashMap<>();
+        fields(value.getClass()).filter(field -> !Modifier.isTransient(field.getModifiers()))
+                .forEach(field -> properties.put(field.getName(), Members.field(value, field.getName())));
+        return properties;
+    }
+}

@@ -1,0 +1,59 @@
+package io.holdfast.agent.machine;
+
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** A view of Seata's {@code StateMachineInstance}. */
+final class Instance {
+
+    final Object target;
+
+    Instance(Object target) {
+        this.target = target;
+    }
+
+    /** A constant of Seata's {@code ExecutionStatus}. */
+    static Object status(String name) {
+        return Objects.requireNonNull(Members.field(Seata.type("saga.statelang.domain.ExecutionStatus"), name));
+    }
+
+    /** @param owner an instance, or one of its states */
+    static boolean hasStatus(Object owner, String name) {
+        return status(name).equals(Members.call(owner, "getStatus"));
+    }
+
+    String id() {
+        return (String) Members.get(target, "getId");
+    }
+
+    Object definition() {
+        return Members.get(target, "getStateMachine");
+    }
+
+    Review review() {
+        return Review.of(definition());
+    }
+
+    boolean isRunning() {
+        return (Boolean) Members.get(target, "isRunning");
+    }
+
+    List<?> states() {
+        return (List<?>) Members.get(target, "getStateList");
+    }
+
+    boolean hasBegunCompensation() {
+        return states().stream().anyMatch(state -> (Boolean) Members.get(state, "isForCompensation"));
+    }
+
+    Map<?, ?> startParameters() {
+        return (Map<?, ?>) Members.get(target, "getStartParams");
+    }
+
+    Map<?, ?> endParameters() {
+        return (Map<?, ?>) Members.get(target, "getEndParams");
+    }
+}

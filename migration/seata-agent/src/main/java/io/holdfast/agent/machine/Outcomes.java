@@ -1,0 +1,49 @@
+package io.holdfast.agent.machine;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Corrects the status of a state or an instance where the engine would assume too much. */
+final class Outcomes {
+
+    private Outcomes() {
+    }
+
+    /** A refused state may have taken effect, whatever its {@code Status} says about exceptions. */
+    static @Nullable Completion ofState(Call decision) {
+        Step step = Step.current();
+        if (step != null && step.isRefused() && decision.arguments()[3] != null) {
+            Members.call(decision.argument(1), "setStatus", Instance.status("UN"));
+            decision.returnInstead(null);
+        }
+        return null;
+    }
+
+    /** After a crash before the first write or after the last compensation, the engine would report a commit. */
+    static void ofCompensation(Call search) {
+        Run run = new Run(search.argument(0));
+        Instance instance = run.instance();
+        List<?> remaining = (List<?>) search.result();
+        if ((remaining == null || remaining.isEmpty()) && run.isRequestedCompensation()
+                && instance.review().violations.isEmpty()
+                && (Instance.hasStatus(instance.target, "RU") || instance.hasBegunCompensation())) {
+            Members.call(instance.target, "setCompensationStatus", Instance.status("RU"));
+        }
+    }
+
+    /** If a recovery has taken over, the engine only logs that, and the original caller would see a success. */
+    static void ofUpdate(Call update) {
+        Object row = update.arguments()[update.arguments().length - 1];
+        if (row != null && Objects.equals(update.result(), 0) && update.failure() == null
+                && Seata.type("saga.statelang.domain.StateMachineInstance").isInstance(row)) {
+            Members.call(row, "setStatus", Instance.status("UN"));
+            Members.call(row, "setException", new Instance(row).review().refusal(
+                    "its end was not stored, because its row has changed. Reload it for the outcome of its recovery"));
+        }
+    }
+}

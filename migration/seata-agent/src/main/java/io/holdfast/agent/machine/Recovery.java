@@ -1,0 +1,91 @@
+package io.holdfast.agent.machine;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Members;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A call of {@code forward} or {@code compensate}, by the application or for the server. */
+final class Recovery {
+
+    private enum Direction {
+        FORWARD, BACKWARD
+    }
+
+    /** The checks wait for the instance that the engine loads, because the engine's optimistic lock protects only that one. */
+    private static final ThreadLocal<@Nullable Recovery> PENDING = new ThreadLocal<>();
+
+    private final Direction direction;
+    private final Map<?, ?> replacements;
+
+    private Recovery(Direction direction, @Nullable Map<?, ?> replacements) {
+        this.direction = direction;
+        this.replacements = replacements == null ? Collections.emptyMap() : replacements;
+    }
+
+    static Completion forward(Call call) {
+        return enter(call, Direction.FORWARD);
+    }
+
+    static Completion compensate(Call call) {
+        return enter(call, Direction.BACKWARD);
+    }
+
+    private static Completion enter(Call call, Direction direction) {
+        Completion restoration = ThreadContext.save();
+        if (!Step.callsSubMachine()) {
+            ThreadContext.requireNoTransaction(call.argument(0));
+            PENDING.set(new Recovery(direction, (Map<?, ?>) call.arguments()[1]));
+        }
+        return () -> {
+            PENDING.remove();
+            restoration.run();
+        };
+    }
+
+    static void reloaded(Call reload) {
+        Recovery recovery = PENDING.get();
+        PENDING.remove();
+        Object loaded = reload.result();
+        if (loaded != null) {
+            Instance instance = new Instance(loaded);
+            restoreVariables(reload.target(), instance);
+            if (recovery != null) {
+                recovery.admit(instance, EngineSettings.of(reload.target()));
+            }
+        }
+    }
+
+    /** Older clients omit the start parameters. After a crash, all prefer the variables of an earlier end to newer outputs. */
+    private static void restoreVariables(Object engine, Instance instance) {
+        Map<?, ?> parameters = instance.startParameters();
+        Map<Object, Object> variables = new HashMap<>(parameters);
+        variables.putAll(instance.endParameters());
+        if (instance.isRunning()) {
+            // Replays only the outputs, so that a replaced start parameter stays replaced.
+            Members.call(instance.target, "setStartParams", new HashMap<>());
+            variables.putAll((Map<?, ?>) Members.get(engine, "replayContextVariables", instance.target));
+            Members.call(instance.target, "setStartParams", parameters);
+        }
+        Members.call(instance.target, "setEndParams", variables);
+    }
+
+    private void admit(Instance instance, EngineSettings settings) {
+        Review review = instance.review();
+        review.require(!Step.isRunning(instance.id()) && (!instance.isRunning() || settings.hasTimedOut(instance)),
+                instance.id() + " is still running. Wait for its end, or after a crash for its timeouts");
+        review.require(direction == Direction.BACKWARD || !instance.hasBegunCompensation(),
+                instance.id() + " has begun its compensation. Call compensate(), and start a new instance");
+        if (!review.isWaived()) {
+            replacements.forEach((name, value) -> review.require(
+                    Equivalence.EXACT.holds(value, instance.endParameters().get(name)),
+                    "do not replace '" + name + "': compensations need the values with which their states ran"));
+        }
+        if (review.isStrict()) {
+            settings.reportStates();
+        }
+    }
+}

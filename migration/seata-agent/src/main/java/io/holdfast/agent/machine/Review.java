@@ -1,0 +1,71 @@
+package io.holdfast.agent.machine;
+
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.Veto;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.stream.Collectors;
+
+/** What the rules say about a definition that the engine has loaded. Immutable. */
+final class Review {
+
+    static final String WAIVER = "holdfast.agent.acceptedMachines";
+
+    private static final List<String> ACCEPTED = Arrays
+            .asList(System.getProperty(WAIVER, "").trim().split("\\s*,\\s*", -1));
+    private static final Map<Object, Review> REVIEWS = Collections.synchronizedMap(new WeakHashMap<>());
+
+    final String name;
+    final List<String> violations;
+    final Set<String> outputs;
+    final Comparisons comparisons;
+
+    private Review(String name, List<String> violations, Collection<MachineState> states) {
+        this.name = name;
+        this.violations = violations;
+        outputs = states.stream().flatMap(state -> state.outputs().stream()).collect(Collectors.toSet());
+        comparisons = new Comparisons(states);
+    }
+
+    /** @param machine Seata's {@code StateMachine} */
+    static Review of(Object machine) {
+        return REVIEWS.computeIfAbsent(machine, Review::read);
+    }
+
+    private static Review read(Object machine) {
+        String name = String.valueOf(Members.call(machine, "getName"));
+        try {
+            MachineDefinition definition = MachineDefinition
+                    .read(Objects.toString(Members.call(machine, "getContent"), ""));
+            return new Review(name, MachineRules.violationsOf(definition), definition.states().values());
+        } catch (IOException e) {
+            return new Review(name, Collections.singletonList(String.valueOf(e.getMessage())), Collections.emptyList());
+        }
+    }
+
+    boolean isWaived() {
+        return !name.isEmpty() && ACCEPTED.contains(name);
+    }
+
+    /** Also false in the recovery of an instance whose start the agent would have refused. */
+    boolean isStrict() {
+        return violations.isEmpty() && !isWaived();
+    }
+
+    void require(boolean holds, String remedy) {
+        if (!holds) {
+            throw refusal(remedy);
+        }
+    }
+
+    IllegalStateException refusal(String remedy) {
+        return new IllegalStateException(Veto.refuse("state machine " + name + ": " + remedy));
+    }
+}

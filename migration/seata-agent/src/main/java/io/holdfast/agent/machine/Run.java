@@ -1,0 +1,49 @@
+package io.holdfast.agent.machine;
+
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A view of Seata's {@code ProcessContext}, which lasts for one start, continuation or compensation. */
+final class Run {
+
+    private final Object context;
+
+    Run(Object context) {
+        this.context = context;
+    }
+
+    Instance instance() {
+        return new Instance(variable("VAR_NAME_STATEMACHINE_INST"));
+    }
+
+    EngineSettings settings() {
+        return new EngineSettings(variable("VAR_NAME_STATEMACHINE_CONFIG"));
+    }
+
+    boolean isRequestedCompensation() {
+        return variable("VAR_NAME_OPERATION_NAME").equals(constant("OPERATION_NAME_COMPENSATE"));
+    }
+
+    List<?> inputs() {
+        return (List<?>) variable("VAR_NAME_INPUT_PARAMS");
+    }
+
+    Object instruction() {
+        return Members.get(context, "getInstruction");
+    }
+
+    /** The definition of the current state. */
+    Object state() {
+        return Members.get(instruction(), "getState", context);
+    }
+
+    private Object variable(String key) {
+        return Members.get(context, "getVariable", constant(key));
+    }
+
+    private static @Nullable Object constant(String name) {
+        return Members.field(Seata.type("saga.statelang.domain.DomainConstants"), name);
+    }
+}

@@ -1,0 +1,93 @@
+package io.holdfast.agent.machine;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Members;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Verifies that the method of a state receives its inputs, and that its result reaches later states and recoveries. */
+final class ServiceCall {
+
+    private final Step step;
+    private final Review review;
+    private final LogFormat log;
+    private final List<?> inputs;
+
+    private ServiceCall(Step step) {
+        this.step = step;
+        review = step.run.instance().review();
+        log = step.run.settings().logFormat();
+        inputs = step.run.inputs();
+    }
+
+    static @Nullable Completion enter(Call call) {
+        Step step = Step.current();
+        // A state with IsAsync, which needs the waiver, runs outside its step.
+        return step == null ? null : new ServiceCall(step).verify(call);
+    }
+
+    private Completion verify(Call call) {
+        checkArguments(call.argument(0), (Method) call.argument(1), (Object[]) call.argument(2));
+        String before = review.isStrict() ? log.write(inputs) : null;
+        return () -> {
+            if (call.failure() instanceof Error) {
+                // The engine casts it to Exception, and would neither record nor compensate the state.
+                throw new IllegalStateException(call.failure());
+            }
+            if (call.failure() == null) {
+                step.require(before == null || before.equals(log.write(inputs)),
+                        "it has modified an argument, which a recovery would not see. Return the new value as an Output");
+            }
+            Object result = call.result();
+            if (result != null) {
+                checkResult(result);
+            }
+        };
+    }
+
+    /** The engine picks the overload with the fewest parameters, drops surplus inputs, and passes null for missing ones. */
+    private void checkArguments(Object bean, Method method, Object[] arguments) {
+        step.require(arguments.length == inputs.size() || !review.isStrict() && Stream.of(bean.getClass().getMethods())
+                .noneMatch(other -> other.getName().equals(method.getName())
+                        && other.getParameterCount() == inputs.size()),
+                "give " + method.getName()
+                        + " one parameter for each Input, and select an overload with ParameterTypes");
+        Class<?>[] types = method.getParameterTypes();
+        for (int i = 0; i < Math.min(arguments.length, inputs.size()); i++) {
+            Object received = widened(arguments[i], types[i]);
+            step.require(
+                    Equivalence.isSameObject(inputs.get(i), received)
+                            || Equivalence.CONVERTED.holds(inputs.get(i), received),
+                    "the conversion to " + types[i].getName() + " changes its Input " + (i + 1) + ". Pass that type");
+        }
+    }
+
+    /** Reflection rounds an integer for a floating-point parameter. */
+    private static @Nullable Object widened(@Nullable Object argument, Class<?> type) {
+        if (argument instanceof Long || argument instanceof Integer) {
+            if (type == float.class) {
+                return ((Number) argument).floatValue();
+            }
+            if (type == double.class) {
+                return ((Number) argument).doubleValue();
+            }
+        }
+        return argument;
+    }
+
+    private void checkResult(Object result) {
+        Object state = step.run.state();
+        step.require(review.comparisons.fitsResult((String) Members.get(state, "getName"), result),
+                "its result is compared with a literal of another type. Return that type");
+        Map<?, ?> outputs = (Map<?, ?>) Members.call(state, "getOutput");
+        step.require(
+                outputs == null || outputs.isEmpty()
+                        ? log.canRead(result)
+                        : log.preserves(result) && log.preservesVariable("result", result),
+                "its result would change in the state log. Return a string or a boolean");
+    }
+}

@@ -1,0 +1,63 @@
+package io.holdfast.agent.machine;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Members;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/** Refuses a start before it has begun a transaction or written to the log. */
+final class Start {
+
+    private static final int PARAMETERS = 3;
+
+    private Start() {
+    }
+
+    static Completion enter(Call call) {
+        if (!Step.callsSubMachine()) {
+            ThreadContext.requireNoTransaction(call.argument(0));
+            // The engine writes the business key into the map, where a later start would find it.
+            Map<?, ?> parameters = (Map<?, ?>) call.arguments()[PARAMETERS];
+            call.arguments()[PARAMETERS] = parameters == null ? new HashMap<>() : new HashMap<>(parameters);
+        }
+        return ThreadContext.save();
+    }
+
+    static void admit(Call creation) {
+        if (Step.callsSubMachine()) {
+            return;
+        }
+        Instance instance = new Instance(Objects.requireNonNull(creation.result()));
+        Review review = instance.review();
+        EngineSettings settings = EngineSettings.of(creation.target());
+        if (!review.isWaived()) {
+            review.require(review.violations.isEmpty(),
+                    "correct its definition, or accept its risks with -D" + Review.WAIVER
+                            + "=" + review.name + ". " + String.join(". ", review.violations));
+            review.require(settings.reportsToServer(),
+                    "nothing would recover it. Give its engine a DbStateMachineConfig with the default state log store");
+            review.require(!settings.overwritesAttempts(),
+                    "a recovery needs every attempt. Disable sagaRetryPersistModeUpdate and sagaCompensatePersistModeUpdate");
+            settings.reportStates();
+        }
+        review.require(Members.call(instance.target, "getParentId") == null,
+                "remove the parent id from its start parameters, or it begins no transaction");
+        instance.startParameters().forEach((name, value) -> {
+            if (value != null) {
+                checkParameter(review, settings.logFormat(), String.valueOf(name), value);
+            }
+        });
+    }
+
+    private static void checkParameter(Review review, LogFormat log, String name, Object value) {
+        String subject = "the start parameter '" + name + "' ";
+        review.require(review.isWaived() || !review.outputs.contains(name),
+                subject + "is also an Output. Rename one of them");
+        review.require(review.comparisons.fitsVariable(name, value),
+                subject + "is compared with a literal of another type. Pass that type");
+        review.require(log.preservesVariable(name, value),
+                subject + "would change in the state log. Pass it as a string");
+    }
+}

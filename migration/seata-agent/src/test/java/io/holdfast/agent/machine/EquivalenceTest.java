@@ -1,0 +1,46 @@
+package io.holdfast.agent.machine;
+
+import static io.holdfast.agent.machine.Equivalence.CONVERTED;
+import static io.holdfast.agent.machine.Equivalence.EXACT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.math.BigDecimal;
+import java.time.DayOfWeek;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class EquivalenceTest {
+
+    record Delivery(long count, DayOfWeek day) {}
+
+    @Test
+    void storedValueKeepsItsTypeAndOrder() {
+        assertThat(EXACT.holds(1L, 1)).isFalse();
+        assertThat(EXACT.holds(Map.of(1, "a"), Map.of("1", "a"))).isFalse();
+        assertThat(EXACT.holds(List.of(1, 2), List.of(2, 1))).isFalse();
+        assertThat(EXACT.holds(new byte[]{1}, new byte[]{1})).isTrue();
+        assertThat(EXACT.holds(new LinkedHashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1)))).isTrue();
+    }
+
+    @Test
+    void convertedValueKeepsItsData() {
+        Delivery delivery = new Delivery(2, DayOfWeek.MONDAY);
+
+        assertThat(CONVERTED.holds(Map.of("count", new BigDecimal("2.0"), "day", "MONDAY"), delivery)).isTrue();
+        assertThat(CONVERTED.holds(Map.of("count", 2.5), delivery)).isFalse();
+        assertThat(CONVERTED.holds(Map.of("count", 2, "dropped", 1), delivery)).isFalse();
+        assertThat(CONVERTED.holds(16_777_217, 16_777_216f)).isFalse();
+    }
+
+    @Test
+    void cycleAndTypeKeyAreNoPlainData() {
+        List<Object> cycle = new ArrayList<>();
+        cycle.add(List.of(cycle, cycle));
+
+        assertThat(Equivalence.isPlainData(cycle)).isFalse();
+        assertThat(Equivalence.isPlainData(List.of(Map.of("@type", "Delivery")))).isFalse();
+    }
+}

@@ -1,0 +1,203 @@
+package driver;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.apache.seata.core.context.RootContext;
+import org.apache.seata.saga.engine.StateMachineEngine;
+import org.apache.seata.saga.engine.config.DbStateMachineConfig;
+import org.apache.seata.saga.engine.impl.DefaultStateMachineConfig;
+import org.apache.seata.saga.engine.impl.ProcessCtrlStateMachineEngine;
+import org.apache.seata.saga.rm.StateMachineEngineHolder;
+import org.apache.seata.saga.statelang.domain.StateMachineInstance;
+import org.springframework.beans.BeanWrapperImpl;
+import org.springframework.beans.factory.support.BeanDefinitionBuilder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Scenarios for state machines under the agent, and the service of their states. */
+public final class Machines {
+
+    private static final DataSource DATABASE = Databases.pool("orders");
+    private static final Journal JOURNAL = new Journal(DATABASE);
+    private static final ThreadPoolExecutor EXECUTOR = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>());
+
+    private static volatile Object engine;
+
+    /** A bean without {@code equals}. */
+    public static class Item {
+        public int count;
+    }
+
+    /** JSON loses its field. */
+    public static final class Opaque extends Item {
+        private int hidden;
+    }
+
+    /** Takes the kind of engine, and the files of its definitions. */
+    static Object deploy(ApplicationContext beans, String... arguments) {
+        boolean isCompatible = arguments[0].equals("io.seata");
+        BeanDefinitionBuilder config = arguments[0].equals("memory")
+                ? BeanDefinitionBuilder.genericBeanDefinition(DefaultStateMachineConfig.class)
+                : bean(DbStateMachineConfig.class, isCompatible).addPropertyValue("dataSource", DATABASE)
+                        .addPropertyValue("applicationId", System.getProperty("driver.application"))
+                        .addPropertyValue("txServiceGroup", "default_tx_group");
+        GenericApplicationContext context = new GenericApplicationContext();
+        context.registerBean("shop", Machines.class);
+        context.registerBeanDefinition("config", config.addPropertyValue("resources", arguments[1])
+                .addPropertyValue("sagaJsonParser", arguments[0].equals("jackson") ? "jackson" : "fastjson")
+                .addPropertyValue("enableAsync", true).addPropertyValue("threadPoolExecutor", EXECUTOR)
+                .getBeanDefinition());
+        context.registerBeanDefinition("engine", bean(ProcessCtrlStateMachineEngine.class, isCompatible)
+                .addPropertyReference("stateMachineConfig", "config").getBeanDefinition());
+        context.refresh();
+        engine = context.getBean("engine");
+        if (!isCompatible) {
+            new StateMachineEngineHolder().setStateMachineEngine(engine());
+        }
+        return "";
+    }
+
+    private static BeanDefinitionBuilder bean(Class<?> type, boolean isCompatible) {
+        return BeanDefinitionBuilder
+                .genericBeanDefinition(isCompatible ? type.getName().replace("org.apache.", "io.") : type.getName());
+    }
+
+    private static StateMachineEngine engine() {
+        return (StateMachineEngine) engine;
+    }
+
+    /** Takes the state machine, the order, and the name and kind of another parameter. The map is immutable. */
+    static Object start(ApplicationContext beans, String... arguments) throws ReflectiveOperationException {
+        return outcome(
+                engine.getClass().getMethod("startWithBusinessKey", String.class, String.class, String.class, Map.class)
+                        .invoke(engine, arguments[0], null, arguments[1],
+                                Map.of("order", arguments[1], arguments[2], value(arguments[3]))));
+    }
+
+    static Object startInLocalTransaction(ApplicationContext beans, String... order) {
+        return new TransactionTemplate(new DataSourceTransactionManager(DATABASE))
+                .execute(status -> engine().start("sale", null, Map.of("order", order[0])));
+    }
+
+    /** Returns what remains bound to the calling thread and to that of the executor. */
+    static Object startAsync(ApplicationContext beans, String... order) throws Exception {
+        StateMachineInstance instance = engine().startAsync("sale", null, Map.of("order", order[0]), null);
+        String bound;
+        do {
+            bound = EXECUTOR.submit(Machines::bound).get();
+        } while (bound.equals(bound()) && EXECUTOR.submit(instance::isRunning).get());
+        return bound() + " " + bound;
+    }
+
+    private static String bound() {
+        return RootContext.getXID() + "/" + RootContext.unbindBranchType();
+    }
+
+    static Object forward(ApplicationContext beans, String... xid) {
+        return outcome(engine().forward(xid[0], null));
+    }
+
+    /** Takes the xid, and optionally a replacement for the order. */
+    static Object compensate(ApplicationContext beans, String... arguments) {
+        return outcome(engine().compensate(arguments[0], arguments.length > 1 ? Map.of("order", arguments[1]) : null));
+    }
+
+    private static String outcome(Object instance) {
+        BeanWrapperImpl properties = new BeanWrapperImpl(instance);
+        return properties.getPropertyValue("status") + "/" + properties.getPropertyValue("compensationStatus") + " "
+                + properties.getPropertyValue("exception");
+    }
+
+    private static Object value(String kind) {
+        return switch (kind) {
+            case "item" -> new Item();
+            case "data" ->
+                new ArrayList<>(List.of(10, Long.MAX_VALUE, new BigDecimal("100"), new BigDecimal("0.10"), new Item()));
+            case "whole" -> new HashMap<>(Map.of("count", 2));
+            case "fraction" -> new HashMap<>(Map.of("count", new BigDecimal("2.5")));
+            case "opaque" -> {
+                Opaque opaque = new Opaque();
+                opaque.hidden = 1;
+                yield opaque;
+            }
+            default -> kind;
+        };
+    }
+
+    public String reserve(String order) {
+        JOURNAL.record(order, "reserve");
+        return order;
+    }
+
+    public boolean release(String order) {
+        return JOURNAL.record(order, "release");
+    }
+
+    public boolean refund(String order) {
+        return JOURNAL.record(order, "refund");
+    }
+
+    public boolean pay(String order, Item item) {
+        return JOURNAL.record(order, "pay");
+    }
+
+    public Object text(String order, Item item) {
+        return String.valueOf(pay(order, item));
+    }
+
+    public Object opaque(String order, Item item) {
+        pay(order, item);
+        return value("opaque");
+    }
+
+    public boolean modify(String order, Item item) {
+        item.count++;
+        return pay(order, item);
+    }
+
+    public boolean error(String order, Item item) {
+        pay(order, item);
+        throw new AssertionError("planned error");
+    }
+
+    public boolean overloaded(String order) {
+        return pay(order, null);
+    }
+
+    public boolean overloaded(String order, Item item) {
+        return pay(order, item);
+    }
+
+    /** Changes the row as a recovery in another process does. */
+    public boolean overtaken(String order, Item item) {
+        new JdbcTemplate(DATABASE)
+                .update("update seata_state_machine_inst set gmt_updated = '2020-01-01' where business_key = ?", order);
+        return pay(order, item);
+    }
+
+    /** Outlasts the timeouts, and lets another thread ask for a compensation. */
+    public boolean slow(String order, Item item) throws Exception {
+        String xid = RootContext.getXID();
+        overtaken(order, item);
+        new JdbcTemplate(DATABASE)
+                .update("update seata_state_inst set gmt_started = '2020-01-01' where machine_inst_id = ?", xid);
+        try {
+            EXECUTOR.submit(() -> engine().compensate(xid, null)).get();
+            return true;
+        } catch (ExecutionException e) {
+            return JOURNAL.record(order, e.getMessage().contains("is still running") ? "still running" : "failure");
+        }
+    }
+}

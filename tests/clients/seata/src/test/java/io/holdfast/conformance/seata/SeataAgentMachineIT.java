@@ -1,0 +1,278 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** State machines under the agent, whose checks do not depend on the database. */
+@Tag("nightly")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SeataAgentMachineIT {
+
+    private static final String SALE = """
+            {"Name": "sale", "Version": "1", "StartState": "Reserve", "States": {
+              "Reserve": {TASK: "reserve", "Input": ["$.[order]"], "Output": {"ticket": "$.#root"}, "CompensateState": "Release",
+                "Status": {THROWN, "#root instanceof T(String)": "SU"}, "Next": "Free"},
+              "Free": {"Type": "Choice", "Choices": [{"Expression": "[free] == true", "Next": "Done"}], "Default": "Pay"},
+              "Pay": {TASK: "pay", "Input": ["$.[ticket]", "$.[item]"], "Output": {"paid": "$.#root"}, "CompensateState": "Refund",
+                "Status": {THROWN, "#root == true": "SU"}, "Catch": [{"Exceptions": ["java.lang.Throwable"], "Next": "Undo"}], "Next": "Done"},
+              "Release": {TASK: "release", "Input": ["$.[order]"], "Status": {THROWN, "#root == true": "SU"}},
+              "Refund": {TASK: "refund", "Input": ["$.[ticket]"], "Status": {THROWN, "#root == true": "SU"}},
+              "Undo": {"Type": "CompensationTrigger", "Next": "Failed"},
+              "Failed": {"Type": "Fail", "ErrorCode": "FAILED", "Message": "not sold"},
+              "Done": {"Type": "Succeed"}}}"""
+            .replace("TASK", "\"Type\": \"ServiceTask\", \"ServiceName\": \"shop\", \"ServiceMethod\"")
+            .replace("THROWN", "\"$Exception{java.lang.Throwable}\": \"UN\"");
+    private static final String CARELESS = SALE.replace("\"UN\"", "\"FA\"").replace("#root == true", "#root != null");
+    private static final String SUCCEEDED = "SU/null null";
+
+    private final Database database = Dialect.POSTGRESQL.database("orders");
+    private final Server server = Server.launch("seata.acceptedRisks: [state-machines, legacy-state-machines]");
+    private final Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.POSTGRESQL,
+            List.of(server),
+            Application.WITH_AGENT, "holdfast.agent.acceptedMachines=parent, waived");
+    private Path directory;
+    private Order order;
+
+    SeataAgentMachineIT() throws Exception {
+    }
+
+    @BeforeEach
+    void deploySale(@TempDir Path definitions) throws Exception {
+        directory = definitions;
+        order = database.newOrder();
+        deploy("database", SALE);
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        shop.close();
+        server.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"database, item, item", "database, item, whole", "database, other, data", "jackson, item, item"})
+    void valuesThatKeepTheirContentAreAccepted(String engine, String name, String kind) throws Exception {
+        deploy(engine, SALE);
+
+        assertThat(call("start", "sale", order.id(), name, kind)).isEqualTo(SUCCEEDED);
+
+        assertThat(order.effects()).containsExactly("reserve", "pay");
+        assertThat(shop.status(xid())).isEqualTo("Committed");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"item, opaque, would change", "paid, yes, also an Output", "free, true, another type"})
+    void startParameterIsRefused(String name, String kind, String reason) throws Exception {
+        assertThatThrownBy(() -> call("start", "sale", order.id(), name, kind)).hasMessageContaining(reason);
+
+        assertThat(order.effects()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pay, fraction, changes its Input 2, reserve", "overloaded, item, ParameterTypes, reserve",
+            "text, item, another type, reserve pay", "modify, item, modified an argument, reserve pay",
+            "error, item, planned error, reserve pay"})
+    void refusedStateIsCompensated(String method, String kind, String reason, String effects) throws Exception {
+        deploy("database", SALE.replace("pay", method));
+
+        assertThat(call("start", "sale", order.id(), "item", kind)).startsWith("UN/SU");
+
+        assertThat(String.join(" ", order.effects())).isEqualTo(effects + " refund release");
+        assertThat(failureOfPayment()).contains(reason);
+        assertThat(shop.status(xid())).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void refusedResultIsCompensatedWhateverTheStatusMapping() throws Exception {
+        deploy("database", CARELESS.replace("sale", "waived").replace("pay", "opaque"));
+
+        assertThat(start("waived")).startsWith("UN/SU");
+
+        assertThat(failureOfPayment()).contains("would change in the state log");
+        eventually(() -> assertThat(server.output()).contains(xid() + ":late:refused"));
+        assertUndone();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"database", "io.seata"})
+    void unsupportedDefinitionNeedsTheWaiver(String engine) throws Exception {
+        deploy(engine, CARELESS);
+        assertThatThrownBy(() -> start("sale")).hasMessageContaining("Pay: begin its Status");
+
+        deploy(engine, CARELESS.replace("sale", "waived"));
+        assertThat(start("waived")).isEqualTo(SUCCEEDED);
+        deploy(engine, SALE);
+        assertThat(start("sale")).isEqualTo(SUCCEEDED);
+        assertThat(order.effects()).containsExactly("reserve", "pay", "reserve", "pay");
+    }
+
+    @Test
+    void waiverCoversSubMachines() throws Exception {
+        deploy("database",
+                """
+                        {"Name": "parent", "Version": "1", "StartState": "Sub", "States": {"Done": {"Type": "Succeed"},
+                          "Sub": {"Type": "SubStateMachine", "StateMachineName": "sale", "Input": [{"order": "$.[order]"}], "Next": "Done"}}}""");
+
+        assertThat(start("parent")).isEqualTo(SUCCEEDED);
+        assertThat(call("compensate", xid())).contains("/SU");
+        assertUndone();
+    }
+
+    @Test
+    void waiverCoversLoops() throws Exception {
+        deploy("database", SALE.replace("sale", "waived").replace("\"Catch\"",
+                "\"Loop\": {\"Parallel\": 2, \"Collection\": \"$.[all]\"}, \"Catch\""));
+
+        assertThat(call("start", "waived", order.id(), "all", "data")).isEqualTo(SUCCEEDED);
+        assertThat(order.effects()).containsExactly("reserve", "pay", "pay", "pay", "pay", "pay");
+    }
+
+    @Test
+    void startNeedsALogAndNoTransaction() throws Exception {
+        String outer = shop.begin();
+        assertThatThrownBy(() -> shop.scenario(outer, "Machines.start", "sale", order.id(), "item", "item"))
+                .hasMessageContaining("inside a global");
+        assertThatThrownBy(() -> shop.scenario(outer, "Machines.compensate", "any"))
+                .hasMessageContaining("inside a global");
+        assertThatThrownBy(() -> shop.commit(outer)).hasMessageContaining("cannot commit");
+        assertThatThrownBy(() -> call("startInLocalTransaction", order.id())).hasMessageContaining("inside a local");
+        deploy("memory", SALE);
+        assertThatThrownBy(() -> start("sale")).hasMessageContaining("nothing would recover it");
+
+        assertThat(order.effects()).isEmpty();
+    }
+
+    @Test
+    void asynchronousStartLeavesNothingOnItsThreads() throws Exception {
+        assertThat(call("startAsync", order.id())).isEqualTo("null/null null/null");
+
+        assertThat(order.effects()).containsExactly("reserve", "pay");
+    }
+
+    @Test
+    void serverContinuesAfterAFailure() throws Exception {
+        assumeTrue(!ClientVersion.SELECTED.isAtLeast("2.1") || ClientVersion.SELECTED.isAtLeast("2.6"),
+                "this client reads only the io.seata holder");
+        order.fail("reserve", 1);
+
+        assertThat(start("sale")).startsWith("UN/null");
+
+        eventually(() -> assertThat(shop.status(xid())).isEqualTo("Committed"));
+        assertThat(order.effects()).containsExactly("reserve", "pay");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"null", "start_params"})
+    void recoveryHasItsVariablesAndItsOriginalDefinition(String endParameters) throws Exception {
+        start("sale");
+        loseEnd(endParameters);
+        deploy("database", SALE.replace("refund", "release"));
+
+        assertThat(call("compensate", xid())).startsWith("UN/SU");
+        assertUndone();
+    }
+
+    @Test
+    void unsupportedInstanceFromBeforeTheAgentIsRecovered() throws Exception {
+        start("sale");
+        loseEnd("null");
+        database.execute(
+                "update seata_state_inst set id = concat('random', id) where machine_inst_id = '" + xid() + "'",
+                "update seata_state_machine_def set content = '" + CARELESS + "' where name = 'sale'");
+        deploy("database", SALE);
+        call("start", "sale", Database.newId(), "item", "item");
+
+        assertThat(call("compensate", xid())).startsWith("UN/SU");
+        assertUndone();
+    }
+
+    @Test
+    void compensatedInstanceNeverSucceeds() throws Exception {
+        start("sale");
+        assertThatThrownBy(() -> call("compensate", xid(), "other")).hasMessageContaining("do not replace 'order'");
+        call("compensate", xid(), order.id());
+        loseEnd("null");
+
+        assertThatThrownBy(() -> call("forward", xid())).hasMessageContaining("has begun its compensation");
+        assertThat(call("compensate", xid())).startsWith("UN/SU");
+        assertUndone();
+    }
+
+    @Test
+    void instanceThatRunsElsewhereIsNotCompensated() throws Exception {
+        start("sale");
+        updateInstance("is_running = true");
+
+        assertThatThrownBy(() -> call("compensate", xid())).hasMessageContaining("is still running");
+        assertThat(order.effects()).containsExactly("reserve", "pay");
+    }
+
+    @Test
+    void instanceThatRunsHereIsNotCompensatedAfterItsTimeouts() throws Exception {
+        deploy("database", SALE.replace("pay", "slow"));
+
+        start("sale");
+
+        assertThat(order.effects()).containsExactly("reserve", "pay", "still running");
+    }
+
+    @Test
+    void runThatARecoveryHasOvertakenDoesNotSucceed() throws Exception {
+        deploy("database", SALE.replace("pay", "overtaken"));
+
+        assertThat(start("sale")).startsWith("UN/null").contains("its end was not stored");
+    }
+
+    private void deploy(String engine, String definition) throws Exception {
+        call("deploy", engine, Files.writeString(directory.resolve("machine.json"), definition).toUri().toString());
+    }
+
+    private String start(String machine) {
+        return call("start", machine, order.id(), "item", "item");
+    }
+
+    private String call(String scenario, String... arguments) {
+        return shop.scenario("", "Machines." + scenario, arguments);
+    }
+
+    private String xid() throws Exception {
+        return database.column("select id from seata_state_machine_inst where business_key = '" + order.id() + "'")
+                .getFirst();
+    }
+
+    private String failureOfPayment() throws Exception {
+        return database.column(
+                "select encode(excep, 'escape') from seata_state_inst where name = 'Pay' and machine_inst_id = '"
+                        + xid() + "'")
+                .getFirst();
+    }
+
+    /** Leaves the row as a crash long ago would have. */
+    private void loseEnd(String endParameters) throws Exception {
+        updateInstance(
+                "is_running = true, status = 'RU', compensation_status = null, gmt_updated = '2020-01-01', end_params = "
+                        + endParameters);
+    }
+
+    private void updateInstance(String assignments) throws Exception {
+        database.execute("update seata_state_machine_inst set " + assignments + " where id = '" + xid() + "'");
+    }
+
+    private void assertUndone() throws Exception {
+        assertThat(order.effects()).containsExactly("reserve", "pay", "refund", "release");
+    }
+}
