@@ -48,8 +48,8 @@ final class MachineRequests {
         Risk risk = client.version() < Client.VERSION_1_5 && options.accepts(Risk.STATE_MACHINES)
                 ? Risk.LEGACY_STATE_MACHINES
                 : Risk.STATE_MACHINES;
-        if (!options.accepts(risk)) {
-            throw new IllegalArgumentException("a state machine can leave wrong data. See the risk " + risk.key()
+        if (!client.hasAgent() && !options.accepts(risk)) {
+            throw new IllegalArgumentException("start this client with Holdfast's agent. See the risk " + risk.key()
                     + " of the server's seata.acceptedRisks");
         }
     }

@@ -40,7 +40,7 @@ class SeataAgentMachineIT {
     private static final String SUCCEEDED = "SU/null null";
 
     private final Database database = Dialect.POSTGRESQL.database("orders");
-    private final Server server = Server.launch("seata.acceptedRisks: [state-machines, legacy-state-machines]");
+    private final Server server = Server.launch("seata.acceptedRisks: []");
     private final Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.POSTGRESQL,
             List.of(server),
             Application.WITH_AGENT, "holdfast.agent.acceptedMachines=parent, waived");

@@ -1,5 +1,6 @@
 package io.holdfast.conformance.seata;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -43,8 +44,9 @@ class SeataBenchmark {
                 Server holdfast = Server.launch(
                         "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, unfenced-confirms, retried-actions]");
                 Application ofSeata = client(seata);
-                Application ofHoldfast = client(holdfast)) {
-            List<Side> sides = List.of(new Side("Seata", ofSeata), new Side("Holdfast", ofHoldfast));
+                Application ofHoldfast = client(holdfast);
+ Application verified = client(holdfast, Application.WITH_AGENT)) {
+            List<Side> sides = List.of(new Side("Seata", ofSeata), new Side("Holdfast", ofHoldfast), new Side("Holdfast, with the agent", verified));
             warmUp(sides, WARM_UP_SECONDS, tcc(64));
             for (int writers : List.of(1, 16, 64, 256)) {
                 measure("TCC, " + writers, sides, tcc(writers));
@@ -55,9 +57,9 @@ class SeataBenchmark {
         Files.writeString(Workspace.BUILD.resolve("seata-benchmark.md"), table);
     }
 
-    private static Application client(Endpoint server) throws Exception {
-        return new Application(ClientVersion.SELECTED, "benchmark", Dialect.MARIADB, List.of(server), "driver.mode=at",
-                "driver.actions=Empty", "org.slf4j.simpleLogger.defaultLogLevel=off");
+    private static Application client(Endpoint server, String... options) throws Exception {
+        return new Application(ClientVersion.SELECTED, "benchmark", Dialect.MARIADB, List.of(server),
+                Stream.concat(Stream.of(options), Stream.of("driver.mode=at", "driver.actions=Empty", "org.slf4j.simpleLogger.defaultLogLevel=off")).toArray(String[]::new));
     }
 
     private static Workload tcc(int writers) {

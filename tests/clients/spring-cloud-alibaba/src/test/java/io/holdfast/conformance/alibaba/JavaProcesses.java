@@ -14,21 +14,23 @@ record JavaProcesses(OwnSite site) {
     private static final int SHOWN_LINES = 40;
 
     Process holdfast(String name, List<String> arguments) throws IOException {
-        Path libraries = Path.of(System.getProperty("holdfast.root"), "tools/cli",
-                System.getProperty("holdfast.target", "target"), "holdfast/lib/*");
-        return start(name, libraries.toString(), "io.holdfast.cli.Holdfast", arguments);
+        return start(name, List.of("-cp", installed("lib/*"), "io.holdfast.cli.Holdfast"), arguments);
     }
 
     Process service(String name, List<String> arguments) throws IOException {
-        return start(name, System.getProperty("java.class.path"), BankApplication.class.getName(), arguments);
+        return start(name, List.of("-javaagent:" + installed("agent/holdfast-seata-agent.jar"), "-cp", System.getProperty("java.class.path"), BankApplication.class.getName()), arguments);
+    }
+
+    private static String installed(String file) {
+        return Path.of(System.getProperty("holdfast.root"), "tools/cli", System.getProperty("holdfast.target", "target"), "holdfast", file).toString();
     }
 
     /** The clients of Nacos write to the home directory. */
-    private Process start(String name, String classPath, String main, List<String> arguments) throws IOException {
+    private Process start(String name, List<String> program, List<String> arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin/java").toString(),
                 "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-Xmx384m",
-                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Duser.home=" + site.directory(), "-cp", classPath,
-                main));
+                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Duser.home=" + site.directory()));
+        command.addAll(program);
         command.addAll(arguments);
         return site.start(name, new ProcessBuilder(command).directory(site.directory().toFile()));
     }
