@@ -9,6 +9,7 @@ import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,7 @@ final class ApplicationClasses {
     private static final int MAX_MEBIBYTES = 1_024;
 
     private final Map<String, ClassModel> byDescriptor = new TreeMap<>();
+    private final Set<ClassModel> ofLibraries = new HashSet<>();
     private int remainingBytes = MAX_MEBIBYTES << 20;
 
     /** Adds a directory, or an archive with the JAR files in it. As on a class path, the first class of a name counts. */
@@ -60,14 +62,14 @@ final class ApplicationClasses {
         }
         try (ZipInputStream library = new ZipInputStream(content)) {
             for (ZipEntry entry = library.getNextEntry(); entry != null; entry = library.getNextEntry()) {
-                addIfClass(entry.getName(), library);
+                addIfClass(entry.getName(), library).ifPresent(ofLibraries::add);
             }
         }
     }
 
-    private void addIfClass(String name, InputStream content) throws IOException {
+    private Optional<ClassModel> addIfClass(String name, InputStream content) throws IOException {
         if (!name.endsWith(".class") || name.contains("META-INF/versions/") || name.contains(CLIENT_ACTIONS)) {
-            return;
+            return Optional.empty();
         }
         byte[] bytes = content.readNBytes(remainingBytes);
         remainingBytes -= bytes.length;
@@ -77,6 +79,7 @@ final class ApplicationClasses {
         try {
             ClassModel type = ClassFile.of().parse(bytes);
             byDescriptor.putIfAbsent(descriptorOf(type.thisClass()), type);
+            return Optional.of(type);
         } catch (IllegalArgumentException e) {
             throw new IOException(name + ": " + e.getMessage(), e);
         }
@@ -97,10 +100,24 @@ final class ApplicationClasses {
         return found;
     }
 
+    Stream<String> missingSupertypesOf(ClassModel type) {
+        return hierarchyOf(type).stream().flatMap(ApplicationClasses::parentsOf)
+                .filter(parent -> find(descriptorOf(parent)).isEmpty())
+                .map(parent -> parent.asInternalName().replace('/', '.')).distinct();
+    }
+
+    /** Whether it comes from a JAR file within an archive or a directory. */
+    boolean isOfLibrary(ClassModel type) {
+        return ofLibraries.contains(type);
+    }
+
+    private static Stream<ClassEntry> parentsOf(ClassModel type) {
+        return Stream.concat(type.superclass().stream(), type.interfaces().stream());
+    }
+
     private void collect(ClassModel type, Set<ClassModel> found) {
         if (found.add(type)) {
-            Stream.concat(type.superclass().stream(), type.interfaces().stream())
-                    .forEach(parent -> find(descriptorOf(parent)).ifPresent(known -> collect(known, found)));
+            parentsOf(type).forEach(parent -> find(descriptorOf(parent)).ifPresent(known -> collect(known, found)));
         }
     }
 

@@ -4,7 +4,10 @@ import java.lang.classfile.Annotation;
 import java.lang.classfile.AnnotationValue;
 import java.lang.classfile.AttributedElement;
 import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassModel;
 import java.lang.classfile.MethodModel;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,8 +38,23 @@ enum BeanAnnotation {
     }
 
     Optional<Annotation> on(AttributedElement element) {
-        return element.findAttribute(Attributes.runtimeVisibleAnnotations())
-                .flatMap(found -> among(found.annotations()));
+        return among(annotationsOf(element));
+    }
+
+    /** Also searches the annotations of annotations, as Spring does and Seata does not. */
+    Optional<Annotation> composedOn(AttributedElement element, ApplicationClasses classes) {
+        List<Annotation> found = new ArrayList<>(annotationsOf(element));
+        Set<ClassModel> expanded = new HashSet<>();
+        for (int i = 0; i < found.size(); i++) {
+            classes.find(found.get(i).className().stringValue()).filter(expanded::add)
+                    .ifPresent(type -> found.addAll(annotationsOf(type)));
+        }
+        return among(found);
+    }
+
+    private static List<Annotation> annotationsOf(AttributedElement element) {
+        return element.findAttribute(Attributes.runtimeVisibleAnnotations()).map(found -> found.annotations())
+                .orElse(List.of());
     }
 
     Optional<Annotation> onParameter(MethodModel method, int index) {

@@ -24,6 +24,7 @@ final class BeanRules {
     private static final Pattern ASYNCHRONOUS_RESULT = Pattern.compile(
             "(?:Completable|Listenable)?Future|CompletionStage|Callable|DeferredResult|WebAsyncTask|Mono|Flux");
     private static final Pattern SKIPPED_BEAN = Pattern.compile(".*(?:Config|Configuration|Properties)");
+    private static final Pattern PLATFORM_TYPE = Pattern.compile("(?:javax?|jakarta|org\\.springframework)\\..*");
     private static final String RENAME = "rename the bean: the client skips names that end in Config, Configuration or Properties";
     private static final String SINGLETON = "make the bean a singleton: the client intercepts only its first instance";
 
@@ -37,8 +38,10 @@ final class BeanRules {
 
     List<Finding> check() {
         classes.all().forEach(this::checkType);
-        if (!violations.isEmpty()) {
-            return violations.stream().map(violation -> new Finding(Status.BLOCKED, violation)).toList();
+        List<Finding> findings = Stream.concat(missingSupertypes(),
+                violations.stream().map(violation -> new Finding(Status.BLOCKED, violation))).toList();
+        if (!findings.isEmpty()) {
+            return findings;
         }
         return List.of(beans == 0
                 ? new Finding(Status.ERROR,
@@ -46,18 +49,32 @@ final class BeanRules {
                 : new Finding(Status.OK, "classes with Seata's annotations: " + beans));
     }
 
+    private Stream<Finding> missingSupertypes() {
+        return classes.all().stream().filter(this::mayInheritAnnotations).flatMap(classes::missingSupertypesOf)
+                .filter(PLATFORM_TYPE.asMatchPredicate().negate()).distinct().map(name -> new Finding(Status.ERROR,
+                        name + " is missing, and could declare a transaction or an action. Name its JAR file too"));
+    }
+
+    /** The components of libraries often extend types of optional dependencies. */
+    private boolean mayInheritAnnotations(ClassModel type) {
+        return BeanAnnotation.PARTICIPANT.isOn(type) || !annotatedMethodsOf(type).isEmpty()
+                || !classes.isOfLibrary(type) && has(type, BeanAnnotation.COMPONENT)
+                || type.methods().stream()
+                        .anyMatch(method -> method.methodType().stringValue().contains("BusinessActionContext;"));
+    }
+
     private void checkType(ClassModel type) {
         String name = type.thisClass().asInternalName().replace('/', '.');
         require(!BeanAnnotation.LAUNCHER.isOn(type), name,
                 "annotate each method instead: the client can ignore the annotation of a type");
-        type.methods().stream().filter(BeanAnnotation.FACTORY::isOn)
+        type.methods().stream().filter(method -> has(method, BeanAnnotation.FACTORY))
                 .forEach(factory -> checkFactory(factory, name + "." + factory.methodName().stringValue()));
         List<MethodModel> annotated = annotatedMethodsOf(type);
         if (annotated.isEmpty() || type.flags().has(AccessFlag.ABSTRACT)) {
             return;
         }
         beans++;
-        require(!SKIPPED_BEAN.matcher(BeanAnnotation.COMPONENT.on(type).map(BeanAnnotation::textOf)
+        require(!SKIPPED_BEAN.matcher(BeanAnnotation.COMPONENT.composedOn(type, classes).map(BeanAnnotation::textOf)
                 .filter(text -> !text.isEmpty()).orElse(name)).matches(), name, RENAME);
         require(isSingleton(type), name, SINGLETON);
         require(annotated.stream().noneMatch(BeanAnnotation.LAUNCHER::isOn)
@@ -94,7 +111,7 @@ final class BeanRules {
         require(implementation.flags().has(AccessFlag.PUBLIC) && !implementation.flags().has(AccessFlag.FINAL)
                 && !implementation.flags().has(AccessFlag.STATIC), name,
                 "make it public, and neither final nor static");
-        require(!BeanAnnotation.ASYNC.isOn(implementation) && !BeanAnnotation.ASYNC.isOn(type)
+        require(!has(implementation, BeanAnnotation.ASYNC) && !has(type, BeanAnnotation.ASYNC)
                 && !ASYNCHRONOUS_RESULT.matcher(annotated.methodTypeSymbol().returnType().displayName()).matches(),
                 name, "make it synchronous");
         require(methodsOf(type).noneMatch(caller -> callsInOwnClass(caller, annotated)), name,
@@ -155,10 +172,15 @@ final class BeanRules {
         return method.parent().orElseThrow().flags().has(AccessFlag.INTERFACE);
     }
 
-    private static boolean isSingleton(AttributedElement bean) {
-        return !BeanAnnotation.TEMPORARY_SCOPE.isOn(bean)
+    private boolean has(AttributedElement element, BeanAnnotation annotation) {
+        return annotation.composedOn(element, classes).isPresent();
+    }
+
+    private boolean isSingleton(AttributedElement bean) {
+        return !has(bean, BeanAnnotation.TEMPORARY_SCOPE)
                 && Set.of("", "singleton")
-                        .contains(BeanAnnotation.SCOPE.on(bean).map(BeanAnnotation::textOf).orElse(""));
+                        .contains(
+                                BeanAnnotation.SCOPE.composedOn(bean, classes).map(BeanAnnotation::textOf).orElse(""));
     }
 
     private void require(boolean holds, String subject, String remedy) {

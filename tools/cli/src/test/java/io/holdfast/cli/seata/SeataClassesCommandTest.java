@@ -76,6 +76,27 @@ class SeataClassesCommandTest {
         assertThat(run.code()).isOne();
     }
 
+    @ParameterizedTest
+    @CsvSource({"@RefreshScope, make the bean a singleton", "@GlobalTransactional, annotate each method"})
+    void composedAnnotationIsRejected(String annotation, String message) throws IOException {
+        CheckRun run = check(APPLICATION.replace("class Store",
+                annotation + " @Retention(RetentionPolicy.RUNTIME) @interface Own {} @Own class Store"));
+
+        assertThat(run.output()).contains(message);
+        assertThat(run.code()).isOne();
+    }
+
+    @Test
+    void missingInterfaceIsAnError() throws IOException {
+        check(APPLICATION.replace("class Store implements Stock {",
+                "class BusinessActionContext {} class Store implements Stock { void commit(BusinessActionContext c) {}"));
+        Files.delete(directory.resolve("Stock.class"));
+        CheckRun run = CheckRun.ofClasses(directory);
+
+        assertThat(run.output()).contains("Stock is missing");
+        assertThat(run.code()).isEqualTo(3);
+    }
+
     @Test
     void librariesOfAnArchiveAreChecked() throws IOException {
         check(APPLICATION.replace("singleton", "prototype"));
