@@ -1,8 +1,12 @@
 package io.holdfast.agent.declaration;
 
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
+import net.bytebuddy.matcher.ElementMatchers;
+import org.jspecify.annotations.Nullable;
 
 /** The hooks of this package. */
 public final class DeclarationChecks {
@@ -11,6 +15,27 @@ public final class DeclarationChecks {
     }
 
     public static List<Hook> hooks() {
-        return Collections.emptyList();
+        List<Hook> hooks = new ArrayList<>(TransactionScope.hooks());
+        hooks.addAll(ActionCall.hooks());
+        hooks.addAll(ContextConversions.hooks());
+        hooks.addAll(Fence.hooks());
+        hooks.add(Hook.onSeata("rm.DefaultResourceManager", "registerResource", ActionResource::register));
+        hooks.add(Hook.on(AnnotatedTypes::contains, ElementMatchers.failSafe(Declaration::exists),
+                DeclarationChecks::enterBody));
+        return hooks;
+    }
+
+    /** The check is in the method itself, so it does not depend on why the client's proxy is missing. */
+    private static @Nullable Completion enterBody(Call call) {
+        Declaration declaration = Declaration.of(call);
+        Completion transaction = TransactionalBody.enter(call, declaration);
+        Completion action = ActionBody.enter(call, declaration);
+        if (transaction == null || action == null) {
+            return transaction == null ? action : transaction;
+        }
+        return () -> {
+            action.run();
+            transaction.run();
+        };
     }
 }

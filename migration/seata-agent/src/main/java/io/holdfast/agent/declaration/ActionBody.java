@@ -1,0 +1,93 @@
+package io.holdfast.agent.declaration;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Seata;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that the body of an action runs once, for a branch of its own. */
+final class ActionBody {
+
+    private static final Recent STARTED = new Recent();
+
+    private ActionBody() {
+    }
+
+    static @Nullable Completion enter(Call call, Declaration declaration) {
+        List<String> names = declaration.actionNames;
+        if (names.isEmpty() || Types.isGenerated(call.type())) {
+            return null;
+        }
+        String xid = Seata.xid();
+        Optional<ActionCall> local = ActionCall.current()
+                .filter(action -> names.contains(action.name) && action.xid.equals(xid));
+        if (local.isPresent()) {
+            return enterLocal(call, declaration, local.get());
+        }
+        Optional<ActionContext> received = ActionContext.registeredAmong(call.arguments())
+                .filter(context -> names.contains(context.name()) && (xid == null || xid.equals(context.xid())));
+        if (received.isPresent()) {
+            return enterRemote(call, declaration, received.get());
+        }
+        if (xid == null || Seata.mode() == Seata.Mode.SAGA) {
+            Waiver.NO_BRANCH.require(names.get(0), "was called outside a global transaction or by a state machine,"
+                    + " so it has no phase 2. Call it within @GlobalTransactional");
+            return null;
+        }
+        throw new RefusedActionException(names.get(0), "has no branch in " + call.type().getName()
+                + ". Declare it in a direct interface of a scanned singleton bean without @GlobalTransactional, and call"
+                + " it from another bean. If a consumer registers it, give it a BusinessActionContext parameter");
+    }
+
+    private static Completion enterLocal(Call call, Declaration declaration, ActionCall action) {
+        start(call, declaration, action.context());
+        return () -> {
+            // Here, the local transaction of a fence or of @Transactional can still roll back.
+            action.context().reportChanges();
+            checkOutcome(action.xid, action.name, call.result(), call.failure());
+            if (call.failure() == null) {
+                action.fence.requireCommittable();
+            }
+        };
+    }
+
+    /** The consumer of an RPC has registered the branch. */
+    private static Completion enterRemote(Call call, Declaration declaration, ActionContext context) {
+        start(call, declaration, context);
+        ActionResource.named(context.name()).ifPresent(ActionResource::requireOwnPhaseTwo);
+        if (Objects.equals(context.values().get("useTCCFence"), true)) {
+            Waiver.PARTIAL_FENCE.require(context.name(),
+                    "has its fence in the transaction of its caller. Let the provider register it, with @LocalTCC");
+        }
+        return () -> {
+            context.reportChanges();
+            checkOutcome(context.xid(), context.name(), call.result(), call.failure());
+        };
+    }
+
+    private static void start(Call call, Declaration declaration, ActionContext context) {
+        // With the class in the key, a body can call the method that it overrides or decorates.
+        if (!STARTED.add(context.xid() + " " + context.branchId() + " " + call.type().getName())) {
+            throw new RefusedActionException(context.name(), "was called twice for one branch. Turn off retries");
+        }
+        declaration.methods().flatMap(method -> ContextEntry.of(method, call.arguments()).stream()).forEach(entry -> {
+            if (!context.values().containsKey(entry.key)) {
+                throw new RefusedActionException(context.name(), "has no '" + entry.key
+                        + "' in its context. Annotate the parameter in both the interface and the implementation");
+            }
+        });
+    }
+
+    static void checkOutcome(String xid, String name, @Nullable Object result, @Nullable Throwable failure)
+            throws InterruptedException {
+        String action = "the action " + name;
+        if (failure != null) {
+            TransactionScope.fail(xid, action + " has thrown " + failure.getClass().getName());
+        } else if (Results.isRejection(Results.requireFinished(result, action))) {
+            TransactionScope.fail(xid, action + " has returned false");
+        }
+    }
+}

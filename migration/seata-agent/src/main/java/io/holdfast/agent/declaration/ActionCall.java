@@ -1,0 +1,129 @@
+package io.holdfast.agent.declaration;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import net.bytebuddy.matcher.ElementMatchers;
+import org.jspecify.annotations.Nullable;
+
+/** A call of an action that the client has intercepted, from before its registration to its end. Confined to its thread. */
+final class ActionCall {
+
+    private static final String RESOURCES = "rm.DefaultResourceManager";
+    private static final ThreadLocal<@Nullable ActionCall> CURRENT = new ThreadLocal<>();
+
+    final String name;
+    final String xid;
+    final Fence fence;
+    private final @Nullable ActionCall outer = CURRENT.get();
+    private final Seata.Mode mode = Seata.mode();
+    private final Call call;
+    private final List<ContextEntry> parameters = new ArrayList<>();
+    private @Nullable ActionContext context;
+
+    private ActionCall(Call call) {
+        this.call = call;
+        xid = (String) call.argument(2);
+        Object settings = call.argument(3);
+        name = (String) Members.get(settings, settings instanceof Annotation ? "name" : "getActionName");
+        fence = new Fence(name);
+    }
+
+    static List<Hook> hooks() {
+        List<Hook> hooks = new ArrayList<>();
+        for (String module : Arrays.asList("rm.tcc", "integration.tx.api")) {
+            String handler = module + ".interceptor.ActionInterceptorHandler";
+            hooks.add(Hook.onSeata(handler, "proceed", call -> new ActionCall(call).enter()));
+            hooks.add(Hook.onSeata(handler, ElementMatchers.nameEndsWith("ActionLogStore"), call -> {
+                current().ifPresent(action -> action.context = new ActionContext(call.argument(3)));
+                return null;
+            }));
+        }
+        hooks.add(Hook.onSeata(RESOURCES, "branchRegister",
+                call -> current().filter(action -> action.name.equals(call.arguments()[1]))
+                        .map(action -> action.context().beforeSend(call, action.parameters)).orElse(null)));
+        hooks.add(Hook.onSeata(RESOURCES, "branchReport", call -> current().map(action -> action.context)
+                .filter(context -> call.argument(2).equals(context.branchId()) && call.arguments()[4] != null)
+                .map(context -> context.beforeSend(call, Collections.emptyList())).orElse(null)));
+        return hooks;
+    }
+
+    static Optional<ActionCall> current() {
+        return Optional.ofNullable(CURRENT.get());
+    }
+
+    ActionContext context() {
+        return Objects.requireNonNull(context, "the client creates the context before it registers");
+    }
+
+    private Completion enter() {
+        Object[] arguments = (Object[]) call.arguments()[1];
+        if (outer != null && (outer.name.equals(name) || outer.mode != mode)) {
+            throw new RefusedActionException(name,
+                    "was called within the action " + outer.name + ". Call them one after the other");
+        }
+        if (mode == Seata.Mode.SAGA_ANNOTATION && (Boolean) Members.get(call.argument(3), "getUseCommonFence")) {
+            throw new RefusedActionException(name,
+                    "sets useFence, which does not cover compensations. Use a fence of your own");
+        }
+        Optional<ActionResource> local = ActionResource.named(name);
+        if (local.isPresent()) {
+            local.get().requireOwnPhaseTwo();
+            requireOwnLocalTransaction();
+        }
+        if (arguments != null) {
+            if (ActionContext.registeredAmong(arguments).isPresent()) {
+                throw new RefusedActionException(name, "has received the context of another branch. Pass null,"
+                        + " and let only one of consumer and provider register the action");
+            }
+            Method method = (Method) call.argument(0);
+            collectParameters(method, Declaration.of(
+                    local.isPresent() ? local.get().bean.getClass() : method.getDeclaringClass(), method), arguments);
+        }
+        CURRENT.set(this);
+        return this::exit;
+    }
+
+    private void requireOwnLocalTransaction() {
+        if (Seata.requiresGlobalLock()
+                || Types.find("org.springframework.transaction.support.TransactionSynchronizationManager")
+                        .map(spring -> (Boolean) Members.get(spring, "isActualTransactionActive")).orElse(false)) {
+            Waiver.LOCAL_TRANSACTION.require(name, "was called within a local transaction or @GlobalLock,"
+                    + " which can undo its writes. Call it outside");
+        }
+    }
+
+    /** The client reads the annotations of only one declaration, which depends on the kind of proxy. */
+    private void collectParameters(Method method, Declaration declaration, Object[] arguments) {
+        int most = ContextEntry.of(method, arguments).size();
+        for (Method candidate : declaration.methods().collect(Collectors.toList())) {
+            List<ContextEntry> entries = ContextEntry.of(candidate, arguments);
+            parameters.addAll(entries);
+            if (entries.size() > most) {
+                most = entries.size();
+                call.arguments()[0] = candidate;
+            }
+        }
+    }
+
+    private void exit() throws InterruptedException {
+        CURRENT.set(outer);
+        Object result = call.result();
+        // 1.4.2 returns the result together with the arguments.
+        boolean isWrapped = call.descriptor().endsWith("Map;");
+        ActionBody.checkOutcome(xid, name, isWrapped && result != null ? ((Map<?, ?>) result).get("result") : result,
+                call.failure());
+    }
+}

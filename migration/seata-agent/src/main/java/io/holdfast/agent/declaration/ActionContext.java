@@ -1,0 +1,98 @@
+package io.holdfast.agent.declaration;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A {@code BusinessActionContext}, and the values of it that the server has. Confined to its thread. */
+final class ActionContext {
+
+    private static final String ENVELOPE = "actionContext";
+
+    private final Object context;
+    private Map<?, ?> sent;
+
+    ActionContext(Object context) {
+        this.context = context;
+        sent = new HashMap<>(values());
+    }
+
+    static Optional<ActionContext> registeredAmong(@Nullable Object[] arguments) {
+        for (Object argument : arguments) {
+            if (argument != null && argument.getClass().getName().endsWith(".seata.rm.tcc.api.BusinessActionContext")
+                    && Stream.of("xid", "branchId", "actionName")
+                            .allMatch(key -> Members.field(argument, key) != null)) {
+                return Optional.of(new ActionContext(argument));
+            }
+        }
+        return Optional.empty();
+    }
+
+    String name() {
+        return (String) Members.get(context, "getActionName");
+    }
+
+    String xid() {
+        return (String) Members.get(context, "getXid");
+    }
+
+    long branchId() {
+        return (Long) Members.get(context, "getBranchId");
+    }
+
+    Map<?, ?> values() {
+        Object values = Members.call(context, "getActionContext");
+        return values == null ? Collections.emptyMap() : (Map<?, ?>) values;
+    }
+
+    /** Checks a registration or a report. Both have the JSON as their fifth argument. */
+    Completion beforeSend(Call request, List<ContextEntry> parameters) {
+        requireReadable((String) request.argument(4), parameters);
+        return () -> {
+            if (request.failure() == null) {
+                sent = new HashMap<>(values());
+            }
+        };
+    }
+
+    /** The client reports some additions only after the local commit, and others never. */
+    void reportChanges() {
+        if (sent.equals(values())) {
+            return;
+        }
+        String json = RoundTrip.write(Collections.singletonMap(ENVELOPE, values()));
+        requireReadable(json, Collections.emptyList());
+        Seata.Mode type = Seata.mode() == Seata.Mode.SAGA_ANNOTATION ? Seata.Mode.SAGA_ANNOTATION : Seata.Mode.TCC;
+        Members.call(Members.get(Seata.type("rm.DefaultResourceManager"), "get"), "branchReport",
+                Members.field(Seata.type("core.model.BranchType"), type.name()), xid(), branchId(),
+                Members.field(Seata.type("core.model.BranchStatus"), "Registered"), json);
+        if (Members.has(context, "setUpdated")) {
+            Members.call(context, "setUpdated", false);
+        }
+    }
+
+    private void requireReadable(String json, List<ContextEntry> parameters) {
+        Map<?, ?> read = (Map<?, ?>) Objects.requireNonNull(RoundTrip.read(json, Map.class).get(ENVELOPE));
+        for (ContextEntry parameter : parameters) {
+            if (parameter.key.isEmpty() || !parameter.value.equals(values().get(parameter.key))) {
+                throw new RefusedActionException(name(), "loses its parameter '" + parameter.key
+                        + "'. Give it one explicit name that neither the client nor another parameter uses");
+            }
+        }
+        values().forEach((key, value) -> {
+            if (!RoundTrip.preserves(value, read.get(key))) {
+                throw new RefusedActionException(name(),
+                        "would read another value of '" + key + "' in phase 2. Pass it as a string");
+            }
+        });
+    }
+}

@@ -1,0 +1,60 @@
+package io.holdfast.agent.declaration;
+
+import io.holdfast.agent.hook.Members;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A value that {@code @BusinessActionContextParameter} selects for phase 2. */
+final class ContextEntry {
+
+    final String key;
+    final Object value;
+
+    private ContextEntry(String key, Object value) {
+        this.key = key;
+        this.value = value;
+    }
+
+    static List<ContextEntry> of(Method method, @Nullable Object[] arguments) {
+        List<ContextEntry> entries = new ArrayList<>();
+        Annotation[][] annotations = method.getParameterAnnotations();
+        for (int i = 0; i < annotations.length; i++) {
+            Object argument = arguments[i];
+            Stream.of(annotations[i]).filter(Marker.PARAMETER::is)
+                    .forEach(each -> collect(each, "", argument, entries));
+        }
+        return entries;
+    }
+
+    private static void collect(Annotation annotation, String defaultKey, @Nullable Object annotated,
+            List<ContextEntry> entries) {
+        Object value = select(annotated, (Integer) Members.get(annotation, "index"));
+        if (value == null) {
+            return;
+        }
+        if ((Boolean) Members.get(annotation, "isParamInProperty")) {
+            for (Field field : Types.instanceFieldsOf(value.getClass())) {
+                Stream.of(field.getAnnotations()).filter(Marker.PARAMETER::is)
+                        .forEach(
+                                each -> collect(each, field.getName(), Members.field(value, field.getName()), entries));
+            }
+        } else {
+            entries.add(new ContextEntry(Stream.of("paramName", "value").filter(name -> Members.has(annotation, name))
+                    .map(name -> (String) Members.get(annotation, name)).filter(key -> !key.isEmpty()).findFirst()
+                    .orElse(defaultKey), value));
+        }
+    }
+
+    private static @Nullable Object select(@Nullable Object value, int index) {
+        if (index < 0 || !(value instanceof List)) {
+            return value;
+        }
+        List<?> list = (List<?>) value;
+        return index < list.size() ? list.get(index) : null;
+    }
+}

@@ -1,0 +1,130 @@
+package io.holdfast.agent.declaration;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import net.bytebuddy.matcher.ElementMatchers;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that the fence row of a Try commits together with its writes, where phase 2 finds it. Confined to its thread. */
+final class Fence {
+
+    private static final Pattern ROUTING = Pattern.compile(".*\\.AbstractRoutingDataSource");
+    private static final String FOREIGN_TRANSACTION = "writes its fence row outside its local transaction."
+            + " Give the fence the transaction manager of its data source";
+
+    private final String action;
+    /** Null until the Try writes a fence row. */
+    private @Nullable Connection connection;
+
+    Fence(String action) {
+        this.action = action;
+    }
+
+    static List<Hook> hooks() {
+        List<Hook> hooks = new ArrayList<>();
+        for (String handler : Arrays.asList("rm.tcc.TCCFenceHandler", "rm.fence.SpringFenceHandler")) {
+            hooks.add(Hook.onSeata(handler, "prepareFence", call -> {
+                current().ifPresent(fence -> fence.checkConfiguration(call.type()));
+                return null;
+            }));
+            hooks.add(Hook.onSeata(handler, "updateStatusAndInvokeTargetMethod", call -> () -> {
+                if (call.failure() == null) {
+                    requireNotAborted((Connection) call.argument(0));
+                }
+            }));
+        }
+        hooks.add(Hook.onSeata("rm.tcc.store.db.TCCFenceStoreDataBaseDAO", "insertTCCFenceDO", Fence::beforeInsert));
+        hooks.add(Hook.onSeata("integration.tx.api.fence.store.db.CommonFenceStoreDataBaseDAO", "insertCommonFenceDO",
+                Fence::beforeInsert));
+        hooks.add(Hook.on(
+                ElementMatchers.named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
+                ElementMatchers.named("getTransaction"), call -> current().filter(fence -> fence.connection != null)
+                        .<Completion>map(fence -> () -> fence.requireJoined(call)).orElse(null)));
+        return hooks;
+    }
+
+    private static Optional<Fence> current() {
+        return ActionCall.current().map(call -> call.fence);
+    }
+
+    private void checkConfiguration(Class<?> handler) {
+        List<Object> layers = layersOf(Members.field(handler, "dataSource"));
+        if (layers.stream().anyMatch(layer -> Types.inherits(layer.getClass(), ROUTING))) {
+            Waiver.PARTIAL_FENCE.require(action, "has its fence behind a routing data source,"
+                    + " but phase 2 runs on the default target. Use a fixed data source");
+        }
+        Object managed = property(property(Members.field(handler, "transactionTemplate"), "getTransactionManager"),
+                "getDataSource");
+        if (managed != null && Collections.disjoint(layers, layersOf(managed))) {
+            throw new RefusedActionException(action, FOREIGN_TRANSACTION);
+        }
+    }
+
+    private static List<Object> layersOf(@Nullable Object source) {
+        List<Object> layers = new ArrayList<>();
+        for (Object layer = source; layer != null; layer = property(layer, "getTargetDataSource")) {
+            layers.add(layer);
+        }
+        return layers;
+    }
+
+    private static @Nullable Object property(@Nullable Object owner, String getter) {
+        return owner != null && Members.has(owner, getter) ? Members.call(owner, getter) : null;
+    }
+
+    private static @Nullable Completion beforeInsert(Call call) throws SQLException {
+        Fence fence = current().orElse(null);
+        if (fence != null) {
+            Connection connection = (Connection) call.argument(0);
+            if (connection.getAutoCommit()) {
+                throw new RefusedActionException(fence.action, FOREIGN_TRANSACTION);
+            }
+            String table = String.valueOf(Members.field(call.target(), "logTableName"));
+            if (!FenceTable.hasKey(connection, table)) {
+                throw new RefusedActionException(fence.action, "needs the unique key (xid, branch_id) on " + table);
+            }
+            fence.connection = connection;
+        }
+        return null;
+    }
+
+    private void requireJoined(Call begin) {
+        Object status = begin.result();
+        if (status != null && (Boolean) Members.get(status, "isNewTransaction")
+                && !(Boolean) Members.get(status, "isReadOnly")) {
+            try {
+                Waiver.PARTIAL_FENCE.require(action, "begins a local transaction that its fence does not cover."
+                        + " Use the transaction manager of the fence, without REQUIRES_NEW");
+            } catch (RefusedActionException e) {
+                Members.call(begin.target(), "rollback", status);
+                throw e;
+            }
+        }
+    }
+
+    void requireCommittable() throws SQLException {
+        if (connection != null) {
+            requireNotAborted(connection);
+        }
+    }
+
+    /** After a caught SQL error, PostgreSQL fails every statement, but turns the commit into a rollback without an error. */
+    private static void requireNotAborted(Connection connection) throws SQLException {
+        if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+            try (Statement probe = connection.createStatement()) {
+                probe.execute("select 1");
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.holdfast.agent.declaration;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One run of the client's {@code TransactionalTemplate}, as a launcher or a participant. Confined to its thread. */
+final class TransactionScope {
+
+    private static final String TEMPLATE = "tm.api.TransactionalTemplate";
+    private static final List<String> COMMITTED = Arrays.asList("Committed", "Committing", "CommitRetrying",
+            "AsyncCommitting");
+    private static final ThreadLocal<@Nullable TransactionScope> CURRENT = new ThreadLocal<>();
+    private static final Recent VETOED = new Recent();
+
+    private final @Nullable TransactionScope outer = CURRENT.get();
+    private final @Nullable String outerXid = Seata.xid();
+    private @Nullable String launchedXid;
+    private @Nullable Call launcher;
+    private @Nullable String failure;
+
+    private TransactionScope() {
+    }
+
+    static List<Hook> hooks() {
+        return Arrays.asList(Hook.onSeata(TEMPLATE, "execute", call -> new TransactionScope().enter()),
+                Hook.onSeata(TEMPLATE, "beginTransaction", call -> current()::noteBegin),
+                Hook.onSeata(TEMPLATE, "commitTransaction", call -> () -> current().requireCommitted(call)),
+                Hook.onSeata("tm.api.transaction.TransactionInfo", "rollbackOn", call -> () -> decideRollback(call)),
+                Hook.onSeata("tm.api.DefaultGlobalTransaction", "commit", TransactionScope::beforeCommit));
+    }
+
+    /** Prevents the commit. A launcher on this thread usually rolls back anyway, so its veto waits for an attempt to commit. */
+    static void fail(String xid, String event) {
+        String reason = event + ", so the transaction must roll back";
+        TransactionScope scope = launcherOf(xid);
+        if (Seata.mode() == Seata.Mode.SAGA) {
+            // A state machine handles the failures of its states.
+            return;
+        }
+        if (scope == null) {
+            if (VETOED.add(xid)) {
+                Veto.cast(xid, reason);
+            }
+        } else if (scope.failure == null) {
+            scope.failure = reason;
+        }
+    }
+
+    /** Returns whether the transaction was begun for this body, or for one that overrides it. */
+    static boolean claim(@Nullable String xid, Call body) {
+        TransactionScope scope = launcherOf(xid);
+        if (scope == null) {
+            return false;
+        }
+        Call first = scope.launcher;
+        if (first == null) {
+            scope.launcher = body;
+            return true;
+        }
+        return first.name().equals(body.name()) && first.type() != body.type()
+                && body.type().isAssignableFrom(first.type());
+    }
+
+    private static TransactionScope current() {
+        return Objects.requireNonNull(CURRENT.get());
+    }
+
+    private static @Nullable TransactionScope launcherOf(@Nullable Object xid) {
+        TransactionScope scope = xid == null ? null : CURRENT.get();
+        while (scope != null && !Objects.equals(xid, scope.launchedXid)) {
+            scope = scope.outer;
+        }
+        return scope;
+    }
+
+    private Completion enter() {
+        CURRENT.set(this);
+        return () -> CURRENT.set(outer);
+    }
+
+    private void noteBegin() {
+        String xid = Seata.xid();
+        launchedXid = Objects.equals(xid, outerXid) ? null : xid;
+    }
+
+    /** This also sees failures outside the body, such as that of its local commit. */
+    private static void decideRollback(Call call) {
+        TransactionScope scope = CURRENT.get();
+        if (scope == null) {
+            return;
+        }
+        if (scope.failure != null) {
+            call.returnInstead(true);
+        } else if (scope.launchedXid == null && scope.outerXid != null && Objects.equals(call.result(), true)) {
+            fail(scope.outerXid, "the participant " + Members.call(call.target(), "getName") + " has thrown "
+                    + call.argument(0).getClass().getName());
+        }
+    }
+
+    private static @Nullable Completion beforeCommit(Call call) {
+        TransactionScope scope = launcherOf(Members.call(call.target(), "getXid"));
+        if (scope != null && scope.launchedXid != null && scope.failure != null) {
+            Veto.cast(scope.launchedXid, scope.failure);
+        }
+        return null;
+    }
+
+    /** Older clients ignore the status, and 1.6 rolls back after its timeout without an exception. */
+    private void requireCommitted(Call call) {
+        String status = String.valueOf(Members.call(call.argument(0), "getLocalStatus"));
+        if (launchedXid != null && call.failure() == null && !COMMITTED.contains(status)) {
+            throw new IllegalStateException(Veto.refuse(launchedXid + " has not committed; its status is " + status));
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.holdfast.agent.declaration;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import net.bytebuddy.description.annotation.AnnotationDescription;
+import net.bytebuddy.description.type.TypeDescription;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the body of a method with {@code @GlobalTransactional} or {@code @GlobalLock}. */
+final class TransactionalBody {
+
+    private static final Pattern DISPATCH = Pattern
+            .compile("io\\.holdfast\\.agent\\.|(java\\.lang|jdk\\.internal|sun)\\.(reflect|invoke)\\.");
+    private static final Pattern CONTAINER = Pattern
+            .compile("org\\.springframework\\.(beans|(web\\.)?context\\.support|boot\\.context\\.properties)\\.");
+
+    private TransactionalBody() {
+    }
+
+    static @Nullable Completion enter(Call call, Declaration declaration) {
+        AnnotationDescription transaction = declaration.transaction;
+        if (transaction == null && !declaration.needsLock || Types.isGenerated(call.type())) {
+            return null;
+        }
+        String method = call.type().getName() + "." + call.name();
+        String xid = Seata.xid();
+        boolean isLauncher = TransactionScope.claim(xid, call);
+        boolean isAdmitted = transaction == null
+                ? xid != null || Seata.requiresGlobalLock()
+                : Propagation.of(transaction).admits(xid != null, isLauncher);
+        if (!isAdmitted) {
+            if (declaration.isImplicit && isLifecycleCallback()) {
+                return null;
+            }
+            throw new IllegalStateException(Veto.refuse("the client has not applied "
+                    + (transaction == null
+                            ? "@GlobalLock"
+                            : "@GlobalTransactional(" + Propagation.of(transaction) + ")")
+                    + " to " + method + ". Annotate a public, non-final method of a scanned singleton bean directly,"
+                    + " and call it from another bean. The bean's name must not end in Config, Configuration or"
+                    + " Properties. Leave disableGlobalTransaction and degradeCheck off"));
+        }
+        if (transaction != null && xid == null) {
+            return null;
+        }
+        // Under the annotation of a class, a method may catch the exception of another of its own.
+        boolean isBoundary = isLauncher || !declaration.isImplicit;
+        return () -> {
+            Throwable failure = call.failure();
+            if (failure == null) {
+                Results.requireFinished(call.result(), method);
+            } else if (isBoundary && transaction != null && xid != null && rollsBack(transaction, failure)) {
+                TransactionScope.fail(xid, method + " has thrown " + failure.getClass().getName());
+            }
+        };
+    }
+
+    /** The annotation of a class is not meant for the setters and callbacks with which Spring builds the bean. */
+    private static boolean isLifecycleCallback() {
+        return Stream.of(new Throwable().getStackTrace()).map(StackTraceElement::getClassName)
+                .filter(name -> !DISPATCH.matcher(name).lookingAt()).skip(1).limit(1)
+                .anyMatch(caller -> CONTAINER.matcher(caller).lookingAt());
+    }
+
+    /** Given any rule, the client commits after an exception that matches none. That is never intended for an unchecked one. */
+    private static boolean rollsBack(AnnotationDescription transaction, Throwable failure) {
+        List<String> rollback = patterns(transaction, "rollbackFor");
+        List<String> commit = patterns(transaction, "noRollbackFor");
+        for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
+            if (rollback.stream().anyMatch(type.getName()::contains)) {
+                return true;
+            }
+            if (commit.stream().anyMatch(type.getName()::contains)) {
+                return false;
+            }
+        }
+        return rollback.isEmpty() || failure instanceof RuntimeException || failure instanceof Error;
+    }
+
+    private static List<String> patterns(AnnotationDescription transaction, String element) {
+        return Stream.concat(
+                Stream.of(transaction.getValue(element).resolve(TypeDescription[].class)).map(TypeDescription::getName),
+                Stream.of(transaction.getValue(element + "ClassName").resolve(String[].class)))
+                .collect(Collectors.toList());
+    }
+}

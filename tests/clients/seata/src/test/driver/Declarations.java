@@ -1,0 +1,163 @@
+package driver;
+
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.sql.SQLException;
+import java.util.concurrent.CompletableFuture;
+import org.apache.seata.spring.annotation.GlobalLock;
+import org.apache.seata.spring.annotation.GlobalTransactional;
+import org.apache.seata.tm.api.transaction.Propagation;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Ways to declare and call a transactional method. Each scenario runs one update. */
+public final class Declarations {
+
+    private Declarations() {
+    }
+
+    static Object run(ApplicationContext beans, String... arguments) {
+        Bean bean = beans.getBean(Bean.class);
+        Bean unproxied = new Bean(null);
+        Runnable write = () -> new JdbcTemplate(beans.getBean(Databases.class).source("orders")).update(arguments[1]);
+        Runnable failing = () -> {
+            write.run();
+            throw new UnsupportedOperationException("business failure");
+        };
+        switch (arguments[0]) {
+            case "proxied" -> bean.required(write);
+            case "joined" -> bean.required(() -> unproxied.required(write));
+            case "separate" -> bean.required(() -> bean.separate(write));
+            case "separateFailure" -> bean.required(() -> {
+                discard(() -> bean.separate(failing));
+                write.run();
+            });
+            case "suspended" -> bean.required(() -> bean.suspended(write));
+            case "locked" -> bean.locked(write);
+            case "tolerated" -> bean.required(() -> discard(() -> bean.tolerant(failing)));
+            case "completed" -> bean.returning(write, CompletableFuture.completedFuture(1));
+            case "lifecycle" -> {
+                beans.getAutowireCapableBeanFactory().initializeBean(new Child(), "child");
+                bean.required(write);
+            }
+            case "unproxied" -> unproxied.required(write);
+            case "self" -> bean.indirect(write);
+            case "final" -> bean.sealed(write);
+            case "static" -> Bean.shared(write);
+            case "composed" -> bean.composed(write);
+            case "interface" -> new Implementation().accept(write);
+            case "superclass" -> new Child().run(write);
+            case "unlocked" -> unproxied.locked(write);
+            case "notSeparate" -> bean.separate(() -> unproxied.separate(write));
+            case "notSuspended" -> bean.required(() -> discard(() -> unproxied.suspended(write)));
+            case "caught" -> bean.required(() -> discard(() -> bean.required(failing)));
+            case "caughtUnproxied" -> bean.required(() -> discard(() -> unproxied.required(failing)));
+            case "participant" -> discard(() -> bean.required(failing));
+            case "unlisted" -> bean.narrow(failing);
+            case "unfinished" -> bean.returning(write, new CompletableFuture<>());
+            case "failedFuture" -> bean.returning(write, CompletableFuture.failedFuture(new SQLException()));
+            default -> throw new IllegalArgumentException(arguments[0]);
+        }
+        return "";
+    }
+
+    static void discard(Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            e.printStackTrace();
+        }
+    }
+
+    @GlobalTransactional
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Business {
+    }
+
+    interface Generic<T> {
+        @GlobalTransactional
+        void accept(T work);
+    }
+
+    static class Implementation implements Generic<Runnable> {
+        @Override
+        public void accept(Runnable work) {
+            work.run();
+        }
+    }
+
+    @GlobalTransactional
+    static class Parent {}
+
+    static class Child extends Parent implements InitializingBean {
+        @Override
+        public void afterPropertiesSet() {
+        }
+
+        public void run(Runnable work) {
+            work.run();
+        }
+    }
+
+    public static class Bean {
+
+        public Bean(Journal journal) {
+        }
+
+        public void indirect(Runnable work) {
+            required(work);
+        }
+
+        @GlobalTransactional
+        public void required(Runnable work) {
+            work.run();
+        }
+
+        @GlobalTransactional
+        public final void sealed(Runnable work) {
+            work.run();
+        }
+
+        @GlobalTransactional
+        public static void shared(Runnable work) {
+            work.run();
+        }
+
+        @Business
+        public void composed(Runnable work) {
+            work.run();
+        }
+
+        @GlobalTransactional(propagation = Propagation.REQUIRES_NEW)
+        public void separate(Runnable work) {
+            work.run();
+        }
+
+        @GlobalTransactional(propagation = Propagation.NOT_SUPPORTED)
+        public void suspended(Runnable work) {
+            work.run();
+        }
+
+        @GlobalTransactional(noRollbackFor = UnsupportedOperationException.class)
+        public void tolerant(Runnable work) {
+            work.run();
+        }
+
+        @GlobalTransactional(rollbackFor = SQLException.class)
+        public void narrow(Runnable work) {
+            work.run();
+        }
+
+        @GlobalTransactional
+        public Object returning(Runnable work, Object result) {
+            work.run();
+            return result;
+        }
+
+        @GlobalLock
+        public void locked(Runnable work) {
+            work.run();
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package driver;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.apache.seata.rm.tcc.api.BusinessActionContext;
+import org.apache.seata.rm.tcc.api.LocalTCC;
+import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
+
+/** A TCC action with the client's fence, and ways to configure that. */
+@LocalTCC
+public interface Fenced {
+
+    @TwoPhaseBusinessAction(name = "fenced")
+    void reserve(Runnable body);
+
+    default void commit(BusinessActionContext context) {
+    }
+
+    default void rollback(BusinessActionContext context) {
+    }
+
+    static Object run(ApplicationContext beans, String... arguments) throws Exception {
+        String variant = arguments[0];
+        IsolationLevelDataSourceRouter router = new IsolationLevelDataSourceRouter();
+        DataSource pool = Databases.pool(variant.equals("keyless") ? "billing" : "orders");
+        router.setTargetDataSources(Map.of());
+        router.setDefaultTargetDataSource(pool);
+        router.afterPropertiesSet();
+        DataSource source = variant.equals("routed") ? router : pool;
+        TransactionTemplate own = new TransactionTemplate(new DataSourceTransactionManager(source));
+        TransactionTemplate other = new TransactionTemplate(
+                new DataSourceTransactionManager(Databases.pool("billing")));
+
+        String current = "org.apache.seata.rm.fence.SpringFenceHandler";
+        Class<?> handler = Class
+                .forName(ClassUtils.isPresent(current, null) ? current : "io.seata.rm.tcc.TCCFenceHandler");
+        handler.getMethod("setDataSource", DataSource.class).invoke(null, source);
+        handler.getMethod("setTransactionTemplate", TransactionTemplate.class).invoke(null,
+                variant.equals("foreign") ? other : own);
+
+        JdbcTemplate database = new JdbcTemplate(source);
+        beans.getBean(Declarations.Bean.class).required(() -> beans.getBean(Fenced.class).reserve(() -> {
+            (variant.equals("uncovered") ? other : own).execute(status -> database.update(arguments[1]));
+            if (variant.equals("aborted")) {
+                Declarations.discard(() -> database.execute("select 1 / 0"));
+            }
+        }));
+        return "";
+    }
+
+    class Bean implements Fenced {
+
+        /** Sets {@code useTCCFence} by reflection, because this file must also compile against 1.4.2. */
+        @SuppressWarnings("unchecked")
+        public Bean(Journal journal) throws ReflectiveOperationException {
+            Object annotation = Proxy.getInvocationHandler(
+                    Fenced.class.getMethod("reserve", Runnable.class).getAnnotation(TwoPhaseBusinessAction.class));
+            Field values = annotation.getClass().getDeclaredField("memberValues");
+            values.setAccessible(true);
+            ((Map<String, Object>) values.get(annotation)).put("useTCCFence", true);
+        }
+
+        @Override
+        public void reserve(Runnable body) {
+            body.run();
+        }
+    }
+}

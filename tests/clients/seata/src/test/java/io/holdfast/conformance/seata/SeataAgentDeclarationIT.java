@@ -1,0 +1,188 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** With the agent, annotated methods run in their transaction or branch, or not at all. */
+@Tag("nightly")
+@ParameterizedClass
+@MethodSource(Dialect.SELECTED)
+@SuppressWarnings("NullAway.Init")
+class SeataAgentDeclarationIT {
+
+    private static final boolean HAS_FENCE = ClientVersion.SELECTED.isAtLeast("1.5");
+    private static final boolean HAS_SAGA_ACTIONS = ClientVersion.SELECTED.isAtLeast("2.3");
+
+    private static Server server;
+    private static Application shop;
+
+    private final Dialect dialect;
+    private final Account account;
+    private final Order order;
+
+    SeataAgentDeclarationIT(Dialect dialect) throws Exception {
+        this.dialect = dialect;
+        account = dialect.database("orders").newAccount();
+        order = account.database().newOrder();
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void start(Dialect dialect) throws Exception {
+        String fence = "create table tcc_fence_log (xid varchar(128), branch_id bigint, action_name text, status int,"
+                + " gmt_create timestamp, gmt_modified timestamp";
+        dialect.database("orders").execute(fence + ", primary key (xid, branch_id))");
+        dialect.database("billing").execute(fence + ")");
+        server = Server.launch("seata.acceptedRisks: [legacy-postgres, saga-actions]");
+        shop = new Application(ClientVersion.SELECTED, "shop", dialect, List.of(server), Application.WITH_AGENT,
+                "--add-opens=java.base/sun.reflect.annotation=ALL-UNNAMED", "driver.mode=at",
+                "holdfast.agent.actionsWithoutBranch=other, stock", "holdfast.agent.actionsWithSharedMethods=counted",
+                "driver.actions=Declarations,Seat,Seats$Faulty,Stock" + (HAS_FENCE ? ",Fenced,Receipt" : "")
+                        + (HAS_SAGA_ACTIONS ? ",Booking" : ""));
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stop(Dialect dialect) throws Exception {
+        shop.close();
+        server.close();
+        dialect.database("orders").execute("drop table tcc_fence_log");
+        dialect.database("billing").execute("drop table tcc_fence_log");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"proxied", "joined", "separate", "separateFailure", "suspended", "locked", "tolerated",
+            "completed", "lifecycle"})
+    void correctMethodCommits(String usage) throws Exception {
+        shop.scenario("", "Declarations.run", usage, account.update(5));
+
+        assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            unproxied,       has not applied
+            self,            has not applied
+            final,           has not applied
+            static,          has not applied
+            composed,        has not applied
+            interface,       has not applied
+            superclass,      has not applied
+            unlocked,        has not applied @GlobalLock
+            notSeparate,     REQUIRES_NEW
+            notSuspended,    NOT_SUPPORTED
+            caught,          must roll back
+            caughtUnproxied, must roll back
+            unlisted,        business failure
+            unfinished,      unfinished work
+            failedFuture,    failed future
+            """)
+    void unsafeMethodHasNoEffect(String usage, String message) {
+        assertThatThrownBy(() -> shop.scenario("", "Declarations.run", usage, account.update(5)))
+                .hasMessageContaining(message);
+
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    @Test
+    void failedParticipantStopsARemoteLauncher() throws Exception {
+        try (RawClient launcher = RawClient.java(server, "launcher")) {
+            String xid = launcher.begin();
+            shop.scenario(xid, "Declarations.run", "participant", account.update(5));
+            launcher.call(Requests.commit(xid));
+
+            eventually(() -> assertThat(account.balance()).isEqualTo(100));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"plain, A", "objects, A", "addition, B", "remote, A"})
+    void correctActionIsConfirmedWithItsContext(String usage, String value) {
+        shop.scenario("", "Seats.run", usage, order.id());
+
+        eventually(() -> assertThat(order.effects()).containsExactly("try", "confirm " + value));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            unproxied,    has no branch,             ''
+            lossy,        another value of 'extra',  ''
+            reserved,     loses its parameter,       ''
+            local,        within a local,            ''
+            sharedName,   shares its name,           ''
+            sharedMethod, shares a phase 2 method,   ''
+            misread,      misreads,                  ''
+            false,        has returned false,        try cancel
+            throws,       has thrown,                try cancel
+            twice,        twice for one branch,      try cancel
+            remoteRetry,  twice for one branch,      try cancel
+            nested,       within the action,         try cancel
+            reused,       context of another branch, try cancel
+            """)
+    void unsafeActionPreventsTheCommit(String usage, String message, String effects) {
+        assertThatThrownBy(() -> shop.scenario("", "Seats.run", usage, order.id())).hasMessageContaining(message);
+
+        eventually(() -> assertThat(String.join(" ", order.effects())).isEqualTo(effects));
+    }
+
+    @Test
+    void actionOutsideATransactionNeedsAWaiver() throws Exception {
+        assertThatThrownBy(() -> shop.scenario("", "Seats.call", "plain", order.id()))
+                .hasMessageContaining("outside a global transaction");
+        shop.scenario("", "Seats.call", "waived", order.id());
+
+        assertThat(order.effects()).containsExactly("try stock");
+    }
+
+    @Test
+    void reportedAdditionAndSagaActionCommit() {
+        assumeTrue(HAS_SAGA_ACTIONS);
+        shop.transactional(order.action("receipt"), order.booking("room"));
+
+        eventually(
+                () -> assertThat(order.effects()).containsExactly("try receipt", "book room", "confirm receipt R-7"));
+    }
+
+    @Test
+    void conversionsPreserveTheirValues() {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5"));
+        shop.scenario("", "Seats.run", "typed", order.id());
+        shop.scenario("", "Seats.run", "addedObject", order.id());
+        assertThatThrownBy(() -> shop.scenario("", "Seats.run", "lossyAddition", order.id()))
+                .hasMessageContaining("cannot read back");
+
+        eventually(() -> assertThat(order.effects()).containsExactly("try", "confirm A", "try", "confirm A", "try",
+                "cancel"));
+    }
+
+    @Test
+    void fencedActionCommits() throws Exception {
+        assumeTrue(HAS_FENCE);
+        shop.scenario("", "Fenced.run", "correct", account.update(5));
+
+        assertThat(account.balance()).isEqualTo(105);
+        eventually(() -> assertThat(account.database().column("select status from tcc_fence_log")).contains("2"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"keyless, unique key", "routed, routing data source", "foreign, outside its local transaction",
+            "uncovered, does not cover", "aborted, transaction is aborted"})
+    void ineffectiveFenceIsRefused(String usage, String message) throws Exception {
+        assumeTrue(HAS_FENCE && (dialect == Dialect.POSTGRESQL || !usage.equals("aborted")));
+        assertThatThrownBy(() -> shop.scenario("", "Fenced.run", usage, account.update(5)))
+                .hasMessageContaining(message);
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+}
