@@ -1,8 +1,13 @@
 package io.holdfast.agent.connection;
 
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
 import io.holdfast.agent.hook.Hook;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The hooks of this package. */
 public final class ConnectionChecks {
@@ -11,6 +16,29 @@ public final class ConnectionChecks {
     }
 
     public static List<Hook> hooks() {
-        return Collections.emptyList();
+        return Stream.of(scopes(), DriverStatements.hooks(), DriverConnections.hooks(), ProxyConnections.hooks(),
+                GlobalBoundaries.hooks(), SpringCallbacks.hooks()).flatMap(List::stream).collect(Collectors.toList());
+    }
+
+    private static List<Hook> scopes() {
+        return Arrays.asList(
+                Hook.onSeata("rm.datasource.xa.ExecuteTemplateXA", "execute", call -> Scope.XA_TEMPLATE.enter()),
+                Hook.onSeata("saga.engine.store.db.AbstractStore", "executeUpdate", call -> Scope.INTERNAL.enter()),
+                phaseTwo("rm.tcc.TCCResourceManager"),
+                phaseTwo("saga.rm.SagaAnnotationResourceManager"),
+                pool("com.zaxxer.hikari.pool.PoolBase", "setupConnection", "isConnectionAlive", "isConnectionDead"),
+                pool("com.alibaba.druid.pool.DruidAbstractDataSource", "initPhysicalConnection", "validateConnection",
+                        "testConnectionInternal"),
+                pool("org.apache.commons.dbcp2.PoolableConnectionFactory", "initializeConnection",
+                        "validateConnection"),
+                pool("org.apache.tomcat.jdbc.pool.PooledConnection", "validate"));
+    }
+
+    private static Hook phaseTwo(String className) {
+        return Hook.onSeata(className, namedOneOf("branchCommit", "branchRollback"), call -> Scope.PHASE_TWO.enter());
+    }
+
+    private static Hook pool(String className, String... methods) {
+        return Hook.on(named(className), namedOneOf(methods), call -> Scope.INTERNAL.enter());
     }
 }

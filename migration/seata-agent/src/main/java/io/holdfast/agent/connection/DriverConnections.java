@@ -1,0 +1,69 @@
+package io.holdfast.agent.connection;
+
+import static net.bytebuddy.matcher.ElementMatchers.isPublic;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.protocol.Veto;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Checks how a local transaction ends in the driver. */
+final class DriverConnections {
+
+    private static final String IN_FAILED_TRANSACTION = "25P02";
+
+    private DriverConnections() {
+    }
+
+    static List<Hook> hooks() {
+        return Collections.singletonList(Hook.on(Driver.connections(),
+                isPublic().and(namedOneOf("commit", "setAutoCommit", "rollback", "close", "abort")),
+                DriverConnections::end));
+    }
+
+    private static @Nullable Completion end(Call call) throws SQLException {
+        if (Scope.INTERNAL.isInnermost()) {
+            return null;
+        }
+        boolean setsAutoCommit = call.name().equals("setAutoCommit");
+        if (setsAutoCommit && !(Boolean) call.argument(0)) {
+            return Scope.INTERNAL.enter();
+        }
+        boolean commits = setsAutoCommit || call.name().equals("commit");
+        boolean isPartial = call.name().equals("rollback") && call.arguments().length > 0;
+        Driver driver = Driver.of(call.type());
+        Connection connection = driver.identity((Connection) call.target());
+        LocalTransaction transaction = LocalTransaction.on(connection);
+        boolean isByClient = Scope.PROXY.isInnermost() || Scope.AT_TEMPLATE.isInnermost();
+        if (transaction != null && !isByClient && transaction.hasUndoItems()) {
+            if (commits || isPartial) {
+                throw transaction.refuseBypass(connection);
+            }
+            transaction.discard("uncommitted AT writes were discarded past Seata's proxy, by the pool or through an"
+                    + " unwrapped connection. End the local transaction on the connection that the data source has returned");
+        }
+        if (commits && (driver.isAborted(connection) || transaction != null && transaction.isAborted())) {
+            refuseAborted(connection);
+        }
+        return isPartial ? Scope.INTERNAL.enter() : Scope.INTERNAL.enter(() -> LocalTransaction.end(connection));
+    }
+
+    private static void refuseAborted(Connection connection) throws SQLException {
+        // The template restores auto-commit while it passes on the original error.
+        if (Scope.AT_TEMPLATE.isInnermost() || Participation.current() == Participation.NONE
+                || connection.getAutoCommit()) {
+            return;
+        }
+        String message = Veto.refuse("the database has aborted a local transaction after an SQL error, so its commit"
+                + " would lose its writes. Roll back after such an error");
+        // Callers assume that a failed commit has ended the transaction.
+        connection.rollback();
+        throw new SQLException(message, IN_FAILED_TRANSACTION);
+    }
+}

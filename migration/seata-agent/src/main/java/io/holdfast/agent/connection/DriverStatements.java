@@ -1,0 +1,122 @@
+package io.holdfast.agent.connection;
+
+import static net.bytebuddy.matcher.ElementMatchers.isPublic;
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.Veto;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Checks statements where they reach the driver, so that no pool, wrapper or JDBC method can avoid the check. */
+final class DriverStatements {
+
+    /** After this error, InnoDB has rolled back the whole transaction, and accepts further statements. */
+    private static final int DEADLOCK = 1213;
+    private static final String SELECT = "select";
+
+    private DriverStatements() {
+    }
+
+    static List<Hook> hooks() {
+        return Arrays.asList(
+                Hook.on(Driver.statements(), isPublic().and(namedOneOf("execute", "executeQuery", "executeUpdate",
+                        "executeLargeUpdate", "executeBatch", "executeLargeBatch")),
+                        call -> execute(call, ((Statement) call.target()).getConnection())),
+                Hook.on(named("org.postgresql.copy.CopyManager"),
+                        namedOneOf("copyIn", "copyOut", "copyDual").and(takesArguments(String.class)),
+                        call -> execute(call, (Connection) Members.field(call.target(), "connection"))));
+    }
+
+    /** @param connection null for the closed statements of some drivers */
+    private static @Nullable Completion execute(Call call, @Nullable Connection connection) throws SQLException {
+        if (connection == null || Scope.INTERNAL.isInnermost() || Scope.PROXY.isInnermost()) {
+            return null;
+        }
+        Participation participation = Participation.current();
+        if (participation == Participation.NONE && !canMixWithBranch(call, connection)) {
+            return null;
+        }
+        for (Tokens sql : Tokens.split(sqlOf(call), Driver.of(call.type()))) {
+            check(connection, sql, participation);
+        }
+        return Scope.INTERNAL.enter(() -> {
+            Throwable failure = call.failure();
+            if (failure instanceof SQLException && ((SQLException) failure).getErrorCode() == DEADLOCK) {
+                LocalTransaction transaction = LocalTransaction.on(connection);
+                if (transaction != null) {
+                    transaction.markAborted();
+                }
+            }
+        });
+    }
+
+    /** Spares most statements outside global transactions the analysis of their SQL. */
+    private static boolean canMixWithBranch(Call call, Connection connection) throws SQLException {
+        if (connection.getAutoCommit()) {
+            return false;
+        }
+        LocalTransaction transaction = LocalTransaction.on(connection);
+        if (transaction != null) {
+            return transaction.hasUndoItems();
+        }
+        return Scope.AT_TEMPLATE.isInnermost() && !sqlOf(call).regionMatches(true, 0, SELECT, 0, SELECT.length());
+    }
+
+    private static String sqlOf(Call call) {
+        return call.arguments().length == 0
+                ? Driver.of(call.type()).storedSql((Statement) call.target())
+                : Objects.toString(call.arguments()[0], "");
+    }
+
+    private static void check(Connection connection, Tokens sql, Participation participation) throws SQLException {
+        Effect effect = Effect.of(sql);
+        if (effect == Effect.NONE) {
+            return;
+        }
+        if (effect == Effect.END) {
+            LocalTransaction transaction = LocalTransaction.on(connection);
+            if (transaction != null && transaction.hasUndoItems()) {
+                throw transaction.refuseBypass(connection);
+            }
+            return;
+        }
+        boolean isAt = participation == Participation.AT;
+        if (isAt && !Scope.AT_TEMPLATE.isEntered()
+                || participation == Participation.XA && !Scope.XA_TEMPLATE.isEntered()) {
+            requireUnmanaged(sql, effect, participation);
+            return;
+        }
+        if (participation == Participation.ACTION || isAt && effect == Effect.WRITE) {
+            Tables.claim(connection, sql, participation);
+        }
+        if (effect == Effect.WRITE && !Scope.XA_TEMPLATE.isEntered() && !connection.getAutoCommit()) {
+            LocalTransaction.addWrite(connection, isAt ? ProxyConnections.currentBuffer() : null);
+        }
+    }
+
+    private static void requireUnmanaged(Tokens sql, Effect effect, Participation mode) throws SQLException {
+        if (Tables.areUnmanaged(sql)) {
+            return;
+        }
+        String remedy = Scope.AT_TEMPLATE.isEntered() || Scope.XA_TEMPLATE.isEntered()
+                ? "Do not mix AT and XA data sources in one process"
+                : "Get the connection from a proxied data source after the global transaction has begun (set"
+                        + " spring.jpa.open-in-view=false), do not unwrap it, and use execute, executeQuery, executeUpdate"
+                        + " or executeBatch. For work that must survive a rollback, suspend the global transaction or set "
+                        + Tables.UNMANAGED_PROPERTY;
+        throw new SQLException(Veto.refuse((effect == Effect.LOCK ? "a locking read" : "a write")
+                + Tables.of(sql).stream().findFirst().map(table -> " of " + table).orElse("")
+                + " bypasses Seata's " + mode + " proxy. " + remedy));
+    }
+}

@@ -1,0 +1,59 @@
+package io.holdfast.agent.connection;
+
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.Veto;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Vetoes a global transaction that ends, or leaves a service, before the local transactions with its writes. */
+final class GlobalBoundaries {
+
+    private static final String TRANSACTION = "tm.api.DefaultGlobalTransaction";
+    /** The xids whose commit this process checks. The launcher's transaction object keeps each alive. */
+    private static final Set<String> LAUNCHED = Collections
+            .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    private GlobalBoundaries() {
+    }
+
+    static List<Hook> hooks() {
+        return Arrays.asList(
+                Hook.onSeata("tm.DefaultTransactionManager", "begin", call -> () -> {
+                    if (call.result() != null) {
+                        LAUNCHED.add((String) call.result());
+                    }
+                }),
+                Hook.onSeata(TRANSACTION, namedOneOf("commit", "rollback"), GlobalBoundaries::decide),
+                Hook.onSeata(TRANSACTION, "suspend", call -> Scope.SUSPENSION.enter()),
+                Hook.onSeata("core.context.RootContext", "unbind", call -> () -> unbound((String) call.result())));
+    }
+
+    private static @Nullable Completion decide(Call call) {
+        String xid = (String) Members.call(call.target(), "getXid");
+        if (xid != null && String.valueOf(Members.field(call.target(), "role")).equals("Launcher")) {
+            LAUNCHED.remove(xid);
+            if (LocalTransaction.abandon(xid, writer -> true) && call.name().equals("commit")) {
+                Veto.cast(xid, "a local transaction with AT writes is still open at the global commit."
+                        + " Begin the global transaction outside local ones");
+            }
+        }
+        return null;
+    }
+
+    private static void unbound(@Nullable String xid) {
+        if (xid != null && !Scope.SUSPENSION.isInnermost() && !LAUNCHED.contains(xid)
+                && LocalTransaction.abandon(xid, Thread.currentThread()::equals)) {
+            Veto.cast(xid, "a local transaction with AT writes is still open when its service unbinds the xid."
+                    + " End it first, or suspend with the propagation NOT_SUPPORTED");
+        }
+    }
+}

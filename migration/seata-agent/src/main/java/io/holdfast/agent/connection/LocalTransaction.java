@@ -1,0 +1,110 @@
+package io.holdfast.agent.connection;
+
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The uncommitted writes on a connection of a driver. Thread-safe. */
+final class LocalTransaction {
+
+    private static final Map<Connection, LocalTransaction> OPEN = Collections.synchronizedMap(new WeakHashMap<>());
+    /** Those with an xid. They outlive a leaked connection, until their global transaction leaves this process. */
+    private static final Set<LocalTransaction> BRANCHES = ConcurrentHashMap.newKeySet();
+
+    private final @Nullable String xid;
+    private final Thread writer = Thread.currentThread();
+    private volatile @Nullable UndoBuffer buffer;
+    private volatile boolean isAborted;
+
+    private LocalTransaction(@Nullable String xid) {
+        this.xid = xid;
+    }
+
+    static @Nullable LocalTransaction on(Connection connection) {
+        return OPEN.get(connection);
+    }
+
+    /** @param buffer where the client records the write, if it does */
+    static void addWrite(Connection connection, @Nullable UndoBuffer buffer) throws SQLException {
+        String xid = buffer == null ? null : Seata.xid();
+        LocalTransaction transaction = OPEN.computeIfAbsent(connection, key -> new LocalTransaction(xid));
+        if (!Objects.equals(xid, transaction.xid)) {
+            throw transaction.refuse("a local transaction mixes AT writes of a global transaction with other writes."
+                    + " End it before you begin or suspend a global transaction or call an action, or use another connection");
+        }
+        if (buffer != null) {
+            transaction.buffer = buffer;
+        }
+        if (xid != null) {
+            BRANCHES.add(transaction);
+        }
+    }
+
+    static void end(Connection connection) {
+        LocalTransaction transaction = OPEN.remove(connection);
+        if (transaction != null) {
+            BRANCHES.remove(transaction);
+        }
+    }
+
+    /** Forgets the open branches of some threads, and returns whether any has changed rows. */
+    static boolean abandon(String xid, Predicate<Thread> writers) {
+        boolean hasWrites = false;
+        for (LocalTransaction branch : BRANCHES) {
+            if (xid.equals(branch.xid) && writers.test(branch.writer)) {
+                hasWrites |= branch.hasUndoItems();
+                BRANCHES.remove(branch);
+            }
+        }
+        return hasWrites;
+    }
+
+    boolean hasUndoItems() {
+        return buffer != null && buffer.hasItems();
+    }
+
+    /** Without this, a later commit of the proxy would store undo logs for writes that the database has discarded. */
+    void discard(String reason) {
+        veto(reason);
+        Objects.requireNonNull(buffer).clear();
+    }
+
+    void markAborted() {
+        isAborted = true;
+    }
+
+    boolean isAborted() {
+        return isAborted;
+    }
+
+    SQLException refuseBypass(Connection connection) throws SQLException {
+        SQLException refusal = refuse(
+                "a local transaction with AT writes was committed or rolled back past Seata's proxy."
+                        + " Call commit() or rollback() on the connection that the data source has returned");
+        // Druid skips a rollback after a failed commit, and commits when it restores auto-commit.
+        connection.rollback();
+        return refusal;
+    }
+
+    private SQLException refuse(String reason) {
+        if (!Objects.equals(xid, Seata.xid())) {
+            veto(reason);
+        }
+        return new SQLException(Veto.refuse(reason));
+    }
+
+    private void veto(String reason) {
+        if (xid != null) {
+            Veto.cast(xid, reason);
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.holdfast.agent.connection;
+
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.Veto;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Vetoes a global transaction if Seata's AT connection loses its writes. */
+final class ProxyConnections {
+
+    private static final String PROXY = "rm.datasource.ConnectionProxy";
+    private static final String FAILED_COMMIT = "the local commit of AT writes has failed. Repeat the whole global transaction";
+    private static final ThreadLocal<@Nullable Execution> EXECUTION = new ThreadLocal<>();
+
+    /** One statement in Seata's template. */
+    private static final class Execution {
+
+        final Object statement;
+        @Nullable
+        String xidOfFailedCommit;
+
+        Execution(Object statement) {
+            this.statement = statement;
+        }
+    }
+
+    private ProxyConnections() {
+    }
+
+    static List<Hook> hooks() {
+        return Arrays.asList(
+                Hook.onSeata("rm.datasource.exec.ExecuteTemplate", "execute", ProxyConnections::execute),
+                Hook.onSeata(PROXY, namedOneOf("commit", "setAutoCommit"), ProxyConnections::commit),
+                Hook.onSeata(PROXY, "rollback", call -> Scope.PROXY.enter()),
+                Hook.onSeata("rm.datasource.AbstractConnectionProxy", "close", ProxyConnections::close));
+    }
+
+    /** Requires {@link Scope#AT_TEMPLATE}. */
+    static UndoBuffer currentBuffer() {
+        return new UndoBuffer(Members.get(Objects.requireNonNull(EXECUTION.get()).statement, "getConnectionProxy"));
+    }
+
+    private static Completion execute(Call call) {
+        Execution outer = EXECUTION.get();
+        // Both overloads end with the statement, a callback and its arguments.
+        Execution execution = new Execution(call.argument(call.arguments().length - 3));
+        EXECUTION.set(execution);
+        return Scope.AT_TEMPLATE.enter(() -> {
+            EXECUTION.set(outer);
+            if (call.failure() != null && execution.xidOfFailedCommit != null) {
+                Veto.cast(execution.xidOfFailedCommit, FAILED_COMMIT);
+            }
+        });
+    }
+
+    private static Completion commit(Call call) {
+        String xid = new UndoBuffer(call.target()).pendingXid();
+        return Scope.PROXY.enter(() -> {
+            if (xid == null || call.failure() == null) {
+                return;
+            }
+            Execution execution = EXECUTION.get();
+            if (execution == null) {
+                Veto.cast(xid, FAILED_COMMIT);
+            } else {
+                // The client repeats an auto-commit statement after a lock conflict.
+                execution.xidOfFailedCommit = xid;
+            }
+        });
+    }
+
+    private static @Nullable Completion close(Call call) {
+        UndoBuffer buffer = new UndoBuffer(call.target());
+        if (!buffer.hasItems()) {
+            return null;
+        }
+        String xid = buffer.pendingXid();
+        if (xid != null) {
+            Veto.cast(xid, "a connection with uncommitted AT writes was closed. Call commit() or rollback() first,"
+                    + " and give a transaction listener its own local transaction");
+        }
+        try {
+            // Some pools would pass the open transaction to their next user.
+            ((Connection) call.target()).rollback();
+            return null;
+        } catch (SQLException e) {
+            return () -> {
+                throw e;
+            };
+        }
+    }
+}

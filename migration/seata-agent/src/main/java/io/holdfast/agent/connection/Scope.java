@@ -1,0 +1,46 @@
+package io.holdfast.agent.connection;
+
+import io.holdfast.agent.hook.Completion;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The intercepted code that a thread is running. Scopes nest. */
+enum Scope {
+
+    AT_TEMPLATE,
+    XA_TEMPLATE,
+    /** Seata's AT connection commits or rolls back. */
+    PROXY,
+    /** A driver, a pool or the Saga store runs its own statements. */
+    INTERNAL,
+    /** The Confirm, Cancel or compensation of an action, for which the client binds no xid. */
+    PHASE_TWO,
+    /** Seata unbinds the xid to resume it later, or because the transaction has ended. */
+    SUSPENSION;
+
+    private static final ThreadLocal<List<Scope>> ENTERED = ThreadLocal.withInitial(ArrayList::new);
+
+    /** Returns the code that leaves the scope. */
+    Completion enter() {
+        List<Scope> entered = ENTERED.get();
+        entered.add(this);
+        return () -> entered.remove(entered.size() - 1);
+    }
+
+    Completion enter(Completion afterwards) {
+        Completion leave = enter();
+        return () -> {
+            leave.run();
+            afterwards.run();
+        };
+    }
+
+    boolean isEntered() {
+        return ENTERED.get().contains(this);
+    }
+
+    boolean isInnermost() {
+        List<Scope> entered = ENTERED.get();
+        return !entered.isEmpty() && entered.get(entered.size() - 1) == this;
+    }
+}

@@ -1,0 +1,38 @@
+package io.holdfast.agent.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class EffectTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            MYSQL      | /* ping */ SELECT replace(a, 'x', 'for update'), `into` FROM t | NONE  | t
+            MYSQL      | select 'a\\'; delete from u' from t # for update               | NONE  | t
+            POSTGRESQL | select 'a\\'; delete from u -- '                               | WRITE | u
+            POSTGRESQL | select $x$; delete from u $x$ from t                           | NONE  | t
+            MYSQL      | (select * from s.`T` as a, u b /*!50000 for update */)         | LOCK  | t u
+            MYSQL      | select * from t join u using (id) lock in share mode           | LOCK  | t u
+            POSTGRESQL | select * from "t" for no key update of t                       | LOCK  | t
+            POSTGRESQL | with d as (delete from t returning *) select 1                 | WRITE | t
+            POSTGRESQL | explain analyze update only t set a = 1, b = 2                 | WRITE | t
+            POSTGRESQL | select * into u from t                                         | WRITE | u t
+            POSTGRESQL | copy t to stdout                                               | NONE  | t
+            MYSQL      | insert ignore t values (1) on duplicate key update a = 1       | WRITE | t
+            MYSQL      | {call p(?)}                                                    | WRITE | ~~
+            MYSQL      | set @@autocommit = 1                                           | END   | ~~
+            """)
+    void classifiesTheLastStatement(Driver driver, String text, Effect effect, String tables) {
+        Tokens sql = Tokens.split(text, driver).getLast();
+        assertThat(Effect.of(sql)).isEqualTo(effect);
+        assertThat(String.join(" ", Tables.of(sql))).isEqualTo(tables);
+    }
+
+    @Test
+    void longLiteralDoesNotOverflowTheStack() {
+        assertThat(Tokens.split("select '" + "a\\';".repeat(100_000) + "'", Driver.MYSQL)).hasSize(1);
+    }
+}

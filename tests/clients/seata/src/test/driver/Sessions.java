@@ -1,0 +1,119 @@
+package driver;
+
+import com.zaxxer.hikari.HikariDataSource;
+import java.io.StringReader;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import javax.sql.DataSource;
+import org.apache.seata.core.context.RootContext;
+import org.apache.seata.core.model.BranchType;
+import org.apache.seata.tm.api.GlobalTransactionContext;
+import org.apache.seata.tm.api.transaction.SuspendedResourcesHolder;
+import org.postgresql.PGConnection;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Uses a connection in the ways that a test lists, correct or not. */
+final class Sessions {
+
+    private final Connection original;
+    private final String xid = RootContext.getXID();
+    private Connection connection;
+
+    private Sessions(Connection connection) {
+        original = connection;
+        this.connection = connection;
+    }
+
+    static Object proxied(ApplicationContext beans, String... steps) throws Exception {
+        return run(beans.getBean(Databases.class).source("orders"), steps);
+    }
+
+    static Object unproxied(ApplicationContext beans, String... steps) throws Exception {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(System.getProperty("driver.url").replace("DATABASE", "orders"));
+            pool.setMaximumPoolSize(1);
+            pool.setConnectionInitSql("create temporary table scratch (id int)");
+            return run(pool, steps);
+        }
+    }
+
+    static Object locked(ApplicationContext beans, String... steps) throws Exception {
+        return beans.getBean(Boundaries.class).locked(() -> (String) proxied(beans, steps));
+    }
+
+    /** Runs the first statement in a local transaction of Spring, and the second after its completion. */
+    static Object withListener(ApplicationContext beans, String... sql) {
+        DataSource source = beans.getBean(Databases.class).source("orders");
+        JdbcTemplate jdbc = new JdbcTemplate(source);
+        return new TransactionTemplate(new DataSourceTransactionManager(source)).execute(status -> {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int outcome) {
+                    jdbc.update(sql[1]);
+                }
+            });
+            return jdbc.update(sql[0]);
+        });
+    }
+
+    /** Returns the messages of the SQL errors, which it catches as a careless application would. */
+    static String run(DataSource source, String... steps) throws Exception {
+        StringBuilder errors = new StringBuilder();
+        try (Connection connection = source.getConnection()) {
+            Sessions session = new Sessions(connection);
+            for (String step : steps) {
+                String[] parts = step.split(": ", 2);
+                try {
+                    session.step(parts[0], parts[parts.length - 1]);
+                } catch (SQLException e) {
+                    errors.append(e.getMessage());
+                }
+            }
+        } finally {
+            RootContext.unbindBranchType();
+        }
+        return errors.toString();
+    }
+
+    private void step(String name, String argument) throws Exception {
+        switch (name) {
+            case "begin" -> connection.setAutoCommit(false);
+            case "autoCommit" -> connection.setAutoCommit(true);
+            case "commit" -> connection.commit();
+            case "rollback" -> connection.rollback();
+            case "unwrap" -> connection = connection.createStatement().getConnection();
+            case "wrap" -> connection = original;
+            case "bind" -> RootContext.bind(argument);
+            case "unbind" -> RootContext.unbind();
+            case "suspend" -> GlobalTransactionContext.getCurrentOrCreate().suspend();
+            case "resume" -> GlobalTransactionContext.getCurrentOrCreate().resume(new SuspendedResourcesHolder(xid));
+            case "globalCommit" -> GlobalTransactionContext.reload(xid).commit();
+            case "mode" -> RootContext.bindBranchType(BranchType.valueOf(argument));
+            case "plain" -> connection.createStatement().execute(argument);
+            case "large" -> connection.unwrap(Connection.class).prepareStatement(argument).executeLargeUpdate();
+            case "call" -> connection.prepareCall(argument).execute();
+            case "copy" -> connection.unwrap(PGConnection.class).getCopyAPI().copyIn("copy account from stdin",
+                    new StringReader(argument));
+            case "batch" -> {
+                Statement statement = connection.createStatement();
+                statement.addBatch(argument);
+                statement.executeBatch();
+            }
+            case "updateRow" -> {
+                ResultSet rows = connection.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE)
+                        .executeQuery(argument);
+                rows.next();
+                rows.updateInt("balance", 0);
+                rows.updateRow();
+            }
+            default -> connection.prepareStatement(argument).execute();
+        }
+    }
+}

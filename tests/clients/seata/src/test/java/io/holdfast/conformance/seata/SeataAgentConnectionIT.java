@@ -1,0 +1,240 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The agent's checks of connections and local transactions, in an application that catches every SQL error. */
+@Tag("nightly")
+@ParameterizedClass
+@MethodSource(Dialect.SELECTED)
+class SeataAgentConnectionIT {
+
+    private static final Map<Dialect, Application> SHOPS = new EnumMap<>(Dialect.class);
+    private static final String BYPASS = "bypasses Seata's AT proxy";
+
+    private final Dialect dialect;
+    private final Deployment deployment;
+    private final Application shop;
+    private final Account account;
+    private final String write;
+    private final String lock;
+
+    SeataAgentConnectionIT(Dialect dialect) throws Exception {
+        this.dialect = dialect;
+        deployment = Deployment.on(dialect);
+        Application running = SHOPS.get(dialect);
+        shop = running == null ? start(deployment) : running;
+        SHOPS.put(dialect, shop);
+        account = deployment.orders.newAccount();
+        write = account.update(1);
+        lock = account.select() + " for update";
+    }
+
+    private static Application start(Deployment deployment) throws Exception {
+        for (String table : List.of("unmanaged", "mutual", "reserved")) {
+            deployment.orders.execute("create table " + table + " (id int primary key)");
+        }
+        return deployment.start("sessions", Application.WITH_AGENT, "driver.mode=at", "driver.actions=Scripted",
+                "holdfast.agent.unmanagedTables=unmanaged", "holdfast.agent.sharedTables=mutual");
+    }
+
+    @AfterAll
+    static void stopShops() {
+        SHOPS.values().forEach(Application::close);
+    }
+
+    private String run(String xid, String... steps) {
+        return shop.scenario(xid, "Sessions.proxied", steps);
+    }
+
+    private void assertCommits(String... steps) {
+        String xid = shop.begin();
+        assertThat(run(xid, steps)).isEmpty();
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+    }
+
+    private void assertRefused(String reason, String... steps) {
+        String xid = shop.begin();
+        run(xid, steps);
+        assertVetoed(xid, reason);
+    }
+
+    private void assertVetoed(String xid, String reason) {
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining(reason);
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    private String errorsOfConfirm(String... steps) throws Exception {
+        String order = Database.newId();
+        shop.transactional(new Step("action", "scripted", order + "\n" + String.join("\n", steps)));
+        String query = "select effect from journal where order_id = '" + order + "'";
+        eventually(() -> assertThat(deployment.orders.column(query)).isNotEmpty());
+        return deployment.orders.column(query).getFirst();
+    }
+
+    @Test
+    void correctUsageCommits() throws Exception {
+        assertCommits(lock, write, "unwrap", account.select());
+        assertCommits("begin", write, "rollback", write, lock, "commit", write, "autoCommit");
+        assertCommits("begin", write, "unbind", account.select(), "resume", "commit");
+        assertCommits("begin", "suspend", write, "commit", "resume", write, "commit");
+        assertThat(run("", "begin", write, "unwrap", write, "commit")).isEmpty();
+        assertThat(shop.scenario("", "Sessions.locked", "begin", lock, write, "commit")).isEmpty();
+        assertThat(account.balance()).isEqualTo(109);
+    }
+
+    @Test
+    void writesAndLocksPastTheProxyAreRefused() {
+        for (String step : List.of(write, lock, "plain: " + write, "large: " + write, "batch: " + write,
+                "updateRow: " + account.select().replace("balance", "*"))) {
+            assertRefused(BYPASS, "unwrap", step);
+        }
+        if (dialect == Dialect.POSTGRESQL) {
+            assertRefused(BYPASS, "copy: copied\t1");
+            assertRefused(BYPASS, "unwrap", "call: " + write);
+        }
+        assertThat(shop.scenario("", "Sessions.locked", "unwrap", write)).contains(BYPASS);
+        assertRefused("Do not mix AT and XA", "mode: XA", write);
+    }
+
+    @Test
+    void unproxiedPoolInitializesReadsAndWritesOnlyUnmanagedTables() throws Exception {
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Sessions.unproxied", "begin", account.select(),
+                "insert into unmanaged values (1)", "commit")).isEmpty();
+        assertThat(shop.scenario(xid, "Sessions.unproxied", write)).contains("a write of account");
+        assertVetoed(xid, BYPASS);
+        assertThat(deployment.orders.column("select id from unmanaged")).containsExactly("1");
+    }
+
+    @Test
+    void xaRefusesAConnectionFromBeforeTheBegin() throws Exception {
+        try (Application bank = deployment.start("xa-sessions", Application.WITH_AGENT, "driver.mode=xa")) {
+            String xid = bank.begin();
+            assertThat(bank.scenario("", "Sessions.proxied", "bind: " + xid, write))
+                    .contains("bypasses Seata's XA proxy");
+            assertThatThrownBy(() -> bank.commit(xid)).hasMessageContaining("cannot commit");
+            bank.transactional(account.addWithXa(5));
+            eventually(() -> assertThat(account.balance()).isEqualTo(105));
+        }
+    }
+
+    @Test
+    void localTransactionMustEndThroughTheProxy() {
+        assertRefused("was closed", write, "begin", write);
+        for (String end : List.of("commit", "autoCommit", "plain: commit", "rollback")) {
+            assertRefused("past Seata's proxy", "begin", write, "unwrap", end);
+        }
+        assertRefused("past Seata's proxy", "begin", write, "unwrap", "rollback", "wrap", "commit");
+    }
+
+    @Test
+    void localTransactionMustEndBeforeTheGlobalOne() throws Exception {
+        assertThatThrownBy(() -> run(shop.begin(), "begin", write, "globalCommit", "commit"))
+                .hasMessageContaining("still open at the global commit");
+        try (RawClient launcher = RawClient.java(deployment.server, "launcher")) {
+            String unbound = launcher.begin();
+            run(unbound, "begin", write, "unbind", "commit");
+            launcher.call(Requests.commit(unbound));
+            eventually(() -> assertThat(shop.lockedBalance(account)).isEqualTo(100));
+
+            String suspended = launcher.begin();
+            assertThat(run(suspended, "begin", write, "suspend", "resume", "commit")).isEmpty();
+            launcher.call(Requests.commit(suspended));
+            assertThat(shop.lockedBalance(account)).isEqualTo(101);
+        }
+    }
+
+    @Test
+    void localTransactionCannotMixWrites() {
+        assertRefused("mixes AT writes", "suspend", "begin", write, "resume", write, "rollback");
+        assertRefused("mixes AT writes", "begin", write, "suspend", write, "resume", "commit");
+    }
+
+    @Test
+    void failedLocalCommitVetoes() {
+        String holder = shop.begin(account.add(1));
+        String explicit = shop.begin();
+        String automatic = shop.begin();
+        assertThat(run(explicit, "begin", write, "commit")).isNotEmpty();
+        assertThat(run(automatic, write)).isNotEmpty();
+        shop.rollback(holder);
+        assertVetoed(explicit, "local commit of AT writes has failed");
+        assertVetoed(automatic, "local commit of AT writes has failed");
+    }
+
+    @Test
+    void listenerMustSucceed() throws Exception {
+        String failed = shop.begin();
+        shop.scenario(failed, "Sessions.withListener", write, write.replace("balance + 1", "null"));
+        assertVetoed(failed, "which Spring only logs");
+
+        String succeeded = shop.begin();
+        shop.scenario(succeeded, "Sessions.withListener", write, write);
+        shop.commit(succeeded);
+        assertThat(account.balance()).isEqualTo(102);
+    }
+
+    @Test
+    void commitOfAnAbortedTransactionThrows() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        String error = "select 1 / 0";
+        assertRefused("cannot commit", "begin", write, error, "commit");
+        assertRefused("has aborted", "mode: TCC", "begin", error, "commit");
+        assertRefused("has aborted", "mode: SAGA", "begin", error, "autoCommit");
+        assertThat(errorsOfConfirm("begin", error, "commit")).contains("has aborted");
+        assertThat(run("", "begin", error, "commit")).doesNotContain("Holdfast");
+    }
+
+    @Test
+    void commitAfterADeadlockThrows() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        Account other = deployment.orders.newAccount();
+        String xid = shop.begin();
+        try (Connection rival = DriverManager.getConnection(deployment.orders.url());
+                Statement statement = rival.createStatement()) {
+            rival.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
+            rival.setAutoCommit(false);
+            // InnoDB aborts the transaction with fewer changes.
+            for (int i = 0; i < 20; i++) {
+                statement.execute(other.update(1));
+            }
+            CompletableFuture<String> errors = CompletableFuture
+                    .supplyAsync(() -> run(xid, "begin", write, other.update(1), "commit"));
+            eventually(
+                    () -> assertThat(statement.executeQuery(account.select() + " and balance = 101").next()).isTrue());
+            statement.execute(write);
+            rival.rollback();
+            assertThat(errors.join()).contains("Deadlock");
+        }
+        assertVetoed(xid, "has aborted");
+    }
+
+    @Test
+    void actionsAndAtBranchesShareOnlyListedTables() throws Exception {
+        assertCommits(write, account.update(-1), "insert into mutual (id) values (1)");
+        assertCommits("mode: TCC", account.select(), "insert into mutual values (2)",
+                "insert into reserved values (1)");
+        assertThat(errorsOfConfirm(write)).contains("orders.account is used both");
+        assertRefused("orders.account is used both", "mode: TCC", write);
+        assertRefused("orders.account is used both", "mode: SAGA", lock);
+        assertRefused("orders.reserved is used both", "delete from reserved where id = 1");
+        assertThat(deployment.orders.column("select id from reserved")).containsExactly("1");
+        assertThat(deployment.orders.column("select id from mutual")).hasSize(2);
+    }
+}
