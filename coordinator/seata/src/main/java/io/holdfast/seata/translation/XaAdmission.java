@@ -23,33 +23,51 @@ final class XaAdmission {
 
     private final TranslationOptions options;
     private final boolean guardsVisibility;
+    /** A query before the registration refuses a branch without storing it, but would delay every branch of systems without XA. */
+    private final boolean checksInAdvance;
 
     XaAdmission(TranslationOptions options) {
         this.options = options;
-        this.guardsVisibility = !options.accepts(Risk.XA_VISIBILITY)
+        this.guardsVisibility = !options.accepts(Risk.XA_VISIBILITY);
+        this.checksInAdvance = guardsVisibility
                 && Stream.of(Risk.LEGACY_XA, Risk.XA_DRIVERS, Risk.XA_PREPARE_ON_CLOSE).anyMatch(options::accepts);
     }
 
     /** Submits the command. A refusal by a guard is an {@link IllegalArgumentException}. */
     CompletableFuture<Reply> enlist(Coordinator coordinator, Client client, Command.Enlist enlist) {
         if (enlist.resource().type() == ResourceType.XA) {
-            requireAccepted(riskOf(client));
-            if (client.version() >= Client.VERSION_2_6 && ResourceIds.isMysql(enlist.resource().id())) {
-                requireAccepted(Risk.XA_RUNNING_ROLLBACKS);
-            }
-            if (enlist.resource().id().startsWith("jdbc:mysql:")) {
-                requireAccepted(Risk.XA_MYSQL_URLS);
+            if (!isProtected(client, enlist.resource().id())) {
+                requireAcceptedDefects(client, enlist.resource().id());
             }
             return enlistOrWithdraw(coordinator, enlist);
         }
         if (!guardsVisibility) {
             return Failures.submit(coordinator, enlist);
         }
+        if (!checksInAdvance) {
+            return enlistOrWithdraw(coordinator, enlist);
+        }
         return coordinator.peek(enlist.gid())
                 .thenCompose(known -> known != null && known.hasResources()
                         && known.branch(enlist.branch().branchId()) == null && conflicts(known, enlist)
                                 ? refusal()
                                 : enlistOrWithdraw(coordinator, enlist));
+    }
+
+    /** The agent runs the branches itself. Before 1.5, the protocol cannot report a missing one. */
+    private static boolean isProtected(Client client, String resourceId) {
+        return client.hasAgent() && client.version() >= Client.VERSION_1_5
+                && Stream.of("jdbc:postgresql:", "jdbc:mariadb:", "jdbc:mysql:").anyMatch(resourceId::startsWith);
+    }
+
+    private void requireAcceptedDefects(Client client, String resourceId) {
+        requireAccepted(riskOf(client));
+        if (client.version() >= Client.VERSION_2_6 && ResourceIds.isMysql(resourceId)) {
+            requireAccepted(Risk.XA_RUNNING_ROLLBACKS);
+        }
+        if (resourceId.startsWith("jdbc:mysql:")) {
+            requireAccepted(Risk.XA_MYSQL_URLS);
+        }
     }
 
     private static Risk riskOf(Client client) {

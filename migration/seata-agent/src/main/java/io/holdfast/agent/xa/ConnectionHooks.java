@@ -1,0 +1,97 @@
+package io.holdfast.agent.xa;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Replaces the transaction logic of the client's XA connections, whose defects differ by version, with a {@link Session}. */
+final class ConnectionHooks {
+
+    static final String BASE = "rm.datasource.xa.AbstractConnectionProxyXA";
+
+    private static final String PROXY = "rm.datasource.xa.ConnectionProxyXA";
+    private static final Map<Object, Session> SESSIONS = Collections.synchronizedMap(new WeakHashMap<>());
+
+    @FunctionalInterface
+    interface Operation {
+
+        void run(Session session, Call call) throws SQLException;
+    }
+
+    private ConnectionHooks() {
+    }
+
+    static List<Hook> hooks() {
+        return Arrays.asList(
+                Hook.onSeata(PROXY, "init", call -> () -> open(call)),
+                replace("getAutoCommit", (session, call) -> call.returnInstead(session.isAutoCommit())),
+                replace("setAutoCommit", (session, call) -> session.setAutoCommit((Boolean) call.argument(0))),
+                replace("setCombine", (session, call) -> session.setCombined((Boolean) call.argument(0))).optional(),
+                replace("commit", (session, call) -> session.commit()),
+                replace("rollback", (session, call) -> session.rollback()),
+                replace("close", (session, call) -> session.close()),
+                Hook.onSeata(BASE, "setTransactionIsolation", call -> inSession(call.target(), call,
+                        (session, same) -> session.checkIsolation((Integer) call.argument(0)))),
+                Hook.onSeata("rm.datasource.combine.CombineConnectionHolder", "clear", ConnectionHooks::closeCombined),
+                Hook.onSeata("integration.tx.api.interceptor.handler.CombineTransactionalInterceptorHandler",
+                        "doInvoke", call -> () -> vetoFailure(call)));
+    }
+
+    /** Does nothing for a connection outside a global transaction, as in phase 2. Returns no completion. */
+    static @Nullable Completion inSession(Object proxy, Call call, Operation operation) throws SQLException {
+        Session session = SESSIONS.get(proxy);
+        if (session != null) {
+            session.lock.lock();
+            try {
+                operation.run(session, call);
+            } finally {
+                session.lock.unlock();
+            }
+        }
+        return null;
+    }
+
+    private static Hook replace(String method, Operation operation) {
+        return Hook.onSeata(PROXY, method, call -> inSession(call.target(), call, (session, same) -> {
+            call.returnInstead(null);
+            operation.run(session, call);
+        }));
+    }
+
+    private static void open(Call call) throws SQLException {
+        String xid = (String) Members.field(call.target(), "xid");
+        if (xid != null && call.failure() == null) {
+            SESSIONS.put(call.target(), new Session(xid, new Lease(call.target())));
+        }
+    }
+
+    /** After an {@link Error}, the client leaves these connections open. */
+    private static @Nullable Completion closeCombined(Call call) throws SQLException {
+        for (Object proxy : (Iterable<?>) Members.get(call.type(), "getDsConn")) {
+            inSession(proxy, call, (session, same) -> {
+                session.setCombined(false);
+                session.rollback();
+                session.close();
+            });
+        }
+        return null;
+    }
+
+    /** A nested method with the annotation may already have prepared part of the work. */
+    private static void vetoFailure(Call call) {
+        String xid = Seata.xid();
+        if (xid != null && call.failure() != null) {
+            Veto.cast(xid, "a @CombineTransactional method has failed");
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.holdfast.agent.xa;
+
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the work that one kind of database lets escape from an XA branch without an error. */
+interface DatabaseRules {
+
+    /** For other databases, which the server does not admit by default. */
+    DatabaseRules NONE = sql -> null;
+
+    /** Returns the reason to refuse a statement, if any. */
+    @Nullable
+    String objectionTo(String sql) throws SQLException;
+
+    default boolean keepsPreparedBranch() {
+        return false;
+    }
+
+    default boolean hasIrreversibleWrites() {
+        return false;
+    }
+
+    /** @throws SQLException if a prepare would succeed without the work of the branch */
+    default void requireIntact() throws SQLException {
+    }
+}

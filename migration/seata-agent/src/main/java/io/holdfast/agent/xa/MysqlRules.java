@@ -1,0 +1,109 @@
+package io.holdfast.agent.xa;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** MariaDB and MySQL refuse DDL and commits within a branch, but accept writes to engines without transactions. */
+final class MysqlRules implements DatabaseRules {
+
+    private static final String NAME = "(`[^`]++`|[\\p{L}\\w$]++)";
+    private static final Pattern TARGET = Pattern.compile("(?:\\s|/\\*.*?\\*/)*+(?:insert|replace|update|delete)\\s++"
+            + "(?:(?:low_priority|high_priority|delayed|quick|ignore|into|from)\\s++)*+(?:" + NAME + "\\.)?" + NAME,
+            Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+    private static final Pattern SHARED_LOCK = Pattern.compile("\\block\\s+in\\s+share\\s+mode\\b",
+            Pattern.CASE_INSENSITIVE);
+    private static final int NO_SAVEPOINTS = 1178;
+    private static final int INCOMPLETE_ROLLBACK = 1196;
+    private static final int MAX_TABLES = 10_000;
+    /** An outdated entry only defers the refusal to {@link #hasIrreversibleWrites}. */
+    private static final Map<List<String>, Boolean> TRANSACTIONAL = new ConcurrentHashMap<>();
+    /** One entry for each data source. */
+    private static final Map<String, Boolean> DETACHES = new ConcurrentHashMap<>();
+
+    private final Connection connection;
+    private final String resourceId;
+
+    MysqlRules(Connection connection, String resourceId) {
+        this.connection = connection;
+        this.resourceId = resourceId;
+    }
+
+    @Override
+    public @Nullable String objectionTo(String sql) throws SQLException {
+        if (SHARED_LOCK.matcher(sql).find()) {
+            return "the locks of LOCK IN SHARE MODE can end before the global commit. Use FOR UPDATE";
+        }
+        Matcher target = TARGET.matcher(sql);
+        if (!target.lookingAt()) {
+            return null;
+        }
+        String schema = target.group(1) == null ? connection.getCatalog() : target.group(1).replace("`", "");
+        String table = target.group(2).replace("`", "");
+        List<String> key = Arrays.asList(resourceId, schema, table);
+        if (TRANSACTIONAL.containsKey(key)) {
+            return null;
+        }
+        try (PreparedStatement query = connection.prepareStatement("select engine from information_schema.tables"
+                + " join information_schema.engines using (engine)"
+                + " where table_schema = ? and table_name = ? and xa <> 'YES'")) {
+            query.setString(1, schema);
+            query.setString(2, table);
+            try (ResultSet engine = query.executeQuery()) {
+                if (engine.next()) {
+                    return "the table " + table + " has the engine " + engine.getString(1)
+                            + ", which cannot roll back an XA branch. Convert it to InnoDB";
+                }
+            }
+        }
+        if (TRANSACTIONAL.size() >= MAX_TABLES) {
+            TRANSACTIONAL.clear();
+        }
+        TRANSACTIONAL.put(key, true);
+        return null;
+    }
+
+    /** The client decides by the version number, and so mistakes MariaDB for a recent MySQL. */
+    @Override
+    public boolean keepsPreparedBranch() {
+        Boolean detaches = DETACHES.get(resourceId);
+        if (detaches == null) {
+            try (Statement statement = connection.createStatement();
+                    ResultSet setting = statement.executeQuery("show variables like 'xa_detach_on_prepare'")) {
+                detaches = setting.next() && "ON".equals(setting.getString(2));
+            } catch (SQLException unknown) {
+                return true;
+            }
+            DETACHES.put(resourceId, detaches);
+        }
+        return !detaches;
+    }
+
+    /** Even an empty rollback warns of such writes in its transaction, including those of triggers, views and joins. */
+    @Override
+    public boolean hasIrreversibleWrites() {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("savepoint holdfast_agent");
+            statement.execute("rollback to savepoint holdfast_agent");
+            for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+                if (warning.getErrorCode() == INCOMPLETE_ROLLBACK) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (SQLException e) {
+            // After other errors, such as a deadlock or a lost connection, the branch cannot be prepared either.
+            return e.getErrorCode() == NO_SAVEPOINTS;
+        }
+    }
+}

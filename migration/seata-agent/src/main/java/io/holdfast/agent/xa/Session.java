@@ -1,0 +1,294 @@
+package io.holdfast.agent.xa;
+
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
+import java.sql.SQLException;
+import java.util.concurrent.locks.ReentrantLock;
+import javax.transaction.xa.XAException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transaction state of one XA connection. Every statement runs in an active branch. A commit prepares that branch; auto-commit statements
+ * share one until the connection closes. Any other end vetoes the global transaction.
+ *
+ * <p>Callers hold {@link #lock}, except for the methods that are marked as thread-safe.
+ */
+final class Session {
+
+    private static final String ROLLED_BACK = "the global transaction was rolled back while its XA branch was running";
+
+    final ReentrantLock lock = new ReentrantLock();
+    final String xid;
+    final Lease lease;
+
+    /** The branch that occupies the connection. */
+    private volatile @Nullable Branch branch;
+    private volatile @Nullable String failure;
+    private boolean isAutoCommit = true;
+    /** Under {@code @CombineTransactional}, only the annotated method commits and closes. */
+    private boolean isCombined;
+    private boolean hasInnerTransaction;
+    private boolean isClosed;
+
+    Session(String xid, Lease lease) {
+        this.xid = xid;
+        this.lease = lease;
+    }
+
+    boolean isAutoCommit() {
+        return isAutoCommit;
+    }
+
+    void setCombined(boolean value) {
+        isCombined = value;
+    }
+
+    void setAutoCommit(boolean value) throws SQLException {
+        if (isCombined) {
+            hasInnerTransaction = !value;
+        } else if (value != isAutoCommit) {
+            if (!value) {
+                enlist();
+            } else if (running() != null) {
+                commit();
+            }
+            isAutoCommit = value;
+        }
+    }
+
+    void checkIsolation(int level) throws SQLException {
+        if (running() != null && level != lease.physical.getTransactionIsolation()) {
+            throw fail(
+                    "the isolation level of a running XA branch cannot change. Set it before the transaction begins");
+        }
+    }
+
+    void checkSql(String sql) throws SQLException {
+        requireUsable();
+        String objection = lease.rules.objectionTo(sql);
+        if (objection != null) {
+            throw fail(objection);
+        }
+    }
+
+    void execute(Runnable statement) throws SQLException {
+        enlist();
+        try {
+            statement.run();
+        } catch (Throwable e) {
+            if (isAutoCommit) {
+                e.addSuppressed(fail("an auto-commit statement has failed, which rolls back its XA branch"));
+            }
+            throw e;
+        }
+    }
+
+    void commit() throws SQLException {
+        if (isAutoCommit) {
+            return;
+        }
+        requireNoFailure();
+        if (isCombined) {
+            hasInnerTransaction = false;
+        } else if (hasInnerTransaction) {
+            throw fail("a local transaction under @CombineTransactional was not committed");
+        } else {
+            prepare();
+        }
+    }
+
+    void rollback() throws SQLException {
+        if (!isAutoCommit && running() != null) {
+            requireReversible();
+            discard("the local transaction of an XA branch was rolled back");
+        }
+    }
+
+    void close() throws SQLException {
+        if (isCombined || isClosed) {
+            return;
+        }
+        try {
+            prepareCommittedWork("an XA connection was closed within a local transaction. Call commit() first");
+        } finally {
+            isClosed = true;
+            if (branch == null) {
+                lease.release();
+            }
+        }
+    }
+
+    /** Thread-safe. */
+    @Nullable
+    Branch branch() {
+        return branch;
+    }
+
+    /** Thread-safe. */
+    void beforeGlobalCommit() throws SQLException {
+        String reason = "the global commit began while an XA branch was running. End its local transaction first";
+        if (lock.tryLock()) {
+            try {
+                prepareCommittedWork(reason);
+            } finally {
+                lock.unlock();
+            }
+        } else if (running() != null) {
+            throw veto(reason);
+        }
+    }
+
+    /** Thread-safe. */
+    void beforeGlobalRollback() {
+        if (lock.tryLock()) {
+            try {
+                if (running() != null) {
+                    // Another thread may still use the connection, and nothing that it writes may commit.
+                    lease.abort();
+                    discard(ROLLED_BACK);
+                }
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    /** Runs phase 2, or returns false if the server has to repeat it. Only its own thread ends a running branch. Thread-safe. */
+    boolean complete(Branch decided, boolean isCommit) {
+        if (!decided.isPrepared()) {
+            if (!isCommit) {
+                failure = ROLLED_BACK;
+            }
+            return false;
+        }
+        lock.lock();
+        try {
+            if (!decided.equals(branch)) {
+                return false;
+            }
+            boolean isComplete = decided.complete(isCommit);
+            vacate();
+            return isComplete;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Also fails the next statement or commit. Thread-safe. */
+    SQLException veto(String reason) {
+        failure = reason;
+        if (!xid.equals(Seata.xid())) {
+            Veto.cast(xid, reason);
+        }
+        return new SQLException(Veto.refuse(reason));
+    }
+
+    private void enlist() throws SQLException {
+        requireUsable();
+        if (branch != null) {
+            return;
+        }
+        if (!BusySessions.add(this)) {
+            throw fail("two XA connections share one physical connection. Use a connection pool");
+        }
+        try {
+            Branch registered = new Branch(xid, lease);
+            branch = registered;
+            registered.start();
+        } catch (Exception e) {
+            throw fail("an XA branch could not be registered or started", e);
+        }
+    }
+
+    private void requireUsable() throws SQLException {
+        if (isClosed) {
+            throw new SQLException(Veto.refuse("an XA connection was used after close()"));
+        }
+        requireNoFailure();
+        if (!xid.equals(Seata.xid())) {
+            throw fail("an XA connection was used outside the global transaction that opened it."
+                    + " Use a new connection, and set spring.jpa.open-in-view=false");
+        }
+        if (branch != null && running() == null) {
+            throw fail("an XA connection was used after its commit. Use a new connection for each local transaction");
+        }
+    }
+
+    private void requireNoFailure() throws SQLException {
+        String reason = failure;
+        if (reason != null) {
+            throw fail(reason);
+        }
+    }
+
+    private void requireReversible() throws SQLException {
+        if (lease.rules.hasIrreversibleWrites()) {
+            throw fail("an XA branch has used a table without transactions, whose writes remain."
+                    + " Repair them, and convert the table to InnoDB");
+        }
+    }
+
+    private void prepareCommittedWork(String reasonIfUncommitted) throws SQLException {
+        if (running() != null && !isAutoCommit) {
+            throw fail(reasonIfUncommitted);
+        }
+        prepare();
+    }
+
+    private void prepare() throws SQLException {
+        Branch running = running();
+        if (running == null) {
+            return;
+        }
+        requireNoFailure();
+        requireReversible();
+        try {
+            if (!running.prepare()) {
+                vacate();
+            }
+        } catch (SQLException | XAException | RuntimeException e) {
+            throw fail("an XA branch could not be prepared", e);
+        }
+    }
+
+    private SQLException fail(String reason, Exception cause) {
+        SQLException refusal = fail(reason);
+        refusal.initCause(cause);
+        return refusal;
+    }
+
+    private SQLException fail(String reason) {
+        SQLException refusal = veto(reason);
+        endRunningBranch();
+        return refusal;
+    }
+
+    private void discard(String reason) {
+        failure = reason;
+        Veto.cast(xid, reason);
+        endRunningBranch();
+    }
+
+    private void endRunningBranch() {
+        Branch running = running();
+        if (running != null) {
+            running.discard();
+            vacate();
+        } else if (branch == null) {
+            BusySessions.remove(this);
+        }
+    }
+
+    private void vacate() {
+        branch = null;
+        BusySessions.remove(this);
+        if (isClosed) {
+            lease.release();
+        }
+    }
+
+    private @Nullable Branch running() {
+        Branch current = branch;
+        return current == null || current.isPrepared() ? null : current;
+    }
+}

@@ -1,0 +1,325 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** XA branches under the agent, with HikariCP for {@code orders} and Druid for {@code billing}. */
+@Tag("nightly")
+@ParameterizedClass
+@MethodSource("databases")
+class SeataAgentXaIT {
+
+    private static final Map<Dialect, Application> BANKS = new EnumMap<>(Dialect.class);
+
+    private static Server server;
+
+    private final Dialect dialect;
+    private final Database database;
+    private final Application bank;
+    private final Account account;
+    private final String add;
+    private final String xid;
+
+    SeataAgentXaIT(Dialect dialect, String name) throws Exception {
+        this.dialect = dialect;
+        database = dialect.database(name);
+        Application running = BANKS.get(dialect);
+        bank = running == null
+                ? new Application(ClientVersion.SELECTED, "bank-" + dialect, dialect, List.of(server),
+                        Application.WITH_AGENT,
+                        "driver.mode=none")
+                : running;
+        BANKS.put(dialect, bank);
+        bank.scenario("", "XaScripts.use", name);
+        account = database.newAccount();
+        add = account.update(1);
+        xid = bank.begin();
+    }
+
+    static Stream<Arguments> databases() {
+        return Dialect.selected().flatMap(each -> Stream.of("orders", "billing").map(name -> Arguments.of(each, name)));
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        // The confirmation of each rollback would take three seconds.
+        server = Server.launch("seata.acceptedRisks: [tcc-mode, unsynced-xa-rollbacks"
+                + (ClientVersion.SELECTED.isAtLeast("1.5") ? "]" : ", legacy-xa, xa-mysql-urls]"));
+    }
+
+    @AfterAll
+    static void stop() {
+        BANKS.values().forEach(Application::close);
+        server.close();
+    }
+
+    @AfterEach
+    void nextUserOfThePoolKeepsItsWrite() throws Exception {
+        eventually(() -> assertThat(dialect.preparedTransactions()).isEmpty());
+        int before = account.balance();
+        assertThat(bank.scenario("", "XaScripts.run", "open", account.update(1000), "close")).isEmpty();
+        assertThat(account.balance()).isEqualTo(before + 1000);
+    }
+
+    private String run(String... steps) {
+        return bank.scenario(xid, "XaScripts.run", steps);
+    }
+
+    private void assertCommits(int balance) throws Exception {
+        assertThat(bank.commit(xid)).isEqualTo("Committed");
+        assertThat(account.balance()).isEqualTo(balance);
+    }
+
+    private void assertVetoed(String reason) throws Exception {
+        assertThatThrownBy(() -> bank.commit(xid)).hasMessageContaining(reason);
+        assertRolledBack();
+    }
+
+    private void assertRolledBack() throws Exception {
+        eventually(() -> assertThat(bank.status(xid)).isIn("Rollbacked", "Finished"));
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void localCommitPrepares() throws Exception {
+        assertThat(run("open", "begin", add, "select '; commit'", "commit")).isEmpty();
+        assertThat(dialect.preparedTransactions()).hasSize(1);
+        assertThat(run("close")).isEmpty();
+        assertCommits(101);
+        assertThat(server.output()).doesNotContain(xid + ":late:");
+    }
+
+    @Test
+    void autoCommitStatementsShareABranch() throws Exception {
+        assertThat(run("open", add, add, "close")).isEmpty();
+        bank.rollback(xid);
+        assertRolledBack();
+    }
+
+    @Test
+    void localRollbackAfterAnAutoCommitStatementVetoes() throws Exception {
+        assertThat(run("open", account.select(), "begin", add, "rollback")).isEmpty();
+        assertThat(run(add, "close")).contains("was rolled back");
+        assertVetoed("was rolled back");
+    }
+
+    @Test
+    void closeWithoutCommitVetoes() throws Exception {
+        assertThat(run("open", "begin", add, "close")).contains("Call commit() first");
+        assertVetoed("Call commit() first");
+    }
+
+    @Test
+    void writeAfterTheLocalCommitIsRefused() throws Exception {
+        Account other = database.newAccount();
+        assertThat(run("open", "begin", add, "commit", other.update(1), "close")).contains("Holdfast agent");
+        assertVetoed("XA");
+        assertThat(other.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void connectionServesOnlyItsTransaction() throws Exception {
+        run("open", "begin", add);
+        assertThat(bank.scenario(bank.begin(), "XaScripts.run", add, "commit", "close")).contains("outside the global");
+        assertVetoed("outside the global");
+    }
+
+    @Test
+    void actionAfterABranchIsRefused() throws Exception {
+        run("open", add, "close");
+        try (RawClient other = RawClient.java(server, "other")) {
+            assertThat(other.call(Requests.branch(xid, Requests.TCC, "pay", "")).isSuccess()).isFalse();
+        }
+        bank.rollback(xid);
+        assertRolledBack();
+    }
+
+    @Test
+    void rollbackFailsARunningBranch() throws Exception {
+        run("open", "begin", add);
+        try (RawClient launcher = RawClient.java(server, "launcher")) {
+            launcher.send(Requests.rollback(xid));
+            eventually(() -> assertThat(run(add)).contains("while its XA branch was running"));
+        }
+        assertThat(run(add, "commit", "close")).hasLineCount(2);
+        assertRolledBack();
+    }
+
+    @Test
+    void commitWaitsForARunningBranch() throws Exception {
+        run("open", "begin", add);
+        try (RawClient launcher = RawClient.java(server, "launcher")) {
+            launcher.send(Requests.commit(xid));
+            eventually(
+                    () -> assertThat(server.get("transactions/" + xid).toString()).containsIgnoringCase("retryable"));
+        }
+        assertThat(account.balance()).isEqualTo(100);
+        assertThat(run(add, "commit", "close")).isEmpty();
+        eventually(() -> assertThat(account.balance()).isEqualTo(102));
+    }
+
+    @Test
+    void launcherCommitsBeforeItCloses() throws Exception {
+        // PostgreSQL would need a second connection for phase 2.
+        assumeTrue(dialect == Dialect.MARIADB);
+        run("open", add, add);
+        assertCommits(102);
+        assertThat(run("close")).isEmpty();
+    }
+
+    @Test
+    void launcherCannotCommitHalfALocalTransaction() throws Exception {
+        run("open", "begin", add);
+        CompletableFuture<String> commit = CompletableFuture.supplyAsync(() -> bank.commit(xid));
+        eventually(() -> assertThat(bank.status(xid)).isNotEqualTo("Begin"));
+        run("close");
+        assertThatThrownBy(commit::join).hasMessageContaining("End its local transaction first");
+        assertRolledBack();
+    }
+
+    @Test
+    void launcherRollsBackBeforeItCloses() throws Exception {
+        run("open", "begin", add);
+        CompletableFuture<String> rollback = CompletableFuture.supplyAsync(() -> bank.rollback(xid));
+        eventually(() -> assertThat(bank.status(xid)).isNotEqualTo("Begin"));
+        assertThat(run(add, "commit", "close")).hasLineCount(2);
+        rollback.join();
+        assertRolledBack();
+    }
+
+    @Test
+    void reclaimedConnectionIsAborted() throws Exception {
+        assertThat(run("open", "begin", add, "reclaim", "commit", "close")).contains("could not be prepared");
+        assertVetoed("could not be prepared");
+    }
+
+    @Test
+    void caughtErrorLosesNoWrite() throws Exception {
+        run("open", "begin", add, "select missing from account", "commit", "close");
+        if (dialect == Dialect.POSTGRESQL) {
+            assertVetoed("could not be prepared");
+        } else {
+            assertCommits(101);
+        }
+    }
+
+    @Test
+    void failedPrepareVetoes() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        database.execute("create table xa_deferred (id int unique deferrable initially deferred)");
+        assertThat(run("open", add, "insert into xa_deferred values (1), (1)", "close"))
+                .contains("could not be prepared");
+        assertVetoed("could not be prepared");
+    }
+
+    @Test
+    void sqlCannotCommitTheBranch() throws Exception {
+        assertThat(run("open", "begin", add, "create table xa_created (id int)", "/* now */ COMMIT", "commit", "close"))
+                .isNotEmpty();
+        bank.rollback(xid);
+        assertRolledBack();
+        assertThat(database.column("select 1 from information_schema.tables where table_name = 'xa_created'"))
+                .isEmpty();
+    }
+
+    @Test
+    void unwrappedConnectionCannotCommitTheBranch() throws Exception {
+        assertThat(run("open", "begin", add, "commitUnwrapped", "rollback", "close")).isNotEmpty();
+        assertVetoed("XA branch");
+    }
+
+    @Test
+    void lateIsolationLevelIsRefused() throws Exception {
+        run("open", add, "serializable", "close");
+        assertVetoed("isolation level");
+    }
+
+    @Test
+    void engineWithoutTransactionsIsRefused() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        database.execute("create table xa_direct (id int) engine = MyISAM");
+        run("open", add, "insert into `xa_direct` values (1)", "close");
+        assertVetoed("engine MyISAM");
+        assertThat(database.column("select id from xa_direct")).isEmpty();
+    }
+
+    @Test
+    void indirectWriteWithoutTransactionsIsReported() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        database.execute(
+                "create table xa_indirect (id int) engine = " + (database.name().equals("orders") ? "MyISAM" : "Aria"),
+                "create view xa_view as select id from xa_indirect");
+        run("open", add, "insert into xa_view values (1)", "close");
+        assertVetoed("whose writes remain");
+    }
+
+    @Test
+    void sharedLockIsRefused() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        run("open", add, account.select() + " lock in share mode", "close");
+        assertVetoed("Use FOR UPDATE");
+    }
+
+    @Test
+    void storedFunctionIsAccepted() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        database.execute("create function xa_one() returns int deterministic return 1");
+        assertThat(run("open", "begin", add, "select xa_one(), convert_tz(now(), 'UTC', 'CET')", "commit", "close"))
+                .isEmpty();
+        assertCommits(101);
+    }
+
+    @Test
+    void readOnlyTransactionHasOneSnapshot() throws Exception {
+        assertThat(bank.scenario(xid, "XaScripts.readOnly", database.name(), account.select(), add))
+                .isEqualTo("[100, 100]");
+        assertCommits(101);
+    }
+
+    @Test
+    void statementsApplyTheirLimits() throws Exception {
+        assertThat(bank.scenario(xid, "XaScripts.limits")).isEqualTo("[true, abc]");
+        assertCommits(100);
+    }
+
+    @Test
+    void combinedTransactionsShareABranch() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
+        assertThat(
+                bank.scenario(xid, "XaScripts.combined", "open", "begin", add, "commit", "close", "open", add, "close"))
+                .isEmpty();
+        assertCommits(102);
+    }
+
+    @Test
+    void combinedRollbackVetoes() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
+        assertThatThrownBy(() -> bank.scenario(xid, "XaScripts.combined", "open", add, "rollback", "close"))
+                .hasMessageContaining("was rolled back");
+        assertVetoed("was rolled back");
+    }
+
+    @Test
+    void combinedErrorReleasesTheConnection() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
+        assertThatThrownBy(() -> bank.scenario(xid, "XaScripts.combined", "open", add, "error"))
+                .hasMessageContaining("the business logic has failed");
+        assertVetoed("was rolled back");
+    }
+}
