@@ -83,6 +83,7 @@ class SeataCheckIT {
             checksTablesAndServers();
             expectUnsafe("a primary key", "create table item (id int, v int, primary key (id) include (v))");
             expectUnsafe("a primary key", "create table item (id int primary key deferrable)");
+            expectUnsafe("a column name", "create table item (id int primary key, \"user\" text)");
             expectUnsafe("row security", "create table item (id int primary key)",
                     "alter table item enable row level security");
             expectUnsafe("an engine", "create unlogged table item (id int primary key)");
@@ -97,6 +98,8 @@ class SeataCheckIT {
                     .contains("set synchronous_commit=on");
             execute("create schema west", "create table item (id int primary key)",
                     "create table west.item (id int primary key)");
+            expect(0, "Safe", "");
+            execute("create table west.undo_log (xid text, branch_id bigint unique, log_status int, ext json)");
             expect(0, "Safe", "");
             execute("alter table west.item alter id type numeric");
             expect(1, "confuse: item,west.item", "");
@@ -158,7 +161,8 @@ class SeataCheckIT {
     private void expectUnsafe(String defect, String... statements) throws Exception {
         execute(statements);
         expect(1, "tables with " + defect, "");
-        assertThat(CheckRun.of(arguments(" --wait 5s")).output()).doesNotContain("Waiting");
+        assertThat(CheckRun.of(arguments(" --wait 5s")).output()).doesNotContain("Waiting")
+                .containsOnlyOnce("tables with " + defect);
         assertThat(CheckRun.ofSchema("--database " + url).code()).isOne();
         expect(0, "Safe", " --accept-table other,item");
         execute("drop table if exists part, item");

@@ -1,0 +1,75 @@
+package io.holdfast.agent.table;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads the system tables of PostgreSQL, MariaDB or MySQL. Confined to the thread of its connection. */
+public final class Catalog {
+
+    /** Runs a query and returns its first column. */
+    @FunctionalInterface
+    public interface Reader {
+        List<String> column(String query, String... parameters) throws SQLException;
+    }
+
+    private static final Pattern TRIGGER_GRANT = Pattern.compile(
+            "^GRANT [A-Z_, ]*\\b(?:ALL PRIVILEGES|TRIGGER)\\b[A-Z_, ]* ON (?:\\*|[`\"](?<databases>[^`\"]+)[`\"])\\.\\* TO ");
+    private static final String MYSQL_KEYS = "select group_concat(lower(column_name) order by column_name)"
+            + " from information_schema.statistics where table_schema = ? and table_name = ? and non_unique = 0"
+            + " group by index_name";
+    private static final String POSTGRES_KEYS = "select string_agg(attname, ',' order by attname) from pg_index"
+            + " join pg_attribute on attrelid = indrelid and attnum = any(indkey) where indrelid = ?::regclass"
+            + " and indisunique and indisvalid and indpred is null and indexprs is null group by indexrelid";
+
+    private final boolean isPostgres;
+    private final Reader reader;
+
+    public Catalog(boolean isPostgres, Reader reader) {
+        this.isPostgres = isPostgres;
+        this.reader = reader;
+    }
+
+    boolean isPostgres() {
+        return isPostgres;
+    }
+
+    List<String> column(String query, String... parameters) throws SQLException {
+        return reader.column(query, parameters);
+    }
+
+    public String quote(String name) {
+        String mark = isPostgres ? "\"" : "`";
+        return mark + name.replace(mark, mark + mark) + mark;
+    }
+
+    /** On MariaDB and MySQL, a schema is a database. */
+    public String currentSchema() throws SQLException {
+        return column(isPostgres ? "select current_schema()" : "select database()").get(0);
+    }
+
+    /** Whether the user is certain to see the triggers and foreign keys of a schema. */
+    public boolean showsTriggers(String schema) throws SQLException {
+        if (isPostgres) {
+            return true;
+        }
+        for (String grant : column("show grants")) {
+            Matcher matcher = TRIGGER_GRANT.matcher(grant);
+            if (matcher.find() && (matcher.group("databases") == null
+                    || !column("select 1 from dual where ? like ?", schema, matcher.group("databases")).isEmpty())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether an undo log or fence has the unique key that stops a branch which its rollback has overtaken. */
+    public boolean hasBranchKey(String tableInSql) throws SQLException {
+        Table table = Table.resolve(this, tableInSql);
+        List<String> keys = isPostgres
+                ? column(POSTGRES_KEYS, table.sql)
+                : column(MYSQL_KEYS, table.schema, table.name);
+        return keys.contains("branch_id,xid") || keys.contains("branch_id");
+    }
+}

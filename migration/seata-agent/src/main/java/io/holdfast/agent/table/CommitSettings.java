@@ -1,0 +1,29 @@
+package io.holdfast.agent.table;
+
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The settings without which a database crash loses a branch that its client has acknowledged. */
+public final class CommitSettings {
+
+    private static final String POSTGRES = "select name || '=on' from unnest(array['fsync', 'synchronous_commit']) name where current_setting(name) = 'off'";
+    private static final String MYSQL = "select 'innodb_flush_log_at_trx_commit=1' from dual where @@innodb_flush_log_at_trx_commit in (0, 2)"
+            + " union select 'sync_binlog=1' from dual where @@log_bin and @@sync_binlog <> 1 and @@innodb_flush_log_at_trx_commit = 1";
+
+    private CommitSettings() {
+    }
+
+    /** Returns an instruction for each setting that has to change. */
+    public static List<String> corrections(Catalog catalog) throws SQLException {
+        List<String> settings = catalog.column(catalog.isPostgres() ? POSTGRES : MYSQL);
+        if (!settings.isEmpty() && !catalog.isPostgres()
+                && !catalog.column("show variables where variable_name = 'wsrep_on' and value = 'ON'").isEmpty()) {
+            // A node of Galera recovers its commits from the other nodes.
+            return Collections.emptyList();
+        }
+        return settings.stream().map(setting -> "set " + setting + ", or a crash loses committed branches")
+                .collect(Collectors.toList());
+    }
+}

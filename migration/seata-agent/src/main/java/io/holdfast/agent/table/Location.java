@@ -1,0 +1,32 @@
+package io.holdfast.agent.table;
+
+import java.sql.SQLException;
+import java.util.List;
+
+/** Where a session finds tables whose names have no schema, including the undo log. Immutable. */
+final class Location {
+
+    private final String url;
+    private final String schemas;
+    /** A search path can name a schema that a migration creates only after the data source. */
+    private final String setting;
+
+    Location(Session session) throws SQLException {
+        url = session.connection.getMetaData().getURL().split("\\?", 2)[0];
+        List<String> row = session.row(session.catalog.isPostgres()
+                ? "select array_to_string(current_schemas(false), ','), current_user || ' ' || current_setting('search_path')"
+                : "select database(), database()");
+        schemas = row.get(0);
+        setting = row.get(1);
+    }
+
+    boolean matches(Location other) {
+        return url.equals(other.url) && (schemas.equals(other.schemas) || setting.equals(other.setting));
+    }
+
+    /** Omits the URL, which can contain a password. */
+    @Override
+    public String toString() {
+        return schemas;
+    }
+}

@@ -1,0 +1,59 @@
+package io.holdfast.agent.table;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** Remembers successful inspections for a few seconds. Thread-safe. */
+final class RecentVerdicts<V> {
+
+    @FunctionalInterface
+    interface Inspection<V> {
+        V run() throws SQLException;
+    }
+
+    private static final class Verdict<V> {
+        private final V value;
+        private final long createdNanos = System.nanoTime();
+        private boolean isRenewing;
+
+        Verdict(V value) {
+            this.value = value;
+        }
+
+        /** Lets one caller repeat the inspection, while the others continue for at most another lifetime. */
+        synchronized boolean tryReuse() {
+            long age = System.nanoTime() - createdNanos;
+            if (age < (isRenewing ? 2 * LIFETIME_NANOS : LIFETIME_NANOS)) {
+                return true;
+            }
+            isRenewing = true;
+            return false;
+        }
+    }
+
+    private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MAX_ENTRIES = 2_000;
+
+    private final Map<List<String>, Verdict<V>> verdicts = new ConcurrentHashMap<>();
+
+    V get(List<String> key, Inspection<V> inspection) throws SQLException {
+        Verdict<V> known = verdicts.get(key);
+        if (known != null && known.tryReuse()) {
+            return known.value;
+        }
+        if (verdicts.size() >= MAX_ENTRIES) {
+            verdicts.clear();
+        }
+        try {
+            V value = inspection.run();
+            verdicts.put(key, new Verdict<>(value));
+            return value;
+        } catch (SQLException e) {
+            verdicts.remove(key);
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.holdfast.agent.table;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
+import java.lang.reflect.Constructor;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Map;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** The rollback of one branch, which succeeds only if it has itself restored the before images. Confined to its thread. */
+final class Rollback {
+
+    private static final ThreadLocal<Rollback> CURRENT = new ThreadLocal<>();
+
+    private final Object dataSource;
+    private Map<?, ?> context = Collections.emptyMap();
+
+    private Rollback(Object dataSource) {
+        this.dataSource = dataSource;
+    }
+
+    static void requireValidation() throws SQLException {
+        if (!Boolean.TRUE
+                .equals(Members.field(Seata.type(ClientClasses.UNDO_EXECUTOR), "IS_UNDO_DATA_VALIDATION_ENABLE"))) {
+            throw new Refusal(
+                    "with client.undo.dataValidation=false, a rollback overwrites the writes of others; remove that setting");
+        }
+    }
+
+    static @Nullable Completion onStart(Call call) {
+        Object dataSource = call.argument(0);
+        return Session.isSupported(dataSource) ? Scope.enter(CURRENT, new Rollback(dataSource)) : null;
+    }
+
+    static @Nullable Completion onContext(Call call) {
+        Rollback rollback = CURRENT.get();
+        return rollback == null ? null : () -> {
+            Object parsed = call.result();
+            rollback.context = parsed == null ? Collections.emptyMap() : (Map<?, ?>) parsed;
+        };
+    }
+
+    /** A pool can return a connection whose schema an earlier borrower has changed. */
+    static @Nullable Completion onMissingUndoLog(Call call) throws SQLException {
+        Rollback rollback = CURRENT.get();
+        if (rollback != null) {
+            RollbackLocations.require(new Session(rollback.dataSource, (Connection) call.argument(3)));
+        }
+        return null;
+    }
+
+    static @Nullable Completion onUndo(Call call) throws SQLException {
+        Rollback rollback = CURRENT.get();
+        if (rollback == null) {
+            return null;
+        }
+        requireValidation();
+        Session session = new Session(rollback.dataSource, (Connection) call.argument(0));
+        RollbackLocations.require(session);
+        TimeZones.requireThoseOfWriter(session, rollback.context);
+        return () -> {
+            Object item = Members.get(call.target(), "getSqlUndoLog");
+            if (call.failure() == null && changesRows(item)
+                    && !Image.before(item)
+                            .matches(new Image(Members.get(call.target(), "queryCurrentRecords", call.argument(0))))) {
+                throw dirty(item, "the restored rows differ from the before image");
+            }
+        };
+    }
+
+    /** The client skips rows that equal the before image, which loses the write that has made them so. */
+    static Completion onValidation(Call call) {
+        return () -> {
+            Object item = Members.get(call.target(), "getSqlUndoLog");
+            if (call.failure() == null && Boolean.FALSE.equals(call.result()) && changesRows(item)) {
+                throw dirty(item, "a write outside the transaction has restored the before image");
+            }
+        };
+    }
+
+    private static boolean changesRows(Object undoItem) {
+        return !Image.before(undoItem).matches(Image.after(undoItem));
+    }
+
+    private static SQLException dirty(Object undoItem, String reason) throws ReflectiveOperationException {
+        String message = "Holdfast agent: cannot roll back " + Members.get(undoItem, "getTableName") + ": " + reason
+                + ". See " + Veto.MANUAL;
+        // The client's own log omits the cause.
+        Logger.getLogger(Rollback.class.getName()).severe(message);
+        Class<?> type;
+        try {
+            type = Seata.type("rm.datasource.undo.SQLUndoDirtyException");
+        } catch (IllegalStateException absentInOldClients) {
+            return new SQLException(message);
+        }
+        Constructor<?> constructor = type.getDeclaredConstructor(String.class);
+        constructor.setAccessible(true);
+        return (SQLException) constructor.newInstance(message);
+    }
+}

@@ -1,0 +1,97 @@
+package io.holdfast.agent.table;
+
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Decides whether an AT branch may write a table. Thread-safe. */
+final class TableAdmission {
+
+    private static final String ACCEPTED_TABLES = "holdfast.agent.acceptedTables";
+    private static final String ACCEPT_HIDDEN_TRIGGERS = "holdfast.agent.acceptHiddenTriggers";
+    private static final String ACCEPT_NON_DURABLE_COMMITS = "holdfast.agent.acceptNonDurableCommits";
+    /** Includes the one commit setting that each session can change. */
+    private static final String POSTGRES_DEFINITION = "select (relkind in ('r', 'p', 'f') and relpersistence <> 't')::text,"
+            + " concat_ws(' ', oid, xmin, current_setting('synchronous_commit'),"
+            + " array(select xmin from pg_attribute where attrelid = c.oid order by attnum),"
+            + " array(select indexrelid from pg_index where indrelid = c.oid and indisprimary))"
+            + " from pg_class c where oid = ?::regclass";
+    private static final Pattern NEXT_KEY = Pattern.compile(" AUTO_INCREMENT=\\d+");
+    private static final RecentVerdicts<TableShape> ADMITTED = new RecentVerdicts<>();
+
+    private TableAdmission() {
+    }
+
+    static TableShape admit(Session session, String nameInSql) throws SQLException {
+        return ADMITTED.get(Arrays.asList(session.resourceId(), nameInSql, requireBaseTable(session, nameInSql)),
+                () -> {
+                    requireDurableCommits(session.catalog);
+                    requireUndoLog(session);
+                    Table table = Table.resolve(session.catalog, nameInSql);
+                    if (!isAccepted(table)) {
+                        requireNoDefect(session.catalog, table);
+                    }
+                    return new TableShape(session, table);
+                });
+    }
+
+    static boolean isAccepted(Table table) {
+        return Stream.of(System.getProperty(ACCEPTED_TABLES, "").split(",", -1)).map(String::trim)
+                .anyMatch(name -> name.equals(table.name) || name.equals(table.toString()));
+    }
+
+    /** Returns a text that changes with the columns and the key. Not cached, because a temporary table hides another in one session. */
+    private static String requireBaseTable(Session session, String nameInSql) throws SQLException {
+        boolean isPostgres = session.catalog.isPostgres();
+        List<String> row = isPostgres
+                ? session.row(POSTGRES_DEFINITION, nameInSql)
+                : session.row("show create table " + nameInSql);
+        boolean isBaseTable = isPostgres ? Boolean.parseBoolean(row.get(0)) : row.get(1).startsWith("CREATE TABLE");
+        if (!isBaseTable) {
+            throw new Refusal(nameInSql
+                    + " is a view or temporary table, whose rows a branch cannot lock and restore; use a base table");
+        }
+        return NEXT_KEY.matcher(row.get(1)).replaceFirst("");
+    }
+
+    private static void requireDurableCommits(Catalog catalog) throws SQLException {
+        if (Boolean.getBoolean(ACCEPT_NON_DURABLE_COMMITS)) {
+            return;
+        }
+        List<String> corrections = CommitSettings.corrections(catalog);
+        if (!corrections.isEmpty()) {
+            throw new Refusal(
+                    String.join("; ", corrections) + ". To accept that, set " + ACCEPT_NON_DURABLE_COMMITS + "=true");
+        }
+    }
+
+    private static void requireUndoLog(Session session) throws SQLException {
+        String name = String.valueOf(Members.field(Seata.type(ClientClasses.UNDO_LOGS), "UNDO_LOG_TABLE_NAME"));
+        requireBaseTable(session, name);
+        if (!session.catalog.hasBranchKey(name)) {
+            throw new Refusal(
+                    "add a unique key on (xid, branch_id) to " + name + ", or a late branch survives its rollback");
+        }
+        if (TableDefect.STORAGE.affects(session.catalog, Table.resolve(session.catalog, name))) {
+            throw new Refusal(name + " has " + TableDefect.STORAGE.description() + "; make it an ordinary table");
+        }
+    }
+
+    private static void requireNoDefect(Catalog catalog, Table table) throws SQLException {
+        for (TableDefect defect : TableDefect.values()) {
+            if (!defect.isVerifiedPerWrite() && defect.affects(catalog, table)) {
+                throw new Refusal("the table " + table + " has " + defect.description()
+                        + "; change it, or test its rollbacks and add it to " + ACCEPTED_TABLES);
+            }
+        }
+        if (!Boolean.getBoolean(ACCEPT_HIDDEN_TRIGGERS) && !catalog.showsTriggers(table.schema)) {
+            throw new Refusal(
+                    "the triggers and foreign keys of " + table + " may be hidden from this user; grant TRIGGER on the"
+                            + " database, or run 'holdfast seata schema' and set " + ACCEPT_HIDDEN_TRIGGERS + "=true");
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.holdfast.agent.table;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Members;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One AT statement, whose tables are verified before it runs, and whose images as the client reads them. Confined to its thread. */
+final class Write {
+
+    private static final ThreadLocal<Write> CURRENT = new ThreadLocal<>();
+
+    private enum Kind {
+        INSERT, DELETE, UPDATE;
+
+        static Kind of(Object recognizer) {
+            String type = ((Enum<?>) Members.get(recognizer, "getSQLType")).name();
+            return Stream.of(values()).filter(kind -> kind.name().equals(type)).findFirst().orElse(UPDATE);
+        }
+    }
+
+    private final Session session;
+    private final Kind kind;
+    private final IdentityHashMap<Object, TableShape> shapesByMeta = new IdentityHashMap<>();
+
+    private Write(Session session, Object executor) throws SQLException {
+        this.session = session;
+        List<?> several = (List<?>) Members.field(executor, "sqlRecognizers");
+        List<?> recognizers = several != null
+                ? several
+                : Collections.singletonList(Objects.requireNonNull(Members.field(executor, "sqlRecognizer")));
+        kind = Kind.of(recognizers.get(0));
+        for (Object recognizer : recognizers) {
+            String name = (String) Members.get(recognizer, "getTableName");
+            TableShape shape = TableAdmission.admit(session, name);
+            if (several != null) {
+                // An executor returns its first result for every name.
+                Members.setField(executor, "tableMeta", null);
+            }
+            Object meta = Members.get(executor, "getTableMeta", name);
+            shape.requireMatch(meta);
+            shape.markAutoUpdated(meta);
+            shapesByMeta.put(meta, shape);
+        }
+    }
+
+    static @Nullable Completion onExecution(Call call) throws SQLException {
+        Object proxy = Members.get(Objects.requireNonNull(Members.field(call.target(), "statementProxy")),
+                "getConnectionProxy");
+        if (!(Boolean) Members.get(Members.get(proxy, "getContext"), "inGlobalTransaction")) {
+            // A write under @GlobalLock is never undone.
+            return null;
+        }
+        Session session = Session.of(proxy);
+        if (!Session.isSupported(session.dataSource)) {
+            throw new Refusal("AT writes to " + Session.typeOf(session.dataSource)
+                    + " cannot be verified; use MariaDB, MySQL or PostgreSQL, or another mode");
+        }
+        Rollback.requireValidation();
+        RollbackLocations.require(session);
+        return Scope.enter(CURRENT, new Write(session, call.target()));
+    }
+
+    static @Nullable Completion onImage(Call call) {
+        Write write = CURRENT.get();
+        return write == null ? null : () -> {
+            Object records = call.result();
+            if (records != null) {
+                write.verify(new Image(records));
+            }
+        };
+    }
+
+    /**
+     * If an update leaves a row unchanged, InnoDB's plain read returns that row from an older snapshot. With such an after image, a rollback
+     * would report a foreign write.
+     */
+    static @Nullable Completion onAfterImageQuery(Call call) {
+        Write write = CURRENT.get();
+        return write == null || write.session.catalog.isPostgres() ? null : () -> {
+            String query = (String) call.result();
+            if (query != null) {
+                call.returnInstead(query + " FOR UPDATE");
+            }
+        };
+    }
+
+    private void verify(Image image) throws SQLException, ReflectiveOperationException {
+        if (image.rows().isEmpty()) {
+            return;
+        }
+        TableShape shape = shapesByMeta.get(image.tableMeta());
+        if (shape == null) {
+            throw new Refusal(
+                    "the client has read an image of a table that was not verified; write one table per statement");
+        }
+        if (kind == Kind.UPDATE && image.hasAmbiguousKeys()) {
+            throw new Refusal("the client confuses keys of " + shape.table
+                    + " that contain underscores; update one row per statement");
+        }
+        Object undoItem = Serialization.roundTrip(shape.table, image);
+        StoredValues stored = new StoredValues(session, shape, undoItem);
+        for (List<Cell> row : Image.before(undoItem).rows()) {
+            if (kind == Kind.UPDATE) {
+                shape.requireAutoUpdatedIn(row);
+            } else if (kind == Kind.DELETE) {
+                stored.requireInsertable(row);
+            }
+            // The rollback of an insert sends only the key.
+            stored.requireEqual(
+                    kind == Kind.INSERT ? row.stream().filter(Cell::isKey).collect(Collectors.toList()) : row);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.holdfast.cli.seata;
+
+import io.holdfast.agent.table.Catalog;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Scans the tables of MariaDB and MySQL for values that their drivers change. */
+record ValueScan(Database database, Catalog catalog) {
+
+    static final String DEFECT = "values that AT clients cannot restore (zero dates or generated keys, TINYINT(1) other than 0 and 1,"
+            + " or unsigned numbers beyond the signed range)";
+
+    private static final List<UnsafeValue> UNSAFE_VALUES = List.of(
+            new UnsafeValue("^tinyint[(]1[)]", "not in (0, 1)"),
+            new UnsafeValue("^tinyint.*unsigned", "> " + Byte.MAX_VALUE),
+            new UnsafeValue("^smallint.*unsigned", "> " + Short.MAX_VALUE),
+            new UnsafeValue("^int.*unsigned", "> " + Integer.MAX_VALUE),
+            new UnsafeValue("^bigint.*unsigned", "> " + Long.MAX_VALUE),
+            new UnsafeValue("auto_increment", "= 0"),
+            new UnsafeValue("^(date|timestamp)", "regexp '^0000|-00'"));
+
+    private record UnsafeValue(String typePattern, String condition) {}
+
+    List<String> findTables(Predicate<String> isIncluded) throws SQLException {
+        if (database.url().isPostgres()) {
+            return List.of();
+        }
+        List<String> tables = new ArrayList<>();
+        for (String table : database.column("select table_name from information_schema.tables"
+                + " where table_schema = database() and table_type = 'BASE TABLE'")) {
+            if (isIncluded.test(table) && hasUnsafeValue(table)) {
+                tables.add(table);
+            }
+        }
+        return tables;
+    }
+
+    private boolean hasUnsafeValue(String table) throws SQLException {
+        List<String> conditions = new ArrayList<>();
+        for (UnsafeValue value : UNSAFE_VALUES) {
+            for (String column : database.column("select column_name from information_schema.columns"
+                    + " where table_schema = database() and table_name = ? and concat(column_type, ' ', extra) regexp ?",
+                    table, value.typePattern())) {
+                conditions.add(catalog.quote(column) + " " + value.condition());
+            }
+        }
+        return !conditions.isEmpty() && !database
+                .column("select 1 from " + catalog.quote(table) + " where " + String.join(" or ", conditions)
+                        + " limit 1")
+                .isEmpty();
+    }
+}
