@@ -6,6 +6,7 @@ import io.holdfast.agent.hook.Installation;
 import io.holdfast.agent.machine.MachineChecks;
 import io.holdfast.agent.protocol.ProtocolHooks;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.statement.StatementChecks;
 import io.holdfast.agent.table.TableChecks;
 import io.holdfast.agent.xa.XaChecks;
@@ -22,10 +23,18 @@ public final class Agent {
     }
 
     public static void premain(@Nullable String options, Instrumentation instrumentation) {
-        if (options != null && !options.isEmpty()) {
-            throw new IllegalArgumentException("Holdfast agent: remove '=" + options
-                    + "' after the jar. Its settings are system properties; see " + Veto.MANUAL);
+        try {
+            if (options != null && !options.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "remove '=" + options + "' after the jar. Its settings are system properties");
+            }
+            Waiver.validate();
+        } catch (IllegalArgumentException e) {
+            // An exception here would abort the JVM with a crash report.
+            System.err.println("Holdfast agent: " + e.getMessage() + ". See " + Veto.MANUAL);
+            System.exit(2);
         }
+        // On a shared method, later checks run inside earlier ones. A statement thus sees the refusals of its table.
         Installation.install(instrumentation, Stream.of(ProtocolHooks.hooks(), StatementChecks.hooks(),
                 TableChecks.hooks(),
                 ConnectionChecks.hooks(),

@@ -41,8 +41,8 @@ final class HazardDetector {
         for (String id : ids) {
             if (id.equals(client.stateMachineResourceId())) {
                 if (!client.hasAgent()) {
-report(Hazard.Kind.STATE_MACHINE_ENGINE, client, id);
-}
+                    report(Hazard.Kind.STATE_MACHINE_ENGINE, client, id);
+                }
             } else if (client.isJava() && !registered.add(ResourceIds.withoutCredentials(id)) && ids.size() == 1) {
                 report(ResourceIds.isDatabase(id) ? Hazard.Kind.DUPLICATE_DATA_SOURCE : Hazard.Kind.SHARED_ACTION_NAME,
                         client, id);

@@ -64,6 +64,7 @@ final class GlobalRequests {
         if (isMachine) {
             MachineRequests.requireAccepted(client, options);
         }
+        ModeAdmission.requireLauncher(client, options);
         Command begin = new Command.Begin(invocation.newXid(), Mode.TCC, isMachine ? 0 : timeoutMillis, POLICY,
                 SagaOrder.SEQUENTIAL, attributes(client.application(), request.name()), List.of())
                 .as(isMachine

@@ -168,7 +168,7 @@ public enum Incident {
                     + " check its business data, then settle this transaction. See the risk shared-action-names"),
     STATE_MACHINE_ENGINE(
             "an application has a state machine engine. Its state machines are refused, but nested and unpersisted"
-                    + " ones start without a request. Remove it or accept the risk state-machines, then settle this transaction"),
+                    + " ones start without a request. Add the agent or accept the risk state-machines, then settle this transaction"),
     FAILED_STATE("a state has failed, and a compensation can omit its earlier attempts or later states. Once the state"
             + " machine has ended, check seata_state_inst against the business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"

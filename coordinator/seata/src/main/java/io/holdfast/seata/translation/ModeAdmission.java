@@ -1,6 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.seata.codec.BranchType;
+import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Invocation;
 import java.util.concurrent.CompletableFuture;
 
@@ -8,6 +9,14 @@ import java.util.concurrent.CompletableFuture;
  * Refuses AT and TCC without the agent, and Saga actions, unless the operator has accepted that risk. An application can discard a refusal, so it is an incident too.
  */
 record ModeAdmission(TranslationOptions options, Incident.Recorder incidents) {
+
+    /** @throws IllegalArgumentException if only clients with the agent are admitted. A launcher needs it even without branches of its own */
+    static void requireLauncher(Client client, TranslationOptions options) {
+        if (!client.hasAgent() && options.acceptedRisks().stream().noneMatch(Risk::enablesMode)) {
+            throw new IllegalArgumentException(
+                    "start this client with -javaagent:holdfast-seata-agent.jar. See \"Modes\" in docs/reference/seata.md");
+        }
+    }
 
     /** A refusal is an {@link IllegalArgumentException}. */
     CompletableFuture<?> admit(Invocation invocation, BranchType type) {

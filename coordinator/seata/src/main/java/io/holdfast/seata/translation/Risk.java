@@ -117,6 +117,14 @@ public enum Risk {
     /** A state machine that ends within another transaction unbinds that transaction from its thread. */
     NESTED_STATE_MACHINES;
 
+    /** Whether it admits a mode for clients without the agent. */
+    boolean enablesMode() {
+        return switch (this) {
+            case AT_MODE, TCC_MODE, SAGA_ACTIONS, STATE_MACHINES, XA_DRIVERS, LEGACY_XA, XA_PREPARE_ON_CLOSE -> true;
+            default -> false;
+        };
+    }
+
     /** The name in the configuration. */
     public String key() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

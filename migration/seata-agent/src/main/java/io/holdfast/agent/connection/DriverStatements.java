@@ -10,6 +10,8 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -47,7 +49,7 @@ final class DriverStatements {
         if (participation == Participation.NONE && !canMixWithBranch(call, connection)) {
             return null;
         }
-        for (Tokens sql : Tokens.split(sqlOf(call), Driver.of(call.type()))) {
+        for (Tokens sql : Tokens.split(sqlOf(call), Driver.of(call.type()) == Driver.POSTGRESQL)) {
             check(connection, sql, participation);
         }
         return Scope.INTERNAL.enter(() -> {
@@ -114,7 +116,7 @@ final class DriverStatements {
                 : "Get the connection from a proxied data source after the global transaction has begun (set"
                         + " spring.jpa.open-in-view=false), do not unwrap it, and use execute, executeQuery, executeUpdate"
                         + " or executeBatch. For work that must survive a rollback, suspend the global transaction or set "
-                        + Tables.UNMANAGED_PROPERTY;
+                        + Waiver.UNMANAGED_TABLES.property();
         throw new SQLException(Veto.refuse((effect == Effect.LOCK ? "a locking read" : "a write")
                 + Tables.of(sql).stream().findFirst().map(table -> " of " + table).orElse("")
                 + " bypasses Seata's " + mode + " proxy. " + remedy));

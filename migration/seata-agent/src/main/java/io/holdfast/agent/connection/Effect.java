@@ -1,5 +1,6 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.sql.Tokens;
 /** What a statement does to the data and to its local transaction. An unknown command counts as a write. */
 enum Effect {
 

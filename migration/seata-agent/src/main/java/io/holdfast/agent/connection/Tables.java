@@ -1,12 +1,12 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -14,11 +14,6 @@ import java.util.stream.Collectors;
 /** Finds the tables of a statement, and keeps those of AT branches apart from those of actions. Thread-safe. */
 final class Tables {
 
-    static final String UNMANAGED_PROPERTY = "holdfast.agent.unmanagedTables";
-
-    private static final String SHARED_PROPERTY = "holdfast.agent.sharedTables";
-    private static final List<String> UNMANAGED = listed(UNMANAGED_PROPERTY);
-    private static final List<String> SHARED = listed(SHARED_PROPERTY);
     private static final int MAX_OWNERS = 100_000;
     private static final Map<String, Participation> OWNERS = new ConcurrentHashMap<>();
 
@@ -27,7 +22,7 @@ final class Tables {
 
     static boolean areUnmanaged(Tokens sql) {
         List<String> tables = of(sql);
-        return !tables.isEmpty() && UNMANAGED.containsAll(tables);
+        return !tables.isEmpty() && tables.stream().allMatch(Waiver.UNMANAGED_TABLES::lists);
     }
 
     /** The first mode that uses a table keeps it. An AT statement claims only its target. */
@@ -36,10 +31,10 @@ final class Tables {
         for (String table : user == Participation.AT && !tables.isEmpty() ? tables.subList(0, 1) : tables) {
             String name = connection.getCatalog() + "." + table;
             Participation owner = OWNERS.size() < MAX_OWNERS ? OWNERS.putIfAbsent(name, user) : OWNERS.get(name);
-            if (owner != null && owner != user && !SHARED.contains(table)) {
+            if (owner != null && owner != user && !Waiver.SHARED_TABLES.lists(table)) {
                 throw new SQLException(Veto.refuse("the table " + name + " is used both in AT mode and by a TCC or Saga"
                         + " action, which ignores global locks. Use one mode per table, or list it in "
-                        + SHARED_PROPERTY + " if the modes never share a row"));
+                        + Waiver.SHARED_TABLES.property() + " if the modes never share a row"));
             }
         }
     }
@@ -80,9 +75,5 @@ final class Tables {
                 return;
             }
         }
-    }
-
-    private static List<String> listed(String property) {
-        return Arrays.asList(System.getProperty(property, "").trim().toLowerCase(Locale.ROOT).split("\\s*,\\s*", -1));
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.agent.declaration;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.setting.Waiver;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,8 +34,9 @@ final class ActionBody {
             return enterRemote(call, declaration, received.get());
         }
         if (xid == null || Seata.mode() == Seata.Mode.SAGA) {
-            Waiver.NO_BRANCH.require(names.get(0), "was called outside a global transaction or by a state machine,"
-                    + " so it has no phase 2. Call it within @GlobalTransactional");
+            RefusedActionException.throwUnless(Waiver.NO_BRANCH, names.get(0),
+                    "was called outside a global transaction or by a state machine,"
+                            + " so it has no phase 2. Call it within @GlobalTransactional");
             return null;
         }
         throw new RefusedActionException(names.get(0), "has no branch in " + call.type().getName()
@@ -59,7 +61,7 @@ final class ActionBody {
         start(call, declaration, context);
         ActionResource.named(context.name()).ifPresent(ActionResource::requireOwnPhaseTwo);
         if (Objects.equals(context.values().get("useTCCFence"), true)) {
-            Waiver.PARTIAL_FENCE.require(context.name(),
+            RefusedActionException.throwUnless(Waiver.PARTIAL_FENCE, context.name(),
                     "has its fence in the transaction of its caller. Let the provider register it, with @LocalTCC");
         }
         return () -> {

@@ -3,6 +3,7 @@ package io.holdfast.agent.declaration;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.setting.Waiver;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Collections;
@@ -73,7 +74,8 @@ final class ActionResource {
             throw new RefusedActionException(name, "shares its name with another bean or method. Give each its own");
         }
         if (sharesMethods) {
-            Waiver.SHARED_METHODS.require(name, "shares a phase 2 method. Give it methods of its own");
+            RefusedActionException.throwUnless(Waiver.SHARED_METHODS, name,
+                    "shares a phase 2 method. Give it methods of its own");
         }
         for (Method method : methods) {
             if (!Results.suitsPhaseTwo(method.getReturnType()) || isAsynchronous(method)) {

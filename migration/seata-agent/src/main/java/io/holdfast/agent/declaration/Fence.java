@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.setting.Waiver;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -61,8 +62,9 @@ final class Fence {
     private void checkConfiguration(Class<?> handler) {
         List<Object> layers = layersOf(Members.field(handler, "dataSource"));
         if (layers.stream().anyMatch(layer -> Types.inherits(layer.getClass(), ROUTING))) {
-            Waiver.PARTIAL_FENCE.require(action, "has its fence behind a routing data source,"
-                    + " but phase 2 runs on the default target. Use a fixed data source");
+            RefusedActionException.throwUnless(Waiver.PARTIAL_FENCE, action,
+                    "has its fence behind a routing data source,"
+                            + " but phase 2 runs on the default target. Use a fixed data source");
         }
         Object managed = property(property(Members.field(handler, "transactionTemplate"), "getTransactionManager"),
                 "getDataSource");
@@ -104,8 +106,9 @@ final class Fence {
         if (status != null && (Boolean) Members.get(status, "isNewTransaction")
                 && !(Boolean) Members.get(status, "isReadOnly")) {
             try {
-                Waiver.PARTIAL_FENCE.require(action, "begins a local transaction that its fence does not cover."
-                        + " Use the transaction manager of the fence, without REQUIRES_NEW");
+                RefusedActionException.throwUnless(Waiver.PARTIAL_FENCE, action,
+                        "begins a local transaction that its fence does not cover."
+                                + " Use the transaction manager of the fence, without REQUIRES_NEW");
             } catch (RefusedActionException e) {
                 Members.call(begin.target(), "rollback", status);
                 throw e;

@@ -2,8 +2,8 @@ package io.holdfast.agent.machine;
 
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -16,10 +16,6 @@ import java.util.stream.Collectors;
 /** What the rules say about a definition that the engine has loaded. Immutable. */
 final class Review {
 
-    static final String WAIVER = "holdfast.agent.acceptedMachines";
-
-    private static final List<String> ACCEPTED = Arrays
-            .asList(System.getProperty(WAIVER, "").trim().split("\\s*,\\s*", -1));
     private static final Map<Object, Review> REVIEWS = Collections.synchronizedMap(new WeakHashMap<>());
 
     final String name;
@@ -51,7 +47,7 @@ final class Review {
     }
 
     boolean isWaived() {
-        return !name.isEmpty() && ACCEPTED.contains(name);
+        return Waiver.MACHINES.lists(name);
     }
 
     /** Also false in the recovery of an instance whose start the agent would have refused. */

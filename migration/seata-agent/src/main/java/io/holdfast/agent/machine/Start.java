@@ -3,6 +3,7 @@ package io.holdfast.agent.machine;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.setting.Waiver;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +35,7 @@ final class Start {
         EngineSettings settings = EngineSettings.of(creation.target());
         if (!review.isWaived()) {
             review.require(review.violations.isEmpty(),
-                    "correct its definition, or accept its risks with -D" + Review.WAIVER
+                    "correct its definition, or accept its risks with -D" + Waiver.MACHINES.property()
                             + "=" + review.name + ". " + String.join(". ", review.violations));
             review.require(settings.reportsToServer(),
                     "nothing would recover it. Give its engine a DbStateMachineConfig with the default state log store");

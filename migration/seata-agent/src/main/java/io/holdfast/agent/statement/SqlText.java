@@ -1,5 +1,6 @@
 package io.holdfast.agent.statement;
 
+import io.holdfast.agent.sql.Lexer;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Locale;
@@ -10,13 +11,6 @@ import java.util.regex.Pattern;
 /** A statement without its comments, read by the lexical rules of its database, which the parser does not know. Immutable. */
 final class SqlText {
 
-    private static final String ESCAPED = "'(?:[^'\\\\]++|\\\\.|'')*+'";
-    private static final Pattern MYSQL = Pattern
-            .compile("(?<comment>/\\*.*?\\*/|(?:#|--(?=\\s|$))[^\\n]*+)|(?<name>`[^`]*+`)|"
-                    + ESCAPED + "|\"(?:[^\"\\\\]++|\\\\.|\"\")*+\"", Pattern.DOTALL);
-    private static final Pattern POSTGRES = Pattern
-            .compile("(?<comment>/\\*.*?\\*/|--[^\\r\\n]*+)|(?<name>\"[^\"]*+\")|\\b[eE]"
-                    + ESCAPED + "|'(?:[^']++|'')*+'|(?<!\\w)(?<tag>\\$\\w*\\$).*?\\k<tag>", Pattern.DOTALL);
     private static final Pattern CALL = Pattern.compile("(into\\s+)?[\"`]?([\\p{L}\\w$]++)[\"`]?\\s*\\(");
     private static final int MAX_SUMMARY_CHARS = 200;
 
@@ -31,36 +25,35 @@ final class SqlText {
     SqlText(String sql, boolean isPostgres) {
         StringBuilder parsed = new StringBuilder();
         StringBuilder named = new StringBuilder();
-        Matcher token = (isPostgres ? POSTGRES : MYSQL).matcher(sql);
         boolean isActive = false;
-        int end = 0;
-        while (token.find()) {
-            parsed.append(forParser(sql.substring(end, token.start()), isPostgres));
-            named.append(sql, end, token.start());
-            end = token.end();
-            String text = token.group();
-            if (token.group("comment") != null) {
-                isActive |= text.startsWith("/*!") || text.startsWith("/*M!")
-                        || text.startsWith("/*") && text.indexOf("/*", 2) > 0;
-                parsed.append(' ');
-                named.append(' ');
-            } else if (token.group("name") != null) {
-                parsed.append(text);
-                named.append(text);
-            } else {
+        for (Lexer lexer = new Lexer(sql, isPostgres); lexer.next();) {
+            String text = lexer.text();
+            Lexer.Kind kind = lexer.kind();
+            if (kind == Lexer.Kind.STRING || !isPostgres && text.startsWith("\"")) {
                 parsed.append(text.startsWith("'") && !text.contains("\\") ? text : " opaque() ");
                 named.append("''");
+            } else if (kind == Lexer.Kind.CODE || kind == Lexer.Kind.QUOTED) {
+                if (!isPostgres && text.equals("|") && parsed.length() > 0
+                        && parsed.charAt(parsed.length() - 1) == '|') {
+                    // The parser would read MySQL's disjunction as a concatenation.
+                    parsed.replace(parsed.length() - 1, parsed.length(), " or ");
+                } else {
+                    parsed.append(text);
+                }
+                named.append(text);
+            } else {
+                // The client's parser does not follow the database in these comments.
+                isActive |= text.startsWith("/*!") || text.startsWith("/*M!")
+                        || text.startsWith("/*") && text.indexOf("/*", 2) > 0;
+                // The parser would end the statement at two empty lines, which MyBatis often generates.
+                parsed.append(' ');
+                named.append(' ');
             }
         }
-        standard = parsed.append(forParser(sql.substring(end), isPostgres)).toString();
-        names = named.append(sql, end, sql.length()).toString().trim().toLowerCase(Locale.ROOT);
+        standard = parsed.toString();
+        names = named.toString().trim().toLowerCase(Locale.ROOT);
         keywords = names.replaceAll("`[^`]*+`|\"[^\"]*+\"", " name ");
         hasActiveComment = isActive;
-    }
-
-    /** The parser would end the statement at two empty lines, which MyBatis often generates, and misread MySQL's disjunction. */
-    private static String forParser(String code, boolean isPostgres) {
-        return (isPostgres ? code : code.replace("||", " or ")).replace('\n', ' ');
     }
 
     void requireSingleStatement() {

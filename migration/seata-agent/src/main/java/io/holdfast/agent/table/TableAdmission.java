@@ -2,18 +2,15 @@ package io.holdfast.agent.table;
 
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.setting.Waiver;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Decides whether an AT branch may write a table. Thread-safe. */
 final class TableAdmission {
 
-    private static final String ACCEPTED_TABLES = "holdfast.agent.acceptedTables";
-    private static final String ACCEPT_HIDDEN_TRIGGERS = "holdfast.agent.acceptHiddenTriggers";
-    private static final String ACCEPT_NON_DURABLE_COMMITS = "holdfast.agent.acceptNonDurableCommits";
     /** Includes the one commit setting that each session can change. */
     private static final String POSTGRES_DEFINITION = "select (relkind in ('r', 'p', 'f') and relpersistence <> 't')::text,"
             + " concat_ws(' ', oid, xmin, current_setting('synchronous_commit'),"
@@ -40,8 +37,7 @@ final class TableAdmission {
     }
 
     static boolean isAccepted(Table table) {
-        return Stream.of(System.getProperty(ACCEPTED_TABLES, "").split(",", -1)).map(String::trim)
-                .anyMatch(name -> name.equals(table.name) || name.equals(table.toString()));
+        return Waiver.TABLES.lists(table.name) || Waiver.TABLES.lists(table.toString());
     }
 
     /** Returns a text that changes with the columns and the key. Not cached, because a temporary table hides another in one session. */
@@ -59,13 +55,14 @@ final class TableAdmission {
     }
 
     private static void requireDurableCommits(Catalog catalog) throws SQLException {
-        if (Boolean.getBoolean(ACCEPT_NON_DURABLE_COMMITS)) {
+        if (Waiver.NON_DURABLE_COMMITS.isSet()) {
             return;
         }
         List<String> corrections = CommitSettings.corrections(catalog);
         if (!corrections.isEmpty()) {
             throw new Refusal(
-                    String.join("; ", corrections) + ". To accept that, set " + ACCEPT_NON_DURABLE_COMMITS + "=true");
+                    String.join("; ", corrections) + ". To accept that, set " + Waiver.NON_DURABLE_COMMITS.property()
+                            + "=true");
         }
     }
 
@@ -85,13 +82,14 @@ final class TableAdmission {
         for (TableDefect defect : TableDefect.values()) {
             if (!defect.isVerifiedPerWrite() && defect.affects(catalog, table)) {
                 throw new Refusal("the table " + table + " has " + defect.description()
-                        + "; change it, or test its rollbacks and add it to " + ACCEPTED_TABLES);
+                        + "; change it, or test its rollbacks and add it to " + Waiver.TABLES.property());
             }
         }
-        if (!Boolean.getBoolean(ACCEPT_HIDDEN_TRIGGERS) && !catalog.showsTriggers(table.schema)) {
+        if (!Waiver.HIDDEN_TRIGGERS.isSet() && !catalog.showsTriggers(table.schema)) {
             throw new Refusal(
                     "the triggers and foreign keys of " + table + " may be hidden from this user; grant TRIGGER on the"
-                            + " database, or run 'holdfast seata schema' and set " + ACCEPT_HIDDEN_TRIGGERS + "=true");
+                            + " database, or run 'holdfast seata schema' and set " + Waiver.HIDDEN_TRIGGERS.property()
+                            + "=true");
         }
     }
 }

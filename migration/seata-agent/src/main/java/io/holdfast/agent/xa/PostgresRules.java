@@ -1,19 +1,13 @@
 package io.holdfast.agent.xa;
 
+import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** PostgreSQL treats a branch as an ordinary transaction until its prepare. */
 final class PostgresRules implements DatabaseRules {
-
-    private static final Pattern QUOTED = Pattern.compile("--[^\\r\\n]*+|/\\*.*?\\*/|\\b[eE]'(?:[^'\\\\]++|\\\\.|'')*+'"
-            + "|'[^']*+'|\"[^\"]*+\"|(?<![\\w$])(\\$\\w*+\\$).*?\\1", Pattern.DOTALL);
-    /** The end of a nested comment remains in the text, and can also precede a statement. */
-    private static final Pattern END = Pattern.compile("(?:^|;|\\*/)\\s*+(?:commit|end|abort|prepare\\s+transaction"
-            + "|rollback(?!\\s+(?:(?:work|transaction)\\s+)?to\\b))\\b", Pattern.CASE_INSENSITIVE);
 
     private final Connection connection;
 
@@ -23,7 +17,7 @@ final class PostgresRules implements DatabaseRules {
 
     @Override
     public @Nullable String objectionTo(String sql) {
-        return END.matcher(QUOTED.matcher(sql).replaceAll(" ")).find()
+        return Tokens.split(sql, true).stream().anyMatch(PostgresRules::endsTransaction)
                 ? "an SQL statement would end the transaction of an XA branch. Use the methods of the connection"
                 : null;
     }
@@ -34,5 +28,10 @@ final class PostgresRules implements DatabaseRules {
         try (Statement statement = connection.createStatement()) {
             statement.execute("select 1");
         }
+    }
+
+    private static boolean endsTransaction(Tokens sql) {
+        return sql.is(0, "commit", "end", "abort") || sql.is(0, "prepare") && sql.is(1, "transaction")
+                || sql.is(0, "rollback") && !sql.contains("to");
     }
 }

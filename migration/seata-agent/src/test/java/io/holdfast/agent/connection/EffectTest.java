@@ -2,6 +2,7 @@ package io.holdfast.agent.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.agent.sql.Tokens;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,13 +27,13 @@ class EffectTest {
             MYSQL      | set @@autocommit = 1                                           | END   | ~~
             """)
     void classifiesTheLastStatement(Driver driver, String text, Effect effect, String tables) {
-        Tokens sql = Tokens.split(text, driver).getLast();
+        Tokens sql = Tokens.split(text, driver == Driver.POSTGRESQL).getLast();
         assertThat(Effect.of(sql)).isEqualTo(effect);
         assertThat(String.join(" ", Tables.of(sql))).isEqualTo(tables);
     }
 
     @Test
     void longLiteralDoesNotOverflowTheStack() {
-        assertThat(Tokens.split("select '" + "a\\';".repeat(100_000) + "'", Driver.MYSQL)).hasSize(1);
+        assertThat(Tokens.split("select '" + "a\\';".repeat(100_000) + "'", false)).hasSize(1);
     }
 }

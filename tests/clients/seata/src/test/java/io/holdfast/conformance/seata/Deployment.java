@@ -43,7 +43,7 @@ final class Deployment {
         if (shop == null) {
             shop = start("shop", "driver.mode=at",
                     "driver.actions=Stock,Payment" + (ClientVersion.SELECTED.isAtLeast("1.5") ? ",Receipt" : "")
-                            + (ClientVersion.SELECTED.isAtLeast("2.3") ? ",Booking" : ""));
+                            + (ClientVersion.SELECTED.isAtLeast("2.6") ? ",Booking" : ""));
         }
         server.awaitReady();
         return shop;

@@ -17,6 +17,7 @@ class SeataAgentIT {
                 Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB, List.of(server),
                         Application.WITH_AGENT, "driver.mode=at");
                 RawClient launcher = RawClient.java(server, "launcher")) {
+            assertThat(launcher.call(Requests.begin()).isSuccess()).as("a begin without the agent").isFalse();
             String committed = shop.transactional(account.add(5));
             assertThat(account.balance()).isEqualTo(105);
 
@@ -25,7 +26,7 @@ class SeataAgentIT {
             assertThatThrownBy(() -> shop.commit(local)).hasMessageContaining("cannot commit: first reason");
             eventually(() -> assertThat(account.balance()).isEqualTo(105));
 
-            String remote = shop.join(launcher.begin(), account.add(1));
+            String remote = shop.begin(account.add(1));
             shop.scenario(remote, "Vetoes.cast", "second\nreason");
             launcher.call(Requests.commit(remote));
             eventually(() -> assertThat(account.balance()).isEqualTo(105));

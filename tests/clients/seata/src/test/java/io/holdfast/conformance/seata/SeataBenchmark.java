@@ -1,6 +1,5 @@
 package io.holdfast.conformance.seata;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Measures Holdfast and Seata's server alternately, with the same client. {@code scripts/seata-benchmark.sh} runs it. */
@@ -45,8 +45,9 @@ class SeataBenchmark {
                         "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, unfenced-confirms, retried-actions]");
                 Application ofSeata = client(seata);
                 Application ofHoldfast = client(holdfast);
- Application verified = client(holdfast, Application.WITH_AGENT)) {
-            List<Side> sides = List.of(new Side("Seata", ofSeata), new Side("Holdfast", ofHoldfast), new Side("Holdfast, with the agent", verified));
+                Application verified = client(holdfast, Application.WITH_AGENT)) {
+            List<Side> sides = List.of(new Side("Seata", ofSeata), new Side("Holdfast", ofHoldfast),
+                    new Side("Holdfast, with the agent", verified));
             warmUp(sides, WARM_UP_SECONDS, tcc(64));
             for (int writers : List.of(1, 16, 64, 256)) {
                 measure("TCC, " + writers, sides, tcc(writers));
@@ -59,7 +60,8 @@ class SeataBenchmark {
 
     private static Application client(Endpoint server, String... options) throws Exception {
         return new Application(ClientVersion.SELECTED, "benchmark", Dialect.MARIADB, List.of(server),
-                Stream.concat(Stream.of(options), Stream.of("driver.mode=at", "driver.actions=Empty", "org.slf4j.simpleLogger.defaultLogLevel=off")).toArray(String[]::new));
+                Stream.concat(Stream.of(options), Stream.of("driver.mode=at", "driver.actions=Empty",
+                        "org.slf4j.simpleLogger.defaultLogLevel=off")).toArray(String[]::new));
     }
 
     private static Workload tcc(int writers) {

@@ -24,7 +24,7 @@ class SeataCompensationIT {
     private final Order trip;
 
     SeataCompensationIT(Dialect dialect) throws Exception {
-        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.3"), "older clients lack the annotation");
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"), "older clients lack the annotation");
         deployment = Deployment.on(dialect);
         shop = deployment.shop();
         trip = deployment.orders.newOrder();

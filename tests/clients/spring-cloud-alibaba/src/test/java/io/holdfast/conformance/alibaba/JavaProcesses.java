@@ -18,11 +18,13 @@ record JavaProcesses(OwnSite site) {
     }
 
     Process service(String name, List<String> arguments) throws IOException {
-        return start(name, List.of("-javaagent:" + installed("agent/holdfast-seata-agent.jar"), "-cp", System.getProperty("java.class.path"), BankApplication.class.getName()), arguments);
+        return start(name, List.of("-javaagent:" + installed("agent/holdfast-seata-agent.jar"), "-cp",
+                System.getProperty("java.class.path"), BankApplication.class.getName()), arguments);
     }
 
     private static String installed(String file) {
-        return Path.of(System.getProperty("holdfast.root"), "tools/cli", System.getProperty("holdfast.target", "target"), "holdfast", file).toString();
+        return Path.of(System.getProperty("holdfast.root"), "tools/cli",
+                System.getProperty("holdfast.target", "target"), "holdfast", file).toString();
     }
 
     /** The clients of Nacos write to the home directory. */

@@ -1,0 +1,61 @@
+package io.holdfast.agent.sql;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+
+/** One SQL statement as lowercase words and symbols. A parser would reject valid SQL of some dialects. Immutable. */
+public final class Tokens {
+
+    private final List<String> tokens;
+
+    private Tokens(List<String> tokens) {
+        this.tokens = tokens;
+    }
+
+    /** Drops comments, leading parentheses and the content of strings. */
+    public static List<Tokens> split(String sql, boolean isPostgres) {
+        List<Tokens> statements = new ArrayList<>();
+        List<String> tokens = new ArrayList<>();
+        for (Lexer lexer = new Lexer(sql, isPostgres); lexer.next();) {
+            String text = lexer.text().toLowerCase(Locale.ROOT);
+            if (text.equals(";")) {
+                statements.add(new Tokens(tokens));
+                tokens = new ArrayList<>();
+            } else if (lexer.kind() == Lexer.Kind.STRING) {
+                tokens.add("'");
+            } else if (lexer.kind() == Lexer.Kind.QUOTED) {
+                tokens.add("`" + text.substring(1, text.length() - 1));
+            } else if (lexer.kind() == Lexer.Kind.CODE && !(tokens.isEmpty() && text.equals("("))) {
+                tokens.add(text);
+            }
+        }
+        statements.add(new Tokens(tokens));
+        statements.removeIf(statement -> statement.size() == 0);
+        return statements;
+    }
+
+    public int size() {
+        return tokens.size();
+    }
+
+    /** A quoted identifier equals no keyword. */
+    public boolean is(int index, String... keywords) {
+        return index >= 0 && index < size() && Arrays.asList(keywords).contains(tokens.get(index));
+    }
+
+    public boolean contains(String... sequence) {
+        return Collections.indexOfSubList(tokens, Arrays.asList(sequence)) >= 0;
+    }
+
+    public boolean isName(int index) {
+        return index < size()
+                && (tokens.get(index).startsWith("`") || Character.isJavaIdentifierStart(tokens.get(index).charAt(0)));
+    }
+
+    public String name(int index) {
+        return tokens.get(index).replace("`", "");
+    }
+}

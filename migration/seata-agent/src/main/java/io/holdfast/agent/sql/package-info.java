@@ -1,0 +1,5 @@
+/** Reads SQL text without parsing it. */
+@NullMarked
+package io.holdfast.agent.sql;
+
+import org.jspecify.annotations.NullMarked;
