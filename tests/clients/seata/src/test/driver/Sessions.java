@@ -55,12 +55,30 @@ final class Sessions {
         return new TransactionTemplate(new DataSourceTransactionManager(source)).execute(status -> {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
+                public void beforeCompletion() {
+                    if (sql.length > 2) {
+                        throw new IllegalStateException(sql[2]);
+                    }
+                }
+
+                @Override
                 public void afterCompletion(int outcome) {
                     jdbc.update(sql[1]);
                 }
             });
             return jdbc.update(sql[0]);
         });
+    }
+
+    static Object beginInLocalTransaction(ApplicationContext beans, String... none) throws Exception {
+        DataSourceTransactionManager local = new DataSourceTransactionManager(
+                beans.getBean(Databases.class).source("orders"));
+        var status = local.getTransaction(null);
+        try {
+            return beans.getBean(Boundaries.class).transactional(RootContext::getXID);
+        } finally {
+            local.rollback(status);
+        }
     }
 
     /** Returns the messages of the SQL errors, which it catches as a careless application would. */

@@ -77,6 +77,7 @@ final class XaScripts {
             case "rollback" -> connection.rollback();
             case "close" -> connection.close();
             case "serializable" -> connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+            case "repeatableRead" -> connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             case "commitUnwrapped" -> connection.unwrap(Connection.class).commit();
             case "reclaim" -> ((ConnectionProxyXA) connection).getWrappedConnection().close();
             case "error" -> throw new AssertionError("the business logic has failed");

@@ -23,8 +23,11 @@ import org.jspecify.annotations.Nullable;
 /** Checks statements where they reach the driver, so that no pool, wrapper or JDBC method can avoid the check. */
 final class DriverStatements {
 
-    /** After this error, InnoDB has rolled back the whole transaction, and accepts further statements. */
-    private static final int DEADLOCK = 1213;
+    /**
+     * After these errors, InnoDB accepts further statements although it may have rolled back the whole transaction: a changed snapshot, a
+     * lock timeout, a full lock table and a deadlock.
+     */
+    private static final List<Integer> ABORTING_ERRORS = Arrays.asList(1020, 1205, 1206, 1213);
     private static final String SELECT = "select";
 
     private DriverStatements() {
@@ -54,7 +57,7 @@ final class DriverStatements {
         }
         return Scope.INTERNAL.enter(() -> {
             Throwable failure = call.failure();
-            if (failure instanceof SQLException && ((SQLException) failure).getErrorCode() == DEADLOCK) {
+            if (failure instanceof SQLException && ABORTING_ERRORS.contains(((SQLException) failure).getErrorCode())) {
                 LocalTransaction transaction = LocalTransaction.on(connection);
                 if (transaction != null) {
                     transaction.markAborted();

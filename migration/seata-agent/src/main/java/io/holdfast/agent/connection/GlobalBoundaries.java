@@ -6,6 +6,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
 import java.util.Collections;
@@ -27,14 +28,23 @@ final class GlobalBoundaries {
 
     static List<Hook> hooks() {
         return Arrays.asList(
-                Hook.onSeata("tm.DefaultTransactionManager", "begin", call -> () -> {
-                    if (call.result() != null) {
-                        LAUNCHED.add((String) call.result());
-                    }
-                }),
+                Hook.onSeata("tm.DefaultTransactionManager", "begin", GlobalBoundaries::begin),
                 Hook.onSeata(TRANSACTION, namedOneOf("commit", "rollback"), GlobalBoundaries::decide),
                 Hook.onSeata(TRANSACTION, "suspend", call -> Scope.SUSPENSION.enter()),
                 Hook.onSeata("core.context.RootContext", "unbind", call -> () -> unbound((String) call.result())));
+    }
+
+    /** JPA and MyBatis can delay writes until the local commit, when the global transaction has already ended. */
+    private static Completion begin(Call call) {
+        if (Spring.isInTransaction()) {
+            throw new IllegalStateException(Veto.refuse("a global transaction cannot begin inside a Spring transaction."
+                    + " Call it outside, or suspend that with the propagation NOT_SUPPORTED"));
+        }
+        return () -> {
+            if (call.result() != null) {
+                LAUNCHED.add((String) call.result());
+            }
+        };
     }
 
     private static @Nullable Completion decide(Call call) {

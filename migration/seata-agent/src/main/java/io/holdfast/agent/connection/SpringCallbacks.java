@@ -3,13 +3,12 @@ package io.holdfast.agent.connection;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import io.holdfast.agent.hook.Call;
-import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -18,24 +17,37 @@ import org.jspecify.annotations.Nullable;
 final class SpringCallbacks {
 
     private static final String SYNCHRONIZATION = "org.springframework.transaction.support.TransactionSynchronization";
+    /** Set until Spring has fetched the callbacks for {@code beforeCompletion}. */
+    private static final ThreadLocal<Boolean> IS_COMPLETING = ThreadLocal.withInitial(() -> false);
 
     private SpringCallbacks() {
     }
 
     static List<Hook> hooks() {
-        return Collections.singletonList(Hook.on(named(SYNCHRONIZATION + "Utils"), named("invokeAfterCompletion"),
-                SpringCallbacks::afterCompletion));
+        return Arrays.asList(
+                Hook.on(named(SYNCHRONIZATION + "Utils"), named("invokeAfterCompletion"), call -> {
+                    call.arguments()[0] = observed(call, (List<?>) call.arguments()[0]);
+                    return null;
+                }),
+                Hook.on(named(SYNCHRONIZATION + "Utils"), named("triggerBeforeCompletion"), call -> {
+                    IS_COMPLETING.set(true);
+                    return IS_COMPLETING::remove;
+                }),
+                Hook.on(named(SYNCHRONIZATION + "Manager"), named("getSynchronizations"), call -> () -> {
+                    if (IS_COMPLETING.get() && call.failure() == null) {
+                        IS_COMPLETING.remove();
+                        call.returnInstead(observed(call, (List<?>) call.result()));
+                    }
+                }));
     }
 
-    private static @Nullable Completion afterCompletion(Call call) throws ClassNotFoundException {
+    private static @Nullable List<?> observed(Call call, @Nullable List<?> callbacks) throws ClassNotFoundException {
         String xid = Seata.xid();
-        List<?> callbacks = (List<?>) call.arguments()[0];
-        if (xid != null && callbacks != null) {
-            Class<?> type = Class.forName(SYNCHRONIZATION, false, call.type().getClassLoader());
-            call.arguments()[0] = callbacks.stream().map(callback -> observed(type, callback, xid))
-                    .collect(Collectors.toList());
+        if (xid == null || callbacks == null) {
+            return callbacks;
         }
-        return null;
+        Class<?> type = Class.forName(SYNCHRONIZATION, false, call.type().getClassLoader());
+        return callbacks.stream().map(callback -> observed(type, callback, xid)).collect(Collectors.toList());
     }
 
     private static Object observed(Class<?> type, Object callback, String xid) {

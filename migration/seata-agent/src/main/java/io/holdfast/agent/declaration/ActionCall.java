@@ -5,6 +5,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.setting.Waiver;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -98,9 +99,7 @@ final class ActionCall {
     }
 
     private void requireOwnLocalTransaction() {
-        if (Seata.requiresGlobalLock()
-                || Types.find("org.springframework.transaction.support.TransactionSynchronizationManager")
-                        .map(spring -> (Boolean) Members.get(spring, "isActualTransactionActive")).orElse(false)) {
+        if (Seata.requiresGlobalLock() || Spring.isInTransaction()) {
             RefusedActionException.throwUnless(Waiver.LOCAL_TRANSACTION, name,
                     "was called within a local transaction or @GlobalLock,"
                             + " which can undo its writes. Call it outside");

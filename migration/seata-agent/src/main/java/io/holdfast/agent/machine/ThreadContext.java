@@ -3,6 +3,7 @@ package io.holdfast.agent.machine;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.protocol.Veto;
 import org.jspecify.annotations.Nullable;
 
@@ -39,19 +40,9 @@ final class ThreadContext {
             throw new IllegalStateException(Veto.refuse("the state machine " + machine
                     + " cannot run inside a global transaction. Call the engine outside it, or unbind a forwarded xid first"));
         }
-        if (isInLocalTransaction()) {
+        if (Spring.isInTransaction()) {
             throw new IllegalStateException(Veto.refuse("the state machine " + machine
                     + " cannot run inside a local transaction, whose rollback it would miss. Call the engine outside it"));
-        }
-    }
-
-    private static boolean isInLocalTransaction() {
-        try {
-            return (Boolean) Members
-                    .get(Class.forName("org.springframework.transaction.support.TransactionSynchronizationManager",
-                            true, Seata.context().getClassLoader()), "isActualTransactionActive");
-        } catch (ClassNotFoundException e) {
-            return false;
         }
     }
 }

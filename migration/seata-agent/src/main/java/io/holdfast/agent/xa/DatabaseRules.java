@@ -21,7 +21,7 @@ interface DatabaseRules {
         return false;
     }
 
-    /** @throws SQLException if a prepare would succeed without the work of the branch */
+    /** @throws SQLException if a prepare would succeed without the work or the locks of the branch */
     default void requireIntact() throws SQLException {
     }
 }

@@ -73,6 +73,13 @@ final class MysqlRules implements DatabaseRules {
         return null;
     }
 
+    @Override
+    public void requireIntact() throws SQLException {
+        if (connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE) {
+            throw new SQLException("the locks of SERIALIZABLE can end before the global commit. Use FOR UPDATE");
+        }
+    }
+
     /** The client decides by the version number, and so mistakes MariaDB for a recent MySQL. */
     @Override
     public boolean keepsPreparedBranch() {

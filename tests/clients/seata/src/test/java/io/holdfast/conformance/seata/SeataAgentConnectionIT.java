@@ -184,6 +184,10 @@ class SeataAgentConnectionIT {
         shop.scenario(failed, "Sessions.withListener", write, write.replace("balance + 1", "null"));
         assertVetoed(failed, "which Spring only logs");
 
+        String early = shop.begin();
+        shop.scenario(early, "Sessions.withListener", write, write, "a failure before the completion");
+        assertVetoed(early, "which Spring only logs");
+
         String succeeded = shop.begin();
         shop.scenario(succeeded, "Sessions.withListener", write, write);
         shop.commit(succeeded);
@@ -236,5 +240,23 @@ class SeataAgentConnectionIT {
         assertRefused("orders.reserved is used both", "delete from reserved where id = 1");
         assertThat(deployment.orders.column("select id from reserved")).containsExactly("1");
         assertThat(deployment.orders.column("select id from mutual")).hasSize(2);
+    }
+
+    @Test
+    void beginInsideASpringTransactionIsRefused() {
+        assertThatThrownBy(() -> shop.scenario("", "Sessions.beginInLocalTransaction"))
+                .hasMessageContaining("inside a Spring transaction");
+    }
+
+    @Test
+    void commitAfterALockTimeoutThrows() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        Account other = deployment.orders.newAccount();
+        try (Connection rival = DriverManager.getConnection(deployment.orders.url());
+                Statement statement = rival.createStatement()) {
+            rival.setAutoCommit(false);
+            statement.execute(other.update(1));
+            assertRefused("has aborted", "begin", write, other.select() + " for update nowait", "commit");
+        }
     }
 }

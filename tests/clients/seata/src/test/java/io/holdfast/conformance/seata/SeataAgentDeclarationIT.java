@@ -48,6 +48,7 @@ class SeataAgentDeclarationIT {
         server = Server.launch("seata.acceptedRisks: [legacy-postgres, saga-actions]");
         shop = new Application(ClientVersion.SELECTED, "shop", dialect, List.of(server), Application.WITH_AGENT,
                 "--add-opens=java.base/sun.reflect.annotation=ALL-UNNAMED", "driver.mode=at",
+                "holdfast.agent.sharedTables=account",
                 "holdfast.agent.actionsWithoutBranch=other, stock", "holdfast.agent.actionsWithSharedMethods=counted",
                 "driver.actions=Declarations,Seat,Seats$Faulty,Stock" + (HAS_FENCE ? ",Fenced,Receipt" : "")
                         + (HAS_SAGA_ACTIONS ? ",Booking" : ""));

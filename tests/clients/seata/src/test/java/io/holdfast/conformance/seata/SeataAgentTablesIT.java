@@ -211,12 +211,8 @@ class SeataAgentTablesIT {
     void namesakeIsNeverConfused() throws Exception {
         String table = table("int", "1", "create table tenant.%s (id int primary key, n int, v decimal(9,2))",
                 "insert into tenant.%s values (1, 0, 1.25)");
-        restores(either("shapes.", "public.") + table, DELETE);
-        if (ClientVersion.SELECTED.isAtLeast("2.2")) {
-            restores("tenant." + table, DELETE);
-        } else {
-            refuses("has cached other columns", "tenant." + table, DELETE);
-        }
+        restores(table, DELETE);
+        refuses("without its schema", "tenant." + table, DELETE);
     }
 
     @Test

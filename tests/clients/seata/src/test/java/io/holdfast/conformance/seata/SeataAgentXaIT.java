@@ -245,6 +245,13 @@ class SeataAgentXaIT {
     }
 
     @Test
+    void serializableIsRefusedWhereThePrepareReleasesItsLocks() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        run("open", "serializable", "begin", add, "commit", "repeatableRead", "close");
+        assertVetoed("could not be prepared");
+    }
+
+    @Test
     void lateIsolationLevelIsRefused() throws Exception {
         run("open", add, "serializable", "close");
         assertVetoed("isolation level");
