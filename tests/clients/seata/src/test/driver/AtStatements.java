@@ -39,7 +39,8 @@ final class AtStatements {
             case "clear" -> statement.clearBatch();
             case "batch" -> statement.executeBatch();
             case "run" -> statement.execute();
-            default -> statement.setInt(word.charAt(0) - '0', Integer.parseInt(word.substring(2)));
+            default -> statement.setObject(word.charAt(0) - '0',
+                    word.endsWith("null") ? null : Integer.valueOf(word.substring(2)));
         }
     }
 }

@@ -23,6 +23,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Scenarios for state machines under the agent, and the service of their states. */
@@ -164,6 +165,16 @@ public final class Machines {
 
     public boolean modify(String order, Item item) {
         item.count++;
+        return pay(order, item);
+    }
+
+    public boolean modifyAndFail(String order, Item item) {
+        modify(order, item);
+        throw new IllegalStateException("planned failure");
+    }
+
+    @Async
+    public boolean later(String order, Item item) {
         return pay(order, item);
     }
 

@@ -70,6 +70,10 @@ public final class Seats {
                 item.hidden = 1;
                 yield seat.reserve(null, order, new Details(item), context -> true);
             }
+            case "modified" -> seat.reserve(null, order, new Details(item), context -> {
+                item.price = BigDecimal.ZERO;
+                return context.getActionContext().put("value", "B") != null;
+            });
             case "reserved" -> seat.reserve(null, order, new Reserved(), context -> true);
             case "local" -> new TransactionTemplate(new DataSourceTransactionManager(Databases.pool("orders")))
                     .execute(status -> seat.reserve(null, order, plain, context -> true));

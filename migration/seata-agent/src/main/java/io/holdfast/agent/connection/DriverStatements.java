@@ -12,6 +12,7 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Tokens;
+import io.holdfast.agent.sql.WritingFunctions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -44,7 +45,7 @@ final class DriverStatements {
     }
 
     /** @param connection null for the closed statements of some drivers */
-    private static @Nullable Completion execute(Call call, @Nullable Connection connection) throws SQLException {
+    private static @Nullable Completion execute(Call call, @Nullable Connection connection) throws Exception {
         if (connection == null || Scope.INTERNAL.isInnermost() || Scope.PROXY.isInnermost()) {
             return null;
         }
@@ -52,8 +53,13 @@ final class DriverStatements {
         if (participation == Participation.NONE && !canMixWithBranch(call, connection)) {
             return null;
         }
-        for (Tokens sql : Tokens.split(sqlOf(call), Driver.of(call.type()) == Driver.POSTGRESQL)) {
+        boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
+        for (Tokens sql : Tokens.split(sqlOf(call), isPostgres)) {
             check(connection, sql, participation);
+            if (participation == Participation.AT
+                    || participation == Participation.XA && !Scope.XA_TEMPLATE.isEntered()) {
+                requireNoWritingFunction(connection, sql, isPostgres);
+            }
         }
         return Scope.INTERNAL.enter(() -> {
             Throwable failure = call.failure();
@@ -123,5 +129,21 @@ final class DriverStatements {
         throw new SQLException(Veto.refuse((effect == Effect.LOCK ? "a locking read" : "a write")
                 + Tables.of(sql).stream().findFirst().map(table -> " of " + table).orElse("")
                 + " bypasses Seata's " + mode + " proxy. " + remedy));
+    }
+
+    private static void requireNoWritingFunction(Connection connection, Tokens sql, boolean isPostgres)
+            throws Exception {
+        Completion leave = Scope.INTERNAL.enter();
+        try {
+            String name = WritingFunctions.firstIn(sql, connection, isPostgres);
+            if (name != null && !Waiver.UNMANAGED_FUNCTIONS.lists(name)) {
+                throw new SQLException(Veto.refuse("a rollback would not undo the writes of the view or function "
+                        + name
+                        + ". If a function has none, declare it as " + (isPostgres ? "STABLE" : "READS SQL DATA")
+                        + ". If they may remain, set " + Waiver.UNMANAGED_FUNCTIONS.property()));
+            }
+        } finally {
+            leave.run();
+        }
     }
 }

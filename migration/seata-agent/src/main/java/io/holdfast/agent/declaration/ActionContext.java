@@ -6,10 +6,12 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +21,14 @@ final class ActionContext {
     private static final String ENVELOPE = "actionContext";
 
     private final Object context;
-    private Map<?, ?> sent;
+    private Map<?, ?> sent = Collections.emptyMap();
+    /** The JSON of the sent values that can change in place. */
+    private final Map<Object, String> snapshots = new HashMap<>();
+    private final Set<String> parameterKeys = new HashSet<>();
 
     ActionContext(Object context) {
         this.context = context;
-        sent = new HashMap<>(values());
+        noteSent();
     }
 
     static Optional<ActionContext> registeredAmong(@Nullable Object[] arguments) {
@@ -56,17 +61,18 @@ final class ActionContext {
 
     /** Checks a registration or a report. Both have the JSON as their fifth argument. */
     Completion beforeSend(Call request, List<ContextEntry> parameters) {
+        parameters.forEach(parameter -> parameterKeys.add(parameter.key));
         requireReadable((String) request.argument(4), parameters);
         return () -> {
             if (request.failure() == null) {
-                sent = new HashMap<>(values());
+                noteSent();
             }
         };
     }
 
     /** The client reports some additions only after the local commit, and others never. */
     void reportChanges() {
-        if (sent.equals(values())) {
+        if (sent.equals(values()) && modifiedKeys().allMatch(parameterKeys::contains)) {
             return;
         }
         String json = RoundTrip.write(Collections.singletonMap(ENVELOPE, values()));
@@ -80,7 +86,30 @@ final class ActionContext {
         }
     }
 
+    private void noteSent() {
+        sent = new HashMap<>(values());
+        snapshots.clear();
+        sent.forEach((key, value) -> {
+            if (value != null && !(value instanceof String || value instanceof Boolean || value instanceof Long)) {
+                snapshots.put(key, RoundTrip.write(value));
+            }
+        });
+    }
+
+    /** The keys that still have the object that was sent, but with another content. */
+    @SuppressWarnings("ReferenceEquality")
+    private Stream<Object> modifiedKeys() {
+        return snapshots.keySet().stream().filter(key -> {
+            Object value = values().get(key);
+            return value != null && value == sent.get(key) && !RoundTrip.write(value).equals(snapshots.get(key));
+        });
+    }
+
     private void requireReadable(String json, List<ContextEntry> parameters) {
+        modifiedKeys().filter(parameterKeys::contains).findAny().ifPresent(key -> {
+            throw new RefusedActionException(name(),
+                    "has modified its parameter '" + key + "', which a report would overwrite. Modify a copy");
+        });
         Map<?, ?> read = (Map<?, ?>) Objects.requireNonNull(RoundTrip.read(json, Map.class).get(ENVELOPE));
         for (ContextEntry parameter : parameters) {
             if (parameter.key.isEmpty() || !parameter.value.equals(values().get(parameter.key))) {

@@ -3,6 +3,7 @@ package io.holdfast.agent.declaration;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.setting.Waiver;
 import java.lang.reflect.Method;
 import java.util.Arrays;
@@ -26,6 +27,7 @@ final class ActionResource {
     final Object bean;
     private final String name;
     private final List<Method> methods;
+    private final List<String> misreadMethods;
     private volatile boolean sharesName;
     private volatile boolean sharesMethods;
 
@@ -35,6 +37,9 @@ final class ActionResource {
         methods = Stream.of("getCommitMethod", "getRollbackMethod", "getCompensationMethod")
                 .filter(getter -> Members.has(resource, getter)).map(getter -> (Method) Members.get(resource, getter))
                 .collect(Collectors.toList());
+        misreadMethods = methods.stream()
+                .filter(method -> !Results.suitsPhaseTwo(method.getReturnType()) || Spring.isAsynchronous(bean, method))
+                .map(Method::getName).collect(Collectors.toList());
         sharesMethods = new HashSet<>(methods).size() < methods.size();
     }
 
@@ -77,17 +82,10 @@ final class ActionResource {
             RefusedActionException.throwUnless(Waiver.SHARED_METHODS, name,
                     "shares a phase 2 method. Give it methods of its own");
         }
-        for (Method method : methods) {
-            if (!Results.suitsPhaseTwo(method.getReturnType()) || isAsynchronous(method)) {
-                throw new RefusedActionException(name, "has a phase 2 result that the client misreads. Make "
-                        + method.getName() + " synchronous, and return void, boolean or TwoPhaseResult");
-            }
+        if (!misreadMethods.isEmpty()) {
+            throw new RefusedActionException(name, "has a phase 2 result that the client misreads. Make "
+                    + misreadMethods.get(0) + " synchronous, and return void, boolean or TwoPhaseResult");
         }
-    }
-
-    private boolean isAsynchronous(Method method) {
-        return Declaration.of(bean.getClass(), method).methods().flatMap(each -> Stream.of(each.getAnnotations()))
-                .anyMatch(annotation -> annotation.annotationType().getSimpleName().equals("Async"));
     }
 
     private List<String> signatures() {

@@ -1,23 +1,37 @@
 package io.holdfast.agent.hook;
 
+import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 
-/** Spring's transaction context on the current thread. */
+/** Questions to Spring, if the application has it. Use it only after Seata's client has loaded. */
 public final class Spring {
 
-    private static final @Nullable Class<?> CONTEXT = findContext();
+    private static final @Nullable Class<?> CONTEXT = find("transaction.support.TransactionSynchronizationManager");
+    private static final @Nullable Class<?> ASYNC = find("scheduling.annotation.Async");
+    private static final @Nullable Class<?> PROXIES = find("aop.support.AopUtils");
+    private static final @Nullable Class<?> ANNOTATIONS = find("core.annotation.AnnotatedElementUtils");
 
     private Spring() {
     }
 
-    /** Call it only after Seata's client has loaded. */
     public static boolean isInTransaction() {
         return CONTEXT != null && (Boolean) Members.get(CONTEXT, "isActualTransactionActive");
     }
 
-    private static @Nullable Class<?> findContext() {
+    /** Whether {@code @Async} applies to a method of a bean or of its proxy. */
+    public static boolean isAsynchronous(Object bean, Method method) {
+        if (ASYNC == null || PROXIES == null || ANNOTATIONS == null) {
+            return false;
+        }
+        Object type = Members.get(PROXIES, "getTargetClass", bean);
+        return (Boolean) Members.get(ANNOTATIONS, "hasAnnotation", type, ASYNC)
+                || (Boolean) Members.get(ANNOTATIONS, "hasAnnotation",
+                        Members.get(PROXIES, "getMostSpecificMethod", method, type), ASYNC);
+    }
+
+    private static @Nullable Class<?> find(String name) {
         try {
-            return Class.forName("org.springframework.transaction.support.TransactionSynchronizationManager", true,
+            return Class.forName("org.springframework." + name, true,
                     Seata.context().getClassLoader());
         } catch (ClassNotFoundException e) {
             return null;

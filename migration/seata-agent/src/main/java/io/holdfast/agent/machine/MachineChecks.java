@@ -26,6 +26,7 @@ public final class MachineChecks {
                 Hook.onSeata("saga.proctrl.eventing.impl.ProcessCtrlEventConsumer", "process", Step::enter),
                 Hook.onSeata("saga.engine.pcext.StateInstruction", "getState", OriginalDefinition::lookUp),
                 Hook.onSeata("saga.engine.pcext.StateMachineProcessRouter", "route", OriginalDefinition::route),
+                Hook.onSeata(INVOKER, "matchRetryConfig", ServiceCall::skipRetryOfRefusal),
                 Hook.onSeata(INVOKER, "invokeMethod", ServiceCall::enter),
                 Hook.onSeata("saga.engine.pcext.interceptors.ServiceTaskHandlerInterceptor", "decideExecutionStatus",
                         Outcomes::ofState),

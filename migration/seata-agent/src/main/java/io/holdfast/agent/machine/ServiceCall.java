@@ -3,7 +3,10 @@ package io.holdfast.agent.machine;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Spring;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -30,17 +33,28 @@ final class ServiceCall {
         return step == null ? null : new ServiceCall(step).verify(call);
     }
 
+    static @Nullable Completion skipRetryOfRefusal(Call call) {
+        Step step = Step.current();
+        if (step != null && step.isRefused()) {
+            call.returnInstead(null);
+        }
+        return null;
+    }
+
     private Completion verify(Call call) {
         checkArguments(call.argument(0), (Method) call.argument(1), (Object[]) call.argument(2));
-        String before = review.isStrict() ? log.write(inputs) : null;
+        step.require(!Spring.isAsynchronous(call.argument(0), (Method) call.argument(1)),
+                "it would end before its work. Remove @Async");
+        // A retry receives the same arguments, and a compensation the same inputs.
+        List<Object> shared = new ArrayList<>(inputs);
+        shared.addAll(Arrays.asList((Object[]) call.argument(2)));
+        String before = review.isStrict() ? log.write(shared) : null;
         return () -> {
+            step.require(before == null || before.equals(log.write(shared)),
+                    "it has modified an argument, which its retry or compensation needs. Return the new value as an Output");
             if (call.failure() instanceof Error) {
                 // The engine casts it to Exception, and would neither record nor compensate the state.
                 throw new IllegalStateException(call.failure());
-            }
-            if (call.failure() == null) {
-                step.require(before == null || before.equals(log.write(inputs)),
-                        "it has modified an argument, which a recovery would not see. Return the new value as an Output");
             }
             Object result = call.result();
             if (result != null) {

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 public enum Waiver {
     TABLES("acceptedTables"),
     UNMANAGED_TABLES("unmanagedTables"),
+    UNMANAGED_FUNCTIONS("unmanagedFunctions"),
     SHARED_TABLES("sharedTables"),
     HIDDEN_TRIGGERS("acceptHiddenTriggers"),
     NON_DURABLE_COMMITS("acceptNonDurableCommits"),

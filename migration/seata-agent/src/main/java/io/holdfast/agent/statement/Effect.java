@@ -1,5 +1,6 @@
 package io.holdfast.agent.statement;
 
+import java.sql.SQLException;
 /** What a statement does, and thus what the client has to do for it. Implementations are immutable. */
 interface Effect {
 
@@ -11,7 +12,7 @@ interface Effect {
     interface Write extends Effect {
 
         /** @throws Unverifiable unless the images cover each row and column that the statement has written */
-        void verify(Outcome outcome);
+        void verify(Outcome outcome) throws SQLException;
     }
 
     /** Has to wait for the global locks of its rows. */

@@ -1,8 +1,11 @@
 package io.holdfast.agent.statement;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,11 +38,29 @@ final class Effects {
     private static final String SUPPORTED = "AT supports SELECT, and INSERT ... VALUES, UPDATE and DELETE on one table, without WITH, IGNORE or an upsert";
     /** Beyond it, the time of the complete grammar is exponential. */
     private static final int MAX_COMPLEX_DEPTH = 6;
+    private static final int MAX_CACHED = 2_000;
+    private static final int MAX_CACHED_CHARS = 4_096;
+    private static final Map<List<Object>, Effect> CACHE = new ConcurrentHashMap<>();
 
     private Effects() {
     }
 
-    static Effect of(SqlText text) {
+    static Effect of(String sql, boolean isPostgres) {
+        List<Object> key = Arrays.asList(sql, isPostgres);
+        Effect effect = CACHE.get(key);
+        if (effect == null) {
+            effect = of(new SqlText(sql, isPostgres));
+            if (CACHE.size() >= MAX_CACHED) {
+                CACHE.clear();
+            }
+            if (sql.length() <= MAX_CACHED_CHARS) {
+                CACHE.put(key, effect);
+            }
+        }
+        return effect;
+    }
+
+    private static Effect of(SqlText text) {
         text.requireSingleStatement();
         if (SETTING.matcher(text.keywords).lookingAt()) {
             return Effect.READ;

@@ -34,12 +34,10 @@ final class Execution {
         parameterSets = bindings == null ? Collections.singletonList(Collections.emptyMap()) : bindings.publish();
     }
 
-    void analyze(boolean hasOwnText) throws SQLException {
+    void analyze(boolean hasOwnText) {
         Unverifiable.require(!hasOwnText || !(statement instanceof PreparedStatement),
                 "do not pass another text to a PreparedStatement");
-        Analysis analysis = Analysis.of(sql, isPostgres);
-        WritingFunctions.requireNone(analysis.calledNames, connection, isPostgres);
-        effect = analysis.effect;
+        effect = Effects.of(sql, isPostgres);
     }
 
     void beforePlainRead() {
@@ -59,7 +57,7 @@ final class Execution {
         Effect.Write write = (Effect.Write) Objects.requireNonNull(effect);
         Object executor = call.target();
         Object callback = Objects.requireNonNull(Members.field(executor, CALLBACK));
-        Outcome attempt = new Outcome(executor, parameterSets);
+        Outcome attempt = new Outcome(executor, parameterSets, new GeneratedKeys(connection, isPostgres));
         outcome = attempt;
         Members.setField(executor, CALLBACK, attempt.observe(callback));
         return () -> {
@@ -76,6 +74,10 @@ final class Execution {
     void recordImages(Object before, Object after) {
         Objects.requireNonNull(outcome).before = Image.of(before);
         outcome.after = Image.of(after);
+    }
+
+    void recordKeys(@Nullable Object keys) {
+        Objects.requireNonNull(outcome).generatedKeys.record(keys);
     }
 
     SQLException refusal(Exception cause) {

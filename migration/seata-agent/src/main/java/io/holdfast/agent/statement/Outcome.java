@@ -4,7 +4,6 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +16,7 @@ import java.util.stream.IntStream;
 final class Outcome {
 
     final List<Map<Integer, Object>> parameterSets;
+    final GeneratedKeys generatedKeys;
     /** One per parameter set, and negative if the driver does not know it. */
     int[] counts = {};
     Image before = Image.EMPTY;
@@ -25,7 +25,8 @@ final class Outcome {
     private final Object executor;
     private boolean mayHaveWritten;
 
-    Outcome(Object executor, List<Map<Integer, Object>> parameterSets) {
+    Outcome(Object executor, List<Map<Integer, Object>> parameterSets, GeneratedKeys generatedKeys) {
+        this.generatedKeys = generatedKeys;
         this.executor = executor;
         this.parameterSets = parameterSets;
     }
@@ -88,16 +89,6 @@ final class Outcome {
 
     private Object statementProxy() {
         return Objects.requireNonNull(Members.field(executor, "statementProxy"));
-    }
-
-    /** Otherwise the client guesses them from the last one. */
-    boolean driverReturnsKeys() {
-        Object statement = Members.get(statementProxy(), "getTargetStatement");
-        try {
-            return ((Statement) statement).getGeneratedKeys() != null;
-        } catch (SQLException e) {
-            return false;
-        }
     }
 
     /** Whether the condition names the key of each written row, and the before image has it. */

@@ -1,11 +1,14 @@
 package io.holdfast.agent.statement;
 
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import net.sf.jsqlparser.expression.Expression;
 
 /** An {@code INSERT ... VALUES}. A rollback deletes the rows of its after image, so they must be the new ones. */
@@ -23,22 +26,26 @@ final class RowInsertion implements Effect.Write {
     }
 
     @Override
-    public void verify(Outcome outcome) {
+    public void verify(Outcome outcome) throws SQLException {
         List<String> columns = listedColumns.isEmpty() ? outcome.columns() : listedColumns;
         List<String> key = outcome.key();
         List<Map<String, Object>> given = new ArrayList<>();
         outcome.parameterSets.forEach(set -> rows.forEach(row -> given.add(givenKey(key, columns, row, set))));
         Unverifiable.require(given.stream().map(Map::keySet).distinct().count() == 1,
                 "give the key of all rows or of none");
-        List<String> explicit = new ArrayList<>(given.get(0).keySet());
+        for (String column : key) {
+            if (!given.get(0).containsKey(column)) {
+                List<Object> generated = outcome.generatedKeys.of(column);
+                Unverifiable.require(generated.size() == given.size(), "the driver has not returned all generated keys."
+                        + " Use a PreparedStatement, and with MariaDB's driver set returnMultiValuesGeneratedIds=true");
+                IntStream.range(0, given.size()).forEach(i -> given.get(i).put(column, generated.get(i)));
+            }
+        }
         Image after = outcome.after;
-        boolean isComplete = after.size() == given.size() && after.keys(key).size() == given.size()
-                && (outcome.total() < 0 || outcome.total() == given.size());
+        Set<List<String>> inserted = given.stream().map(row -> after.keyOf(key, row::get)).collect(Collectors.toSet());
         Unverifiable.require(
-                explicit.size() == key.size() || isComplete && (given.size() == 1 || outcome.driverReturnsKeys()),
-                "the client has not received all generated keys. Insert one row per statement, or make the driver return them");
-        Unverifiable.require(isComplete && after.keys(explicit).equals(
-                given.stream().map(row -> after.keyOf(explicit, row::get)).collect(Collectors.toSet())),
+                inserted.size() == given.size() && after.size() == given.size() && after.keys(key).equals(inserted)
+                        && (outcome.total() < 0 || outcome.total() == given.size()),
                 "the undo log does not have the inserted rows. List the key columns first, and bind each exactly as its column stores it");
     }
 

@@ -1,17 +1,11 @@
 package io.holdfast.agent.statement;
 
 import io.holdfast.agent.sql.Lexer;
-import java.util.Arrays;
-import java.util.HashSet;
 import java.util.Locale;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** A statement without its comments, read by the lexical rules of its database, which the parser does not know. Immutable. */
 final class SqlText {
 
-    private static final Pattern CALL = Pattern.compile("(into\\s+)?[\"`]?([\\p{L}\\w$]++)[\"`]?\\s*\\(");
     private static final int MAX_SUMMARY_CHARS = 200;
 
     /** For the parser. A string whose value depends on the dialect is replaced by a function call. */
@@ -61,18 +55,6 @@ final class SqlText {
         Unverifiable.require(!keywords.contains("--"),
                 "put a space between two minus signs, which the client reads as a comment");
         Unverifiable.require(keywords.lastIndexOf(';', keywords.length() - 2) < 0, "send one statement at a time");
-    }
-
-    /** The names that precede a parenthesis, which include those of all called functions. */
-    Set<String> calledNames() {
-        Set<String> called = new HashSet<>();
-        for (Matcher call = CALL.matcher(names); call.find();) {
-            if (call.group(1) == null) {
-                called.add(call.group(2));
-            }
-        }
-        called.removeAll(Arrays.asList("values", "in", "where", "and", "or"));
-        return called;
     }
 
     /** Identifies the statement in a message, without its values. */

@@ -33,6 +33,10 @@ public final class StatementChecks {
                 Hook.onSeata(EXECUTORS + "ExecuteTemplate",
                         ElementMatchers.named("execute").and(ElementMatchers.takesArguments(4)),
                         StatementChecks::beforeStatement),
+                Hook.onSeata("rm.datasource.AbstractStatementProxy", "getGeneratedKeys", call -> {
+                    Execution execution = CURRENT.get();
+                    return execution == null ? null : () -> execution.recordKeys(call.result());
+                }),
                 step("PlainExecutor", "execute", (execution, call) -> execution.beforePlainRead()),
                 step("SelectForUpdateExecutor", "doExecute",
                         (execution, call) -> execution.beforeLockingRead(call.target())),

@@ -1,5 +1,6 @@
 package io.holdfast.agent.table;
 
+import io.holdfast.agent.sql.WritingFunctions;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -53,6 +54,11 @@ public enum TableDefect {
             Source.TRIGGERS, "true",
             "exists (select from pg_trigger where tgrelid = c.oid and not tgisinternal)"
                     + " or exists (select from pg_rewrite where ev_class = c.oid)"),
+    WRITING_FUNCTION("a default or constraint that calls a volatile function, whose writes have no undo log",
+            Source.TABLES, null,
+            "exists (select from pg_depend where (classid, objid) in (select tableoid, oid from pg_attrdef where adrelid = c.oid"
+                    + " union all select tableoid, oid from pg_constraint where conrelid = c.oid)"
+                    + " and refclassid = 'pg_proc'::regclass and refobjid in (" + WritingFunctions.POSTGRES_IDS + "))"),
     ROW_SECURITY("row security, which can hide rows from a rollback",
             Source.TABLES, null,
             "relrowsecurity"),

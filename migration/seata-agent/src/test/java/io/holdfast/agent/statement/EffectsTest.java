@@ -25,8 +25,8 @@ class EffectsTest {
             "select a from t, u for update",
             "select ';'; delete from t", "explain analyze delete from t", "set search_path = other", ""})
     void statementThatTheClientCannotLockOrUndoIsRefused(String sql) {
-        assertThatThrownBy(() -> Analysis.of(sql, true)).isInstanceOf(Unverifiable.class);
-        assertThatThrownBy(() -> Analysis.of(sql, false)).isInstanceOf(Unverifiable.class);
+        assertThatThrownBy(() -> Effects.of(sql, true)).isInstanceOf(Unverifiable.class);
+        assertThatThrownBy(() -> Effects.of(sql, false)).isInstanceOf(Unverifiable.class);
     }
 
     @ParameterizedTest
@@ -38,7 +38,7 @@ class EffectsTest {
             "insert into t value (?)",
             "insert into user (id, comment, level) values (default, ?, ?)"})
     void ordinaryWriteIsAccepted(String sql) {
-        assertThat(Analysis.of(sql, false).effect).isInstanceOf(Effect.Write.class);
+        assertThat(Effects.of(sql, false)).isInstanceOf(Effect.Write.class);
     }
 
     @ParameterizedTest
@@ -53,8 +53,8 @@ class EffectsTest {
             not id = 1                            | false | false
             """)
     void conditionIsTrustedOnlyAsAConjunction(String where, boolean isRepeatable, boolean determinesKey) {
-        Condition condition = ((Effect.LockingRead) Analysis.of("select a from t where " + where + " for update",
-                false).effect).condition;
+        Condition condition = ((Effect.LockingRead) Effects.of("select a from t where " + where + " for update",
+                false)).condition;
 
         assertThat(condition.isRepeatable(List.of("id"), List.of(Map.of()))).isEqualTo(isRepeatable);
         assertThat(condition.determines(List.of("id"))).isEqualTo(determinesKey);

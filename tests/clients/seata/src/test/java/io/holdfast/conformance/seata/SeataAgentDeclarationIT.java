@@ -126,6 +126,7 @@ class SeataAgentDeclarationIT {
             misread,      misreads,                  ''
             false,        has returned false,        try cancel
             throws,       has thrown,                try cancel
+            modified,     modified its parameter,    try cancel
             twice,        twice for one branch,      try cancel
             remoteRetry,  twice for one branch,      try cancel
             nested,       within the action,         try cancel

@@ -85,7 +85,7 @@ class SeataAgentMachineIT {
     @ParameterizedTest
     @CsvSource({"pay, fraction, changes its Input 2, reserve", "overloaded, item, ParameterTypes, reserve",
             "text, item, another type, reserve pay", "modify, item, modified an argument, reserve pay",
-            "error, item, planned error, reserve pay"})
+            "later, item, Remove @Async, reserve", "error, item, planned error, reserve pay"})
     void refusedStateIsCompensated(String method, String kind, String reason, String effects) throws Exception {
         deploy("database", SALE.replace("pay", method));
 
@@ -94,6 +94,21 @@ class SeataAgentMachineIT {
         assertThat(String.join(" ", order.effects())).isEqualTo(effects + " refund release");
         assertThat(failureOfPayment()).contains(reason);
         assertThat(shop.status(xid())).isEqualTo("Rollbacked");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"item", "whole"})
+    void stateIsNotRetriedWithAModifiedArgument(String kind) throws Exception {
+        deploy("database", SALE.replace("pay", "modifyAndFail").replace("\"Catch\"",
+                """
+                        "Retry": [{"Exceptions": ["java.lang.Exception"], "IntervalSeconds": 0.1, "MaxAttempts": 2, "BackoffRate": 1.0}], "Catch"
+                        """));
+
+        assertThat(call("start", "sale", order.id(), "item", kind)).startsWith("UN/SU");
+
+        assertThat(failureOfPayment()).contains("modified an argument");
+        eventually(() -> assertThat(server.output()).contains(xid() + ":late:refused"));
+        assertUndone();
     }
 
     @Test

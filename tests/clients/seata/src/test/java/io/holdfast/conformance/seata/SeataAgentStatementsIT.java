@@ -49,6 +49,8 @@ class SeataAgentStatementsIT {
             orders.execute("create table purse (id int auto_increment primary key, amount int)",
                     "create function drain() returns int begin update purse set amount = 0; return 1; end");
         }
+        orders.execute("create view inner_drain as select drain() as n",
+                "create view outer_drain as select n from inner_drain");
         shop = Deployment.on(dialect).start("purses", Application.WITH_AGENT, "driver.mode=at");
     }
 
@@ -96,6 +98,7 @@ class SeataAgentStatementsIT {
     @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
             insert into purse (amount, id) values (abs(?), ?) | 1=902 2=801 run | does not have the inserted rows
             insert into purse values (?, 1) | 1=801 add 1=901 add batch | rolled back after a failed
+            select * from outer_drain | run | outer_drain
             select drain() | run | function drain
             select amount from purse where id = 901 or id = 902 for update | run | other rows
             /*M! delete from purse where id = ( */ select 901 /*M! ) */ | run | comments
@@ -129,6 +132,35 @@ class SeataAgentStatementsIT {
         }
         shop.rollback(xid);
         assertThat(rows()).contains("901:70");
+    }
+
+    @Test
+    void writingFunctionIsRefusedPastTheProxyAndInADefault() throws Exception {
+        assertThat(shop.scenario(shop.begin(), "Sessions.unproxied", "select drain()")).contains("function drain");
+        if (dialect == Dialect.POSTGRESQL) {
+            orders.execute("create table invoice (id int primary key, n int default drain())");
+            assertThat(shop.scenario(shop.begin(), "AtStatements.run", "insert into invoice (id) values (1)", "run"))
+                    .contains("volatile function");
+        }
+        assertThat(rows()).isEqualTo(ORIGINAL);
+    }
+
+    @Test
+    void guessOfAGeneratedKeyIsRefused() throws Exception {
+        if (dialect == Dialect.POSTGRESQL) {
+            orders.execute("create sequence steps",
+                    "create table shifted (id int primary key default nextval('steps') + 1000)",
+                    "insert into shifted values (1)");
+            assertThat(
+                    shop.scenario(shop.begin(), "Sessions.proxied", "plain: insert into shifted (id) values (default)"))
+                    .isNotEmpty();
+            assertThat(orders.column("select id from shifted")).containsExactly("1");
+        } else {
+            assertThat(shop.scenario(shop.begin(), "AtStatements.run",
+                    "insert into purse (amount, id) values (abs(?), ?)", "1=902 2=null run"))
+                    .contains("does not have the inserted rows");
+            assertThat(rows()).isEqualTo(ORIGINAL);
+        }
     }
 
     private static List<String> rows() throws SQLException {

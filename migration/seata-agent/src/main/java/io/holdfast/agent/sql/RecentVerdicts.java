@@ -1,4 +1,4 @@
-package io.holdfast.agent.table;
+package io.holdfast.agent.sql;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -7,10 +7,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** Remembers successful inspections for a few seconds. Thread-safe. */
-final class RecentVerdicts<V> {
+public final class RecentVerdicts<V> {
 
     @FunctionalInterface
-    interface Inspection<V> {
+    public interface Inspection<V> {
         V run() throws SQLException;
     }
 
@@ -39,7 +39,7 @@ final class RecentVerdicts<V> {
 
     private final Map<List<String>, Verdict<V>> verdicts = new ConcurrentHashMap<>();
 
-    V get(List<String> key, Inspection<V> inspection) throws SQLException {
+    public V get(List<String> key, Inspection<V> inspection) throws SQLException {
         Verdict<V> known = verdicts.get(key);
         if (known != null && known.tryReuse()) {
             return known.value;

@@ -1,0 +1,83 @@
+package io.holdfast.agent.sql;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The stored functions of a database that are not declared as read-only, and the views that call them. Immutable. */
+public final class WritingFunctions {
+
+    /** Selects their object ids in PostgreSQL. */
+    public static final String POSTGRES_IDS = "select p.oid from pg_proc p join pg_language l on l.oid = p.prolang"
+            + " where provolatile = 'v' and (proname ~ '^(dblink|lowrite|lo_(?!get))'"
+            + " or lanname not in ('c', 'internal') and pronamespace <> 'pg_catalog'::regnamespace)";
+
+    private static final String POSTGRES = "with recursive w(id) as (" + POSTGRES_IDS + " union select ev_class from w"
+            + " join pg_depend on refobjid = id and classid = 'pg_rewrite'::regclass join pg_rewrite r on r.oid = objid"
+            + " join pg_class c on c.oid = ev_class and relkind = 'v')"
+            + " select proname, false from w join pg_proc p on p.oid = id"
+            + " union select relname, true from w join pg_class c on c.oid = id";
+    private static final String MYSQL_FUNCTIONS = "select routine_name, false from information_schema.routines where routine_type = 'FUNCTION'"
+            + " and routine_schema <> 'sys' and sql_data_access not in ('NO SQL', 'READS SQL DATA')";
+    private static final String MYSQL_VIEWS = "select table_name, view_definition from information_schema.views where table_schema = database()";
+    private static final RecentVerdicts<WritingFunctions> KNOWN = new RecentVerdicts<>();
+
+    private final Set<String> functions = new HashSet<>();
+    private final Set<String> views = new HashSet<>();
+
+    private WritingFunctions(Connection connection, boolean isPostgres) throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement(isPostgres ? POSTGRES : MYSQL_FUNCTIONS);
+                ResultSet rows = query.executeQuery()) {
+            while (rows.next()) {
+                (rows.getBoolean(2) ? views : functions).add(rows.getString(1).toLowerCase(Locale.ROOT));
+            }
+        }
+        if (!isPostgres && !functions.isEmpty()) {
+            addMysqlViews(connection);
+        }
+    }
+
+    /** Returns the first such function or view that a statement names. */
+    public static @Nullable String firstIn(Tokens sql, Connection connection, boolean isPostgres) throws SQLException {
+        if (sql.is(0, "show", "set") && !sql.contains("select") || !sql.contains("(") && !sql.contains("from")) {
+            // This includes the statements with which a driver initializes its connection.
+            return null;
+        }
+        return KNOWN.get(Collections.singletonList(connection.getMetaData().getURL()),
+                () -> new WritingFunctions(connection, isPostgres)).firstIn(sql);
+    }
+
+    private @Nullable String firstIn(Tokens sql) {
+        for (int i = 0; i < sql.size(); i++) {
+            if (sql.isName(i)
+                    && (sql.is(i + 1, "(") && !sql.is(i - 1, "into") ? functions : views).contains(sql.name(i))) {
+                return sql.name(i);
+            }
+        }
+        return null;
+    }
+
+    private void addMysqlViews(Connection connection) throws SQLException {
+        Map<String, Tokens> definitions = new HashMap<>();
+        try (PreparedStatement query = connection.prepareStatement(MYSQL_VIEWS);
+                ResultSet rows = query.executeQuery()) {
+            while (rows.next()) {
+                String view = rows.getString(1).toLowerCase(Locale.ROOT);
+                Tokens.split(Objects.toString(rows.getString(2), ""), false).forEach(sql -> definitions.put(view, sql));
+            }
+        }
+        for (boolean hasGrown = true; hasGrown;) {
+            hasGrown = definitions.entrySet()
+                    .removeIf(view -> firstIn(view.getValue()) != null && views.add(view.getKey()));
+        }
+    }
+}
