@@ -4,6 +4,7 @@ import io.holdfast.agent.connection.ConnectionChecks;
 import io.holdfast.agent.declaration.DeclarationChecks;
 import io.holdfast.agent.hook.Installation;
 import io.holdfast.agent.machine.MachineChecks;
+import io.holdfast.agent.persistence.PersistenceChecks;
 import io.holdfast.agent.protocol.ProtocolHooks;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
@@ -38,6 +39,7 @@ public final class Agent {
         Installation.install(instrumentation, Stream.of(ProtocolHooks.hooks(), StatementChecks.hooks(),
                 TableChecks.hooks(),
                 ConnectionChecks.hooks(),
+                PersistenceChecks.hooks(),
                 XaChecks.hooks(),
                 DeclarationChecks.hooks(),
                 MachineChecks.hooks())

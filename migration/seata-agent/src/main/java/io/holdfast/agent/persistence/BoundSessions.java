@@ -1,0 +1,93 @@
+package io.holdfast.agent.persistence;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.Veto;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The sessions that Spring binds to a thread for longer than a local transaction. */
+final class BoundSessions {
+
+    private static final String RESOURCES = "org.springframework.transaction.support.TransactionSynchronizationManager";
+    private static final String JPA = "org.springframework.orm.jpa.EntityManagerHolder";
+    private static final String HIBERNATE = "org.springframework.orm.hibernate5.SessionHolder";
+    private static final String MYBATIS = "org.mybatis.spring.SqlSessionHolder";
+
+    /** Null until Spring binds its first resource. */
+    private static volatile @Nullable Class<?> resources;
+
+    private BoundSessions() {
+    }
+
+    static List<Hook> hooks() {
+        return Arrays.asList(Hook.on(named(RESOURCES), named("bindResource"), BoundSessions::locate),
+                Hook.onSeata("tm.DefaultTransactionManager", "begin", call -> begin()),
+                Hook.onSeata("tm.api.DefaultGlobalTransaction", namedOneOf("commit", "rollback"),
+                        BoundSessions::decide));
+    }
+
+    private static @Nullable Completion locate(Call call) {
+        if (resources == null) {
+            resources = call.type();
+        }
+        return null;
+    }
+
+    private static @Nullable Completion begin() {
+        if (!persistenceContexts().isEmpty()) {
+            throw new IllegalStateException(Veto.refuse("a global transaction cannot begin while an EntityManager or"
+                    + " Hibernate Session is bound to the thread, because its entities would outlive a rollback."
+                    + " Set spring.jpa.open-in-view=false, and begin outside SUPPORTS and NOT_SUPPORTED scopes that have used one"));
+        }
+        // An earlier result must not answer a locking read.
+        clearMyBatis();
+        return null;
+    }
+
+    private static @Nullable Completion decide(Call call) {
+        if (!String.valueOf(Members.field(call.target(), "role")).equals("Launcher")) {
+            return null;
+        }
+        return () -> {
+            if (call.name().equals("rollback") || call.failure() != null || !hasCommitted(call.target())) {
+                clearMyBatis();
+                persistenceContexts().stream().filter(context -> (Boolean) Members.get(context, "isOpen"))
+                        .forEach(context -> Members.call(context, "clear"));
+            }
+        };
+    }
+
+    private static boolean hasCommitted(Object transaction) {
+        return Arrays.asList("Committed", "Committing", "AsyncCommitting", "CommitRetrying")
+                .contains(String.valueOf(Members.field(transaction, "status")));
+    }
+
+    private static void clearMyBatis() {
+        sessions(MYBATIS, "getSqlSession").forEach(session -> Members.call(session, "clearCache"));
+    }
+
+    private static List<Object> persistenceContexts() {
+        return Stream.concat(sessions(JPA, "getEntityManager"), sessions(HIBERNATE, "getSession"))
+                .collect(Collectors.toList());
+    }
+
+    private static Stream<Object> sessions(String holderClass, String getter) {
+        Class<?> type = resources;
+        if (type == null) {
+            return Stream.empty();
+        }
+        return ((Map<?, ?>) Members.get(type, "getResourceMap")).values().stream()
+                .filter(holder -> holder.getClass().getName().equals(holderClass))
+                .map(holder -> Members.get(holder, getter));
+    }
+}

@@ -1,0 +1,77 @@
+package io.holdfast.agent.persistence;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** A batched statement runs in the global transaction that has queued it, or not at all. Thread-safe. */
+final class MyBatisBatches {
+
+    private static final String NO_XID = "";
+    private static final String REASON = "a MyBatis batch is unflushed at the boundary of a global transaction."
+            + " Run it in a local transaction inside the global one, or call flushStatements()";
+    /** The xid of each executor that has queued statements. */
+    private static final Map<Object, String> PENDING = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private MyBatisBatches() {
+    }
+
+    static List<Hook> hooks() {
+        String[] executors = {"org.apache.ibatis.executor.BatchExecutor",
+                "com.baomidou.mybatisplus.core.executor.MybatisBatchExecutor"};
+        return Arrays.asList(Hook.on(namedOneOf(executors), named("doUpdate"), MyBatisBatches::queue),
+                Hook.on(namedOneOf(executors), named("doFlushStatements"), MyBatisBatches::flush),
+                Hook.onSeata("tm.api.DefaultGlobalTransaction", "commit", MyBatisBatches::commit));
+    }
+
+    private static @Nullable Completion queue(Call call) {
+        String xid = currentXid();
+        String owner = PENDING.putIfAbsent(call.target(), xid);
+        if (owner != null && !owner.equals(xid)) {
+            throw new IllegalStateException(Veto.refuse(REASON));
+        }
+        return null;
+    }
+
+    private static @Nullable Completion flush(Call call) {
+        String owner = PENDING.remove(call.target());
+        boolean isRollback = (Boolean) call.argument(0);
+        if (owner == null || isRollback || owner.equals(currentXid())) {
+            return null;
+        }
+        // As in a rollback, MyBatis closes the statements without running them.
+        call.arguments()[0] = true;
+        return () -> {
+            if (!owner.equals(NO_XID)) {
+                Veto.cast(owner, REASON);
+            }
+            throw new IllegalStateException(Veto.refuse(REASON));
+        };
+    }
+
+    private static @Nullable Completion commit(Call call) {
+        String xid = (String) Members.call(call.target(), "getXid");
+        if (xid != null && PENDING.containsValue(xid)
+                && String.valueOf(Members.field(call.target(), "role")).equals("Launcher")) {
+            Veto.cast(xid, REASON);
+        }
+        return null;
+    }
+
+    private static String currentXid() {
+        String xid = Seata.xid();
+        return xid == null ? NO_XID : xid;
+    }
+}

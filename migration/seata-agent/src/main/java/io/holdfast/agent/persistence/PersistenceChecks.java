@@ -1,0 +1,18 @@
+package io.holdfast.agent.persistence;
+
+import io.holdfast.agent.hook.Hook;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A global rollback changes rows without the knowledge of the frameworks that have read or written them. */
+public final class PersistenceChecks {
+
+    private PersistenceChecks() {
+    }
+
+    public static List<Hook> hooks() {
+        return Stream.of(BoundSessions.hooks(), MyBatisBatches.hooks(), MyBatisCaches.hooks(), HibernateCaches.hooks())
+                .flatMap(List::stream).collect(Collectors.toList());
+    }
+}
