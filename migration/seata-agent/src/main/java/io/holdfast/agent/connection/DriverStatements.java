@@ -11,6 +11,7 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.WritingFunctions;
 import java.sql.Connection;

@@ -1,6 +1,9 @@
 package io.holdfast.agent.hook;
 
 import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Questions to Spring, if the application has it. Use it only after Seata's client has loaded. */
@@ -16,6 +19,13 @@ public final class Spring {
 
     public static boolean isInTransaction() {
         return CONTEXT != null && (Boolean) Members.get(CONTEXT, "isActualTransactionActive");
+    }
+
+    /** The holders of the connections and sessions of this thread. */
+    public static Collection<?> boundResources() {
+        return CONTEXT == null
+                ? Collections.emptyList()
+                : ((Map<?, ?>) Members.get(CONTEXT, "getResourceMap")).values();
     }
 
     /** Whether {@code @Async} applies to a method of a bean or of its proxy. */

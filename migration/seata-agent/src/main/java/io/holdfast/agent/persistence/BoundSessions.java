@@ -1,16 +1,15 @@
 package io.holdfast.agent.persistence;
 
-import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,29 +17,18 @@ import org.jspecify.annotations.Nullable;
 /** The sessions that Spring binds to a thread for longer than a local transaction. */
 final class BoundSessions {
 
-    private static final String RESOURCES = "org.springframework.transaction.support.TransactionSynchronizationManager";
     private static final String JPA = "org.springframework.orm.jpa.EntityManagerHolder";
     private static final String HIBERNATE = "org.springframework.orm.hibernate5.SessionHolder";
     private static final String MYBATIS = "org.mybatis.spring.SqlSessionHolder";
-
-    /** Null until Spring binds its first resource. */
-    private static volatile @Nullable Class<?> resources;
 
     private BoundSessions() {
     }
 
     static List<Hook> hooks() {
-        return Arrays.asList(Hook.on(named(RESOURCES), named("bindResource"), BoundSessions::locate),
+        return Arrays.asList(
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", call -> begin()),
                 Hook.onSeata("tm.api.DefaultGlobalTransaction", namedOneOf("commit", "rollback"),
                         BoundSessions::decide));
-    }
-
-    private static @Nullable Completion locate(Call call) {
-        if (resources == null) {
-            resources = call.type();
-        }
-        return null;
     }
 
     private static @Nullable Completion begin() {
@@ -82,11 +70,7 @@ final class BoundSessions {
     }
 
     private static Stream<Object> sessions(String holderClass, String getter) {
-        Class<?> type = resources;
-        if (type == null) {
-            return Stream.empty();
-        }
-        return ((Map<?, ?>) Members.get(type, "getResourceMap")).values().stream()
+        return Spring.boundResources().stream()
                 .filter(holder -> holder.getClass().getName().equals(holderClass))
                 .map(holder -> Members.get(holder, getter));
     }

@@ -9,6 +9,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import java.util.Arrays;
 import java.util.List;
@@ -50,8 +51,6 @@ final class MyBatisCaches {
     /** The dialect is unknown without a connection, so both count. */
     private static boolean locks(String sql) {
         return Stream.of(true, false).flatMap(isPostgres -> Tokens.split(sql, isPostgres).stream())
-                .anyMatch(tokens -> tokens.contains("for", "update") || tokens.contains("for", "share")
-                        || tokens.contains("for", "no", "key") || tokens.contains("for", "key", "share")
-                        || tokens.contains("lock", "in", "share"));
+                .anyMatch(tokens -> Effect.of(tokens) != Effect.NONE);
     }
 }

@@ -2,6 +2,7 @@ package io.holdfast.agent.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,8 +1,8 @@
-package io.holdfast.agent.connection;
+package io.holdfast.agent.sql;
 
 import io.holdfast.agent.sql.Tokens;
 /** What a statement does to the data and to its local transaction. An unknown command counts as a write. */
-enum Effect {
+public enum Effect {
 
     NONE,
     LOCK,
@@ -10,7 +10,7 @@ enum Effect {
     /** It can commit or roll back earlier writes. */
     END;
 
-    static Effect of(Tokens sql) {
+    public static Effect of(Tokens sql) {
         if (sql.is(0, "begin") && sql.is(1, "not")) {
             // MariaDB's anonymous block.
             return WRITE;
