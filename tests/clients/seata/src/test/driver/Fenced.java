@@ -1,8 +1,7 @@
 package driver;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.Proxy;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.apache.seata.rm.tcc.api.BusinessActionContext;
 import org.apache.seata.rm.tcc.api.LocalTCC;
@@ -18,8 +17,8 @@ import org.springframework.util.ClassUtils;
 @LocalTCC
 public interface Fenced {
 
-    @TwoPhaseBusinessAction(name = "fenced")
-    void reserve(Runnable body);
+    @TwoPhaseBusinessAction(name = "fenced", useTCCFence = true)
+    boolean reserve(BooleanSupplier body);
 
     default void commit(BusinessActionContext context) {
     }
@@ -52,25 +51,19 @@ public interface Fenced {
             if (variant.equals("aborted")) {
                 Declarations.discard(() -> database.execute("select 1 / 0"));
             }
+            return !variant.equals("declined");
         }));
         return "";
     }
 
     class Bean implements Fenced {
 
-        /** Sets {@code useTCCFence} by reflection, because this file must also compile against 1.4.2. */
-        @SuppressWarnings("unchecked")
-        public Bean(Journal journal) throws ReflectiveOperationException {
-            Object annotation = Proxy.getInvocationHandler(
-                    Fenced.class.getMethod("reserve", Runnable.class).getAnnotation(TwoPhaseBusinessAction.class));
-            Field values = annotation.getClass().getDeclaredField("memberValues");
-            values.setAccessible(true);
-            ((Map<String, Object>) values.get(annotation)).put("useTCCFence", true);
+        public Bean(Journal journal) {
         }
 
         @Override
-        public void reserve(Runnable body) {
-            body.run();
+        public boolean reserve(BooleanSupplier body) {
+            return body.getAsBoolean();
         }
     }
 }

@@ -106,6 +106,10 @@ public final class Machines {
         return RootContext.getXID() + "/" + RootContext.unbindBranchType();
     }
 
+    static Object skip(ApplicationContext beans, String... xid) {
+        return outcome(engine().skipAndForward(xid[0], null));
+    }
+
     static Object forward(ApplicationContext beans, String... xid) {
         return outcome(engine().forward(xid[0], null));
     }

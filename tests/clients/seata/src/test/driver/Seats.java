@@ -2,8 +2,10 @@ package driver;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -39,7 +41,16 @@ public final class Seats {
         return switch (arguments[0]) {
             case "plain" -> seat.reserve(null, order, plain, context -> true);
             case "objects" -> seat.reserve(null, order,
-                    new Details(List.of(Long.MAX_VALUE, 0.1, item, Map.of("day", Propagation.NEVER))), context -> true);
+                    new Details(List.of(Long.MAX_VALUE, item.price, Map.of("day", "Monday"))), context -> true);
+            case "bean" -> seat.reserve(null, order, new Details(item), context -> true);
+            case "enum" -> seat.reserve(null, order, new Details(Propagation.NEVER), context -> true);
+            case "long" -> seat.reserve(null, order, new Details(1L), context -> true);
+            case "enumKeys" -> seat.reserve(null, order, new Details(Map.of(Propagation.NEVER, 1)), context -> true);
+            case "smallLongs" -> seat.reserve(null, order, new Details(List.of(1L)), context -> true);
+            case "nullEntry" ->
+                seat.reserve(null, order, new Details(Collections.singletonMap("coupon", null)), context -> true);
+            case "orderedMap" -> seat.reserve(null, order,
+                    new Details(new TreeMap<>(Map.of("a", 1, "b", 2)).descendingMap()), context -> true);
             case "addition" ->
                 seat.reserve(null, order, plain, context -> context.getActionContext().put("value", "B") != null);
             case "typed" -> seat.reserve(null, order, plain, context -> {

@@ -52,6 +52,9 @@ final class ActionBody {
             checkOutcome(action.xid, action.name, call.result(), call.failure());
             if (call.failure() == null) {
                 action.fence.requireCommittable();
+                if (Results.isRejection(Results.requireFinished(call.result(), action.name))) {
+                    action.fence.discardTry();
+                }
             }
         };
     }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import net.bytebuddy.matcher.ElementMatchers;
@@ -27,6 +28,8 @@ final class Fence {
     private final String action;
     /** Null until the Try writes a fence row. */
     private @Nullable Connection connection;
+    /** Spring's status of the transaction that has the fence row. */
+    private @Nullable Object transaction;
 
     Fence(String action) {
         this.action = action;
@@ -50,8 +53,8 @@ final class Fence {
                 Fence::beforeInsert));
         hooks.add(Hook.on(
                 ElementMatchers.named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
-                ElementMatchers.named("getTransaction"), call -> current().filter(fence -> fence.connection != null)
-                        .<Completion>map(fence -> () -> fence.requireJoined(call)).orElse(null)));
+                ElementMatchers.named("getTransaction"),
+                call -> current().<Completion>map(fence -> () -> fence.afterBegin(call)).orElse(null)));
         return hooks;
     }
 
@@ -101,9 +104,11 @@ final class Fence {
         return null;
     }
 
-    private void requireJoined(Call begin) {
+    private void afterBegin(Call begin) {
         Object status = begin.result();
-        if (status != null && (Boolean) Members.get(status, "isNewTransaction")
+        if (connection == null) {
+            transaction = status;
+        } else if (status != null && (Boolean) Members.get(status, "isNewTransaction")
                 && !(Boolean) Members.get(status, "isReadOnly")) {
             try {
                 RefusedActionException.throwUnless(Waiver.PARTIAL_FENCE, action,
@@ -113,6 +118,13 @@ final class Fence {
                 Members.call(begin.target(), "rollback", status);
                 throw e;
             }
+        }
+    }
+
+    /** With its fence row, a Try that has reserved nothing would still be cancelled. */
+    void discardTry() {
+        if (connection != null) {
+            Members.call(Objects.requireNonNull(transaction), "setRollbackOnly");
         }
     }
 

@@ -1,18 +1,9 @@
 package io.holdfast.agent.declaration;
 
 import io.holdfast.agent.hook.Members;
-import java.lang.reflect.Array;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.math.BigDecimal;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.IdentityHashMap;
-import java.util.Map;
+import io.holdfast.agent.value.Equivalence;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +17,6 @@ final class RoundTrip {
             .map(Types::find).filter(Optional::isPresent).findFirst().flatMap(found -> found)
             .orElseThrow(() -> new IllegalStateException("Holdfast agent: the client has no known JSON library"));
 
-    private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
-
     private RoundTrip() {
     }
 
@@ -39,61 +28,17 @@ final class RoundTrip {
         return type.cast(Members.get(JSON, "parseObject", json, type));
     }
 
-    /** Whether phase 2 can recover the value. Its type may differ, because a wrong cast is not silent. */
+    /** Whether phase 2 recovers the value by its class. That converts no element or key, and a lookup of another type finds nothing. */
     static boolean preserves(@Nullable Object value, @Nullable Object read) {
+        if (value == null || read == null || value instanceof String) {
+            return Objects.equals(value, read);
+        }
         try {
-            return new RoundTrip().isSame(value, read);
+            Class<?> type = value instanceof Enum ? ((Enum<?>) value).getDeclaringClass() : Equivalence.kind(value);
+            return Equivalence.EXACT.holds(value, type.isInstance(read) ? read : read(write(read), type));
         } catch (RuntimeException e) {
             // The library cannot convert it back.
             return false;
         }
-    }
-
-    private boolean isSame(@Nullable Object value, @Nullable Object read) {
-        if (value == null || read == null) {
-            return value == null && read == null;
-        }
-        if (value instanceof Number && read instanceof Number) {
-            return new BigDecimal(value.toString()).compareTo(new BigDecimal(read.toString())) == 0;
-        }
-        if (!ancestors.add(value)) {
-            return value.getClass().isInstance(read);
-        }
-        boolean isSame = hasSameContent(value, read);
-        ancestors.remove(value);
-        return isSame;
-    }
-
-    private boolean hasSameContent(Object value, Object read) {
-        if (value instanceof Map) {
-            Map<String, @Nullable Object> byText = new HashMap<>();
-            ((Map<?, ?>) read).forEach((key, element) -> byText.put(String.valueOf(key), element));
-            return ((Map<?, ?>) value).entrySet().stream()
-                    .allMatch(entry -> isSame(entry.getValue(), byText.get(String.valueOf(entry.getKey()))));
-        }
-        if (value instanceof Set && read instanceof Set) {
-            return ((Set<?>) value).size() == ((Set<?>) read).size() && ((Set<?>) value).stream()
-                    .allMatch(element -> ((Set<?>) read).stream().anyMatch(other -> isSame(element, other)));
-        }
-        if (value instanceof Collection) {
-            return hasSameElements(((Collection<?>) value).toArray(), ((Collection<?>) read).toArray());
-        }
-        Class<?> type = value instanceof Enum ? ((Enum<?>) value).getDeclaringClass() : value.getClass();
-        Object converted = type.isInstance(read) ? read : read(write(read), type);
-        if (type.isArray()) {
-            return hasSameElements(value, converted);
-        }
-        if (type.isEnum() || type.getName().startsWith("java.")) {
-            return value.equals(converted);
-        }
-        // The equals method of an entity often compares only its key.
-        return Types.instanceFieldsOf(type).stream().filter(field -> !Modifier.isTransient(field.getModifiers()))
-                .map(Field::getName)
-                .allMatch(name -> isSame(Members.field(value, name), Members.field(converted, name)));
-    }
-
-    private boolean hasSameElements(Object array, Object other) {
-        return Array.getLength(array) == Array.getLength(other) && IntStream.range(0, Array.getLength(array))
-                .allMatch(i -> isSame(Array.get(array, i), Array.get(other, i)));
     }
 }

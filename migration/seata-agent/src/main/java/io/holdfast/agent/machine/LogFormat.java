@@ -1,6 +1,7 @@
 package io.holdfast.agent.machine;
 
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.value.Equivalence;
 import java.util.Collections;
 import java.util.HashMap;
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,10 @@ package io.holdfast.agent.machine;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
 import java.util.List;
+import net.bytebuddy.matcher.ElementMatchers;
 
 /** The hooks of this package. Since 2.1, the engine in {@code io.seata} delegates to the same methods. */
 public final class MachineChecks {
@@ -19,6 +21,10 @@ public final class MachineChecks {
         return Arrays.asList(
                 Hook.onSeata(ENGINE, "startInternal", Start::enter),
                 Hook.onSeata(ENGINE, "createMachineInstance", call -> afterReturn(call, () -> Start.admit(call))),
+                Hook.onSeata(ENGINE, ElementMatchers.nameStartsWith("skipAndForward"), call -> {
+                    throw new IllegalStateException(Veto.refuse(call.name()
+                            + " repeats the failed state instead of skipping it. Use forward or compensate"));
+                }),
                 Hook.onSeata(ENGINE, "forwardInternal", Recovery::forward),
                 Hook.onSeata(ENGINE, "compensateInternal", Recovery::compensate),
                 Hook.onSeata(ENGINE, "reloadStateMachineInstance",

@@ -3,6 +3,7 @@ package io.holdfast.agent.machine;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.value.Equivalence;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Spring;
+import io.holdfast.agent.value.Equivalence;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.holdfast.agent.sql;
 
-import io.holdfast.agent.sql.Tokens;
 /** What a statement does to the data and to its local transaction. An unknown command counts as a write. */
 public enum Effect {
 

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import net.sf.jsqlparser.expression.Expression;
 import net.sf.jsqlparser.expression.Parenthesis;
 import net.sf.jsqlparser.expression.operators.conditional.AndExpression;
+import net.sf.jsqlparser.expression.operators.conditional.OrExpression;
 import net.sf.jsqlparser.expression.operators.relational.Between;
 import net.sf.jsqlparser.expression.operators.relational.ComparisonOperator;
 import net.sf.jsqlparser.expression.operators.relational.EqualsTo;
@@ -28,17 +29,17 @@ final class Condition {
 
     private final Map<String, Operand> equalities = new HashMap<>();
     private final List<Operand> operands = new ArrayList<>();
-    private final boolean isConjunction;
+    private final boolean isSimple;
     private final boolean isLimited;
 
     Condition(@Nullable Expression where, boolean isLimited) {
         this.isLimited = isLimited;
-        isConjunction = where == null || collect(where);
+        isSimple = where == null || collectAlternatives(where);
     }
 
     /** Whether each row that the client has found and locked is certain to match the statement too. */
     boolean isRepeatable(List<String> key, List<Map<Integer, Object>> parameterSets) {
-        return isConjunction && (!isLimited || determines(key)) && parameterSets.stream()
+        return isSimple && (!isLimited || determines(key)) && parameterSets.stream()
                 .allMatch(set -> operands.stream().allMatch(operand -> isBoundAlike(operand.value(set))));
     }
 
@@ -56,6 +57,20 @@ final class Condition {
     private static boolean isBoundAlike(@Nullable Object value) {
         return value == null || value instanceof String || value instanceof Number || value instanceof Boolean
                 || value instanceof UUID || value instanceof Temporal;
+    }
+
+    /** Admits {@code OR} only where it needs no parentheses, which the client can drop. */
+    private boolean collectAlternatives(Expression expression) {
+        if (expression instanceof Parenthesis) {
+            return collectAlternatives(((Parenthesis) expression).getExpression());
+        }
+        if (!(expression instanceof OrExpression)) {
+            return collect(expression);
+        }
+        boolean areSimple = collectAlternatives(((OrExpression) expression).getLeftExpression())
+                && collectAlternatives(((OrExpression) expression).getRightExpression());
+        equalities.clear();
+        return areSimple;
     }
 
     /** Returns whether the expression has only comparisons of columns and operands, joined by {@code AND}. */

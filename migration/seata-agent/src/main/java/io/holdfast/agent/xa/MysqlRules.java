@@ -1,5 +1,6 @@
 package io.holdfast.agent.xa;
 
+import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -21,8 +22,6 @@ final class MysqlRules implements DatabaseRules {
     private static final Pattern TARGET = Pattern.compile("(?:\\s|/\\*.*?\\*/)*+(?:insert|replace|update|delete)\\s++"
             + "(?:(?:low_priority|high_priority|delayed|quick|ignore|into|from)\\s++)*+(?:" + NAME + "\\.)?" + NAME,
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
-    private static final Pattern SHARED_LOCK = Pattern.compile("\\block\\s+in\\s+share\\s+mode\\b",
-            Pattern.CASE_INSENSITIVE);
     private static final int NO_SAVEPOINTS = 1178;
     private static final int INCOMPLETE_ROLLBACK = 1196;
     private static final int MAX_TABLES = 10_000;
@@ -41,7 +40,8 @@ final class MysqlRules implements DatabaseRules {
 
     @Override
     public @Nullable String objectionTo(String sql) throws SQLException {
-        if (SHARED_LOCK.matcher(sql).find()) {
+        if (Tokens.split(sql, false).stream()
+                .anyMatch(tokens -> tokens.contains("lock", "in", "share") || tokens.contains("for", "share"))) {
             return "the locks of LOCK IN SHARE MODE can end before the global commit. Use FOR UPDATE";
         }
         Matcher target = TARGET.matcher(sql);

@@ -45,14 +45,14 @@ class EffectsTest {
     @CsvSource(delimiter = '|', textBlock = """
             id = 1 and a in (1, 2) and b is null  | true  | true
             a in (1) and id = 1                   | true  | true
-            id = 1 and a in (1, 2) or b = 1       | false | false
-            id = 1 and a between 1 and 2 or b = 1 | false | false
+            id = 1 and a in (1, 2) or b = 1       | true  | false
+            id = 1 and a between 1 and 2 or b = 1 | true  | false
             id = 1 and (a = 1 or b = 1)           | false | true
             id = 1 and a < now()                  | false | true
             a = 1 limit 1                         | false | false
             not id = 1                            | false | false
             """)
-    void conditionIsTrustedOnlyAsAConjunction(String where, boolean isRepeatable, boolean determinesKey) {
+    void conditionIsTrustedOnlyIfTheClientCanRepeatIt(String where, boolean isRepeatable, boolean determinesKey) {
         Condition condition = ((Effect.LockingRead) Effects.of("select a from t where " + where + " for update",
                 false)).condition;
 

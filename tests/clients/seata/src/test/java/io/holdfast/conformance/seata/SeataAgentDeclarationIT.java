@@ -47,7 +47,7 @@ class SeataAgentDeclarationIT {
         dialect.database("billing").execute(fence + ")");
         server = Server.launch("seata.acceptedRisks: [legacy-postgres, saga-actions]");
         shop = new Application(ClientVersion.SELECTED, "shop", dialect, List.of(server), Application.WITH_AGENT,
-                "--add-opens=java.base/sun.reflect.annotation=ALL-UNNAMED", "driver.mode=at",
+                "driver.mode=at",
                 "holdfast.agent.sharedTables=account",
                 "holdfast.agent.actionsWithoutBranch=other, stock", "holdfast.agent.actionsWithSharedMethods=counted",
                 "driver.actions=Declarations,Seat,Seats$Faulty,Stock" + (HAS_FENCE ? ",Fenced,Receipt" : "")
@@ -108,7 +108,7 @@ class SeataAgentDeclarationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"plain, A", "objects, A", "addition, B", "remote, A"})
+    @CsvSource({"plain, A", "objects, A", "bean, A", "enum, A", "long, A", "addition, B", "remote, A"})
     void correctActionIsConfirmedWithItsContext(String usage, String value) {
         shop.scenario("", "Seats.run", usage, order.id());
 
@@ -119,6 +119,10 @@ class SeataAgentDeclarationIT {
     @CsvSource(textBlock = """
             unproxied,    has no branch,             ''
             lossy,        another value of 'extra',  ''
+            enumKeys,     another value of 'extra',  ''
+            smallLongs,   another value of 'extra',  ''
+            nullEntry,    another value of 'extra',  ''
+            orderedMap,   another value of 'extra',  ''
             reserved,     loses its parameter,       ''
             local,        within a local,            ''
             sharedName,   shares its name,           ''
@@ -179,7 +183,7 @@ class SeataAgentDeclarationIT {
 
     @ParameterizedTest
     @CsvSource({"keyless, unique key", "routed, routing data source", "foreign, outside its local transaction",
-            "uncovered, does not cover", "aborted, transaction is aborted"})
+            "declined, has returned false", "uncovered, does not cover", "aborted, transaction is aborted"})
     void ineffectiveFenceIsRefused(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE && (dialect == Dialect.POSTGRESQL || !usage.equals("aborted")));
         assertThatThrownBy(() -> shop.scenario("", "Fenced.run", usage, account.update(5)))

@@ -148,6 +148,11 @@ class SeataAgentMachineIT {
     }
 
     @Test
+    void skipIsRefused() {
+        assertThatThrownBy(() -> call("skip", "any")).hasMessageContaining("instead of skipping");
+    }
+
+    @Test
     void waiverCoversLoops() throws Exception {
         deploy("database", SALE.replace("sale", "waived").replace("\"Catch\"",
                 "\"Loop\": {\"Parallel\": 2, \"Collection\": \"$.[all]\"}, \"Catch\""));

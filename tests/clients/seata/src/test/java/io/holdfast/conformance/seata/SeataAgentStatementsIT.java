@@ -70,6 +70,7 @@ class SeataAgentStatementsIT {
             update purse set amount = amount - ? where id = ? and amount >= ? | 1=50 2=901 3=50 run | 60
             /* it's; */ update purse set amount = 20 where id in (?, ?) and amount > 0 | 1=901 2=902 run | 70
             update purse set amount = 0 where id = 901 or abs(amount) = 30 | run | 20
+            update purse set amount = 20 where id = 901 or id = 902 | run | 70
             update purse set id = ?, amount = 0 where (id = ?) | 1=901 2=901 run | 50
             update purse set amount = amount + ? where id = ? | 1=1 2=901 add add 2=902 add batch clear add batch | 64
             update purse set amount = ? | batch | 60
@@ -100,7 +101,7 @@ class SeataAgentStatementsIT {
             insert into purse values (?, 1) | 1=801 add 1=901 add batch | rolled back after a failed
             select * from outer_drain | run | outer_drain
             select drain() | run | function drain
-            select amount from purse where id = 901 or id = 902 for update | run | other rows
+            select amount from purse where amount > 0 and (id = 901 or id = 902) for update | run | other rows
             /*M! delete from purse where id = ( */ select 901 /*M! ) */ | run | comments
             update purse set amount = 0; update purse set amount = 1 | run | one statement
             truncate table purse | run | AT supports

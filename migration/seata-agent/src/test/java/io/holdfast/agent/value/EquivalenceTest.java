@@ -1,7 +1,7 @@
-package io.holdfast.agent.machine;
+package io.holdfast.agent.value;
 
-import static io.holdfast.agent.machine.Equivalence.CONVERTED;
-import static io.holdfast.agent.machine.Equivalence.EXACT;
+import static io.holdfast.agent.value.Equivalence.CONVERTED;
+import static io.holdfast.agent.value.Equivalence.EXACT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigDecimal;

@@ -1,4 +1,4 @@
-package io.holdfast.agent.machine;
+package io.holdfast.agent.value;
 
 import io.holdfast.agent.hook.Members;
 import java.lang.reflect.Array;
@@ -10,16 +10,22 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Date;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Compares a value with its copy, field by field, because an application's {@code equals} may be missing or partial. */
-enum Equivalence {
+public enum Equivalence {
     /** Only the implementation of a collection may differ. */
     EXACT,
     /** The copy may have another type, such as a bean for a map, if it holds the same data. */
@@ -28,11 +34,11 @@ enum Equivalence {
     private static final int MAX_DEPTH = 64;
 
     /** False for a cycle, and for a key with which input data could make the JSON parser instantiate a class. */
-    static boolean isPlainData(Object value) {
+    public static boolean isPlainData(Object value) {
         return EXACT.holds(value, value);
     }
 
-    boolean holds(@Nullable Object value, @Nullable Object copy) {
+    public boolean holds(@Nullable Object value, @Nullable Object copy) {
         return holds(value, copy, 0);
     }
 
@@ -44,11 +50,16 @@ enum Equivalence {
             return false;
         }
         if (isSequence(value) && isSequence(copy)) {
-            return holdsForElements(elements(value), elements(copy), copy instanceof Set, depth + 1);
+            return holdsForElements(elements(value), elements(copy), copy instanceof Set && !isOrdered(value),
+                    depth + 1);
         }
         if (hasProperties(value) && hasProperties(copy)) {
             Map<?, ?> expected = properties(value);
             Map<?, ?> actual = properties(copy);
+            if (isOrdered(value) && copy instanceof Map
+                    && !elements(((Map<?, ?>) value).keySet()).equals(elements(((Map<?, ?>) copy).keySet()))) {
+                return false;
+            }
             return !expected.containsKey("@type") && (this == CONVERTED || expected.size() == actual.size())
                     && expected.entrySet().stream()
                             .allMatch(entry -> holds(entry.getValue(), actual.get(entry.getKey()), depth + 1));
@@ -74,11 +85,12 @@ enum Equivalence {
     }
 
     @SuppressWarnings("ReferenceEquality")
-    static boolean isSameObject(@Nullable Object value, @Nullable Object copy) {
+    public static boolean isSameObject(@Nullable Object value, @Nullable Object copy) {
         return value == copy;
     }
 
-    private static Class<?> kind(Object value) {
+    /** The interface of a collection, or else the class. */
+    public static Class<?> kind(Object value) {
         return Stream.<Class<?>>of(Map.class, Set.class, List.class).filter(type -> type.isInstance(value)).findFirst()
                 .orElse(value.getClass());
     }
@@ -89,6 +101,11 @@ enum Equivalence {
         }
         // The text of a date omits its milliseconds.
         return value instanceof Date ? value : value instanceof Enum ? ((Enum<?>) value).name() : value.toString();
+    }
+
+    private static boolean isOrdered(Object value) {
+        return value instanceof LinkedHashMap || value instanceof SortedMap || value instanceof EnumMap
+                || value instanceof LinkedHashSet || value instanceof SortedSet || value instanceof EnumSet;
     }
 
     private static boolean isSequence(Object value) {
