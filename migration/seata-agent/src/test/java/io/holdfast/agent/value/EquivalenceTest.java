@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,8 @@ class EquivalenceTest {
         assertThat(EXACT.holds(Map.of(1, "a"), Map.of("1", "a"))).isFalse();
         assertThat(EXACT.holds(List.of(1, 2), List.of(2, 1))).isFalse();
         assertThat(EXACT.holds(new byte[]{1}, new byte[]{1})).isTrue();
-        assertThat(EXACT.holds(new LinkedHashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1)))).isTrue();
+        assertThat(EXACT.holds(new LinkedHashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1)))).isFalse();
+        assertThat(EXACT.holds(new HashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1)))).isTrue();
     }
 
     @Test
