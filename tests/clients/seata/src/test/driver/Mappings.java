@@ -14,6 +14,7 @@ import org.apache.ibatis.annotations.CacheNamespace;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
 import org.apache.ibatis.session.ExecutorType;
+import org.apache.seata.core.context.RootContext;
 import org.apache.seata.tm.api.GlobalTransaction;
 import org.apache.seata.tm.api.GlobalTransactionContext;
 import org.hibernate.Session;
@@ -25,6 +26,7 @@ import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -138,6 +140,13 @@ final class Mappings {
             case "writeCached" -> simple.getMapper(Cached.class).write();
             case "find" -> shared.find(Account.class, id).balance;
             case "change" -> local(session -> ++session.find(Account.class, id).balance);
+            case "changeAndSuspend" -> new TransactionTemplate(new JpaTransactionManager(hibernate)).execute(status -> {
+                int balance = ++shared.find(Account.class, id).balance;
+                String xid = RootContext.unbind();
+                shared.createQuery("select count(*) from account").getSingleResult();
+                RootContext.bind(xid);
+                return balance;
+            });
             case "query" -> local(session -> session.createQuery("select balance from account where id = :id")
                     .setParameter("id", id).setCacheable(true).uniqueResult());
             case "findCached" -> local(session -> session.find(Tariff.class, 1).price);

@@ -85,6 +85,9 @@ public final class Seats {
                 item.price = BigDecimal.ZERO;
                 return context.getActionContext().put("value", "B") != null;
             });
+            case "subclass" -> seat.reserve(null, order, new Subclassed(), context -> true);
+            case "capped" ->
+                seat.reserve(null, order, new Details(item), context -> (item.price = BigDecimal.ONE) != null);
             case "reserved" -> seat.reserve(null, order, new Reserved(), context -> true);
             case "local" -> new TransactionTemplate(new DataSourceTransactionManager(Databases.pool("orders")))
                     .execute(status -> seat.reserve(null, order, plain, context -> true));
@@ -136,12 +139,21 @@ public final class Seats {
         }
     }
 
+    public static final class Bundle extends Item {
+        public int fee = 7;
+    }
+
+    static final class Subclassed {
+        @BusinessActionContextParameter
+        final Item item = new Bundle();
+    }
+
     static final class Reserved {
         @BusinessActionContextParameter
         final String actionName = "refund";
     }
 
-    public static final class Item {
+    public static class Item {
         public BigDecimal price;
         private int hidden;
     }

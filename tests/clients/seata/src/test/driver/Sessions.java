@@ -119,6 +119,12 @@ final class Sessions {
             case "call" -> connection.prepareCall(argument).execute();
             case "copy" -> connection.unwrap(PGConnection.class).getCopyAPI().copyIn("copy account from stdin",
                     new StringReader(argument));
+            case "stream" -> {
+                try (Statement statement = connection.createStatement()) {
+                    statement.setFetchSize(Integer.MIN_VALUE);
+                    statement.executeQuery(argument).next();
+                }
+            }
             case "batch" -> {
                 Statement statement = connection.createStatement();
                 statement.addBatch(argument);

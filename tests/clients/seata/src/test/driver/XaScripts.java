@@ -79,6 +79,7 @@ final class XaScripts {
             case "serializable" -> connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
             case "repeatableRead" -> connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             case "commitUnwrapped" -> connection.unwrap(Connection.class).commit();
+            case "sqlCommitUnwrapped" -> connection.unwrap(Connection.class).createStatement().execute("commit");
             case "reclaim" -> ((ConnectionProxyXA) connection).getWrappedConnection().close();
             case "error" -> throw new AssertionError("the business logic has failed");
             default -> {

@@ -48,7 +48,7 @@ final class DriverConnections {
             transaction.discard("uncommitted AT writes were discarded past Seata's proxy, by the pool or through an"
                     + " unwrapped connection. End the local transaction on the connection that the data source has returned");
         }
-        if (commits && (driver.isAborted(connection) || transaction != null && transaction.isAborted())) {
+        if (commits && (driver.isAborted(connection) || LocalTransaction.isAborted(connection))) {
             refuseAborted(connection);
         }
         return isPartial ? Scope.INTERNAL.enter() : Scope.INTERNAL.enter(() -> LocalTransaction.end(connection));

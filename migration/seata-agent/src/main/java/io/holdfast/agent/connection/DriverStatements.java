@@ -56,7 +56,12 @@ final class DriverStatements {
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
         for (Tokens sql : Tokens.split(sqlOf(call), isPostgres)) {
-            check(connection, sql, participation);
+            Effect effect = Effect.of(sql);
+            check(connection, sql, effect, participation);
+            if (effect == Effect.LOCK && !isPostgres) {
+                // A streamed result would report its deadlock after this call.
+                ((Statement) call.target()).setFetchSize(0);
+            }
             if (participation == Participation.AT
                     || participation == Participation.XA && !Scope.XA_TEMPLATE.isEntered()) {
                 requireNoWritingFunction(connection, sql, isPostgres);
@@ -64,11 +69,9 @@ final class DriverStatements {
         }
         return Scope.INTERNAL.enter(() -> {
             Throwable failure = call.failure();
-            if (failure instanceof SQLException && ABORTING_ERRORS.contains(((SQLException) failure).getErrorCode())) {
-                LocalTransaction transaction = LocalTransaction.on(connection);
-                if (transaction != null) {
-                    transaction.markAborted();
-                }
+            if (failure instanceof SQLException && ABORTING_ERRORS.contains(((SQLException) failure).getErrorCode())
+                    && !connection.getAutoCommit()) {
+                LocalTransaction.markAborted(connection);
             }
         });
     }
@@ -91,12 +94,18 @@ final class DriverStatements {
                 : Objects.toString(call.arguments()[0], "");
     }
 
-    private static void check(Connection connection, Tokens sql, Participation participation) throws SQLException {
-        Effect effect = Effect.of(sql);
+    private static void check(Connection connection, Tokens sql, Effect effect, Participation participation)
+            throws SQLException {
         if (effect == Effect.NONE) {
             return;
         }
         if (effect == Effect.END) {
+            if (participation == Participation.XA && !Scope.XA_TEMPLATE.isEntered()
+                    && sql.is(0, "commit", "rollback", "end", "abort")
+                    && !sql.contains("prepared") && !sql.contains("to")) {
+                throw new SQLException(Veto.refuse(
+                        "a statement past Seata's proxy could end an XA branch. Use the methods of the connection"));
+            }
             LocalTransaction transaction = LocalTransaction.on(connection);
             if (transaction != null && transaction.hasUndoItems()) {
                 throw transaction.refuseBypass(connection);

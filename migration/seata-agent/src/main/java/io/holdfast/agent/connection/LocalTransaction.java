@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 final class LocalTransaction {
 
     private static final Map<Connection, LocalTransaction> OPEN = Collections.synchronizedMap(new WeakHashMap<>());
+    /** Includes transactions without writes, which have lost their locks. */
+    private static final Set<Connection> ABORTED = Collections
+            .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     /** Those with an xid. They outlive a leaked connection, until their global transaction leaves this process. */
     private static final Set<LocalTransaction> BRANCHES = ConcurrentHashMap.newKeySet();
 
     private final @Nullable String xid;
     private final Thread writer = Thread.currentThread();
     private volatile @Nullable UndoBuffer buffer;
-    private volatile boolean isAborted;
 
     private LocalTransaction(@Nullable String xid) {
         this.xid = xid;
@@ -50,6 +52,7 @@ final class LocalTransaction {
     }
 
     static void end(Connection connection) {
+        ABORTED.remove(connection);
         LocalTransaction transaction = OPEN.remove(connection);
         if (transaction != null) {
             BRANCHES.remove(transaction);
@@ -78,12 +81,12 @@ final class LocalTransaction {
         Objects.requireNonNull(buffer).clear();
     }
 
-    void markAborted() {
-        isAborted = true;
+    static void markAborted(Connection connection) {
+        ABORTED.add(connection);
     }
 
-    boolean isAborted() {
-        return isAborted;
+    static boolean isAborted(Connection connection) {
+        return ABORTED.contains(connection);
     }
 
     SQLException refuseBypass(Connection connection) throws SQLException {

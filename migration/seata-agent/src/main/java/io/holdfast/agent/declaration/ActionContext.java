@@ -72,7 +72,7 @@ final class ActionContext {
 
     /** The client reports some additions only after the local commit, and others never. */
     void reportChanges() {
-        if (sent.equals(values()) && modifiedKeys().allMatch(parameterKeys::contains)) {
+        if (sent.equals(values()) && !modifiedKeys().findAny().isPresent()) {
             return;
         }
         String json = RoundTrip.write(Collections.singletonMap(ENVELOPE, values()));
@@ -108,10 +108,14 @@ final class ActionContext {
     private void requireReadable(String json, List<ContextEntry> parameters) {
         modifiedKeys().filter(parameterKeys::contains).findAny().ifPresent(key -> {
             throw new RefusedActionException(name(),
-                    "has modified its parameter '" + key + "', which a report would overwrite. Modify a copy");
+                    "has modified its parameter '" + key + "', which phase 2 needs. Compute it before the call");
         });
         Map<?, ?> read = (Map<?, ?>) Objects.requireNonNull(RoundTrip.read(json, Map.class).get(ENVELOPE));
         for (ContextEntry parameter : parameters) {
+            if (parameter.isOfSubclass()) {
+                throw new RefusedActionException(name(),
+                        "loses the subclass of its parameter '" + parameter.key + "'. Pass the declared class");
+            }
             if (parameter.key.isEmpty() || !parameter.value.equals(values().get(parameter.key))) {
                 throw new RefusedActionException(name(), "loses its parameter '" + parameter.key
                         + "'. Give it one explicit name that neither the client nor another parameter uses");

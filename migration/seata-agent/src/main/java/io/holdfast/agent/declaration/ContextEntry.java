@@ -5,6 +5,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +15,10 @@ final class ContextEntry {
 
     final String key;
     final Object value;
+    private final Class<?> declared;
 
-    private ContextEntry(String key, Object value) {
+    private ContextEntry(String key, Object value, Class<?> declared) {
+        this.declared = declared;
         this.key = key;
         this.value = value;
     }
@@ -25,13 +28,20 @@ final class ContextEntry {
         Annotation[][] annotations = method.getParameterAnnotations();
         for (int i = 0; i < annotations.length; i++) {
             Object argument = arguments[i];
+            Class<?> declared = method.getParameterTypes()[i];
             Stream.of(annotations[i]).filter(Marker.PARAMETER::is)
-                    .forEach(each -> collect(each, "", argument, entries));
+                    .forEach(each -> collect(each, "", declared, argument, entries));
         }
         return entries;
     }
 
-    private static void collect(Annotation annotation, String defaultKey, @Nullable Object annotated,
+    /** JSON does not name the class, so phase 2 would create the declared one. */
+    boolean isOfSubclass() {
+        return !declared.isPrimitive() && !declared.isEnum() && !declared.equals(value.getClass())
+                && (!declared.getName().startsWith("java.") || declared.equals(Date.class));
+    }
+
+    private static void collect(Annotation annotation, String defaultKey, Class<?> declared, @Nullable Object annotated,
             List<ContextEntry> entries) {
         Object value = select(annotated, (Integer) Members.get(annotation, "index"));
         if (value == null) {
@@ -41,12 +51,13 @@ final class ContextEntry {
             for (Field field : Types.instanceFieldsOf(value.getClass())) {
                 Stream.of(field.getAnnotations()).filter(Marker.PARAMETER::is)
                         .forEach(
-                                each -> collect(each, field.getName(), Members.field(value, field.getName()), entries));
+                                each -> collect(each, field.getName(), field.getType(),
+                                        Members.field(value, field.getName()), entries));
             }
         } else {
             entries.add(new ContextEntry(Stream.of("paramName", "value").filter(name -> Members.has(annotation, name))
                     .map(name -> (String) Members.get(annotation, name)).filter(key -> !key.isEmpty()).findFirst()
-                    .orElse(defaultKey), value));
+                    .orElse(defaultKey), value, declared));
         }
     }
 

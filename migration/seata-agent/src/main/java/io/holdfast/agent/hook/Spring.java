@@ -21,6 +21,10 @@ public final class Spring {
         return CONTEXT != null && (Boolean) Members.get(CONTEXT, "isActualTransactionActive");
     }
 
+    public static boolean isInWritingTransaction() {
+        return CONTEXT != null && isInTransaction() && !(Boolean) Members.get(CONTEXT, "isCurrentTransactionReadOnly");
+    }
+
     /** The holders of the connections and sessions of this thread. */
     public static Collection<?> boundResources() {
         return CONTEXT == null

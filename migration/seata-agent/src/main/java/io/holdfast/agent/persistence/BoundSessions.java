@@ -6,10 +6,12 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,7 @@ final class BoundSessions {
 
     static List<Hook> hooks() {
         return Arrays.asList(
+                Hook.onSeata("core.context.RootContext", namedOneOf("bind", "unbind"), BoundSessions::flush),
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", call -> begin()),
                 Hook.onSeata("tm.api.DefaultGlobalTransaction", namedOneOf("commit", "rollback"),
                         BoundSessions::decide));
@@ -40,6 +43,30 @@ final class BoundSessions {
         // An earlier result must not answer a locking read.
         clearMyBatis();
         return null;
+    }
+
+    /** A change belongs to the xid under which it was made, not to that of a later flush. */
+    private static @Nullable Completion flush(Call call) {
+        String next = call.arguments().length == 0 ? null : (String) call.arguments()[0];
+        String current = Seata.xid();
+        if (Objects.equals(current, next) || !Spring.isInWritingTransaction()) {
+            return null;
+        }
+        try {
+            persistenceContexts().stream().filter(context -> (Boolean) Members.get(context, "isJoinedToTransaction"))
+                    .forEach(context -> Members.call(context, "flush"));
+            return null;
+        } catch (RuntimeException e) {
+            Veto.cast(current == null ? Objects.requireNonNull(next) : current,
+                    "pending JPA changes have failed when their thread changed its xid");
+            if (next != null) {
+                throw e;
+            }
+            // The thread must not keep its xid.
+            return () -> {
+                throw e;
+            };
+        }
     }
 
     private static @Nullable Completion decide(Call call) {

@@ -257,6 +257,9 @@ class SeataAgentConnectionIT {
             rival.setAutoCommit(false);
             statement.execute(other.update(1));
             assertRefused("has aborted", "begin", write, other.select() + " for update nowait", "commit");
+            assertRefused("has aborted", "begin", lock, other.select() + " for update nowait", "commit");
+            assertRefused("has aborted", "begin", write,
+                    "stream: " + other.select().replace("id =", "id >=") + " for update nowait", "commit");
         }
     }
 }

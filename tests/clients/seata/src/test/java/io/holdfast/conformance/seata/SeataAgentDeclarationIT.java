@@ -131,6 +131,8 @@ class SeataAgentDeclarationIT {
             false,        has returned false,        try cancel
             throws,       has thrown,                try cancel
             modified,     modified its parameter,    try cancel
+            capped,       modified its parameter,    try cancel
+            subclass,     loses the subclass,        ''
             twice,        twice for one branch,      try cancel
             remoteRetry,  twice for one branch,      try cancel
             nested,       within the action,         try cancel

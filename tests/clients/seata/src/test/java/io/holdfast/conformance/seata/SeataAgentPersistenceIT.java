@@ -84,4 +84,10 @@ class SeataAgentPersistenceIT {
         assertThat(deployment.orders.column("select price from tariff")).containsExactly("7");
         assertThat(deployment.orders.column("select tags from account_tags")).isEmpty();
     }
+
+    @Test
+    void changeThatIsPendingAtASuspensionIsUndone() throws Exception {
+        assertThat(run("begin changeAndSuspend rollback")).contains("changeAndSuspend=101").doesNotContain("failed");
+        assertThat(account.balance()).isEqualTo(100);
+    }
 }

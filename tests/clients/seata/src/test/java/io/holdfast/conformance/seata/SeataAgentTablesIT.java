@@ -211,7 +211,11 @@ class SeataAgentTablesIT {
     void namesakeIsNeverConfused() throws Exception {
         String table = table("int", "1", "create table tenant.%s (id int primary key, n int, v decimal(9,2))",
                 "insert into tenant.%s values (1, 0, 1.25)");
-        restores(table, DELETE);
+        if (dialect == Dialect.MARIADB || ClientVersion.SELECTED.isAtLeast("2.2")) {
+            restores(table, DELETE);
+        } else {
+            refuses("has cached other columns", table, DELETE);
+        }
         refuses("without its schema", "tenant." + table, DELETE);
     }
 

@@ -252,6 +252,12 @@ class SeataAgentXaIT {
     }
 
     @Test
+    void unwrappedStatementCannotCommitTheBranch() throws Exception {
+        run("open", "begin", add, "sqlCommitUnwrapped", "rollback", "close");
+        assertVetoed("could end an XA branch");
+    }
+
+    @Test
     void lateIsolationLevelIsRefused() throws Exception {
         run("open", add, "serializable", "close");
         assertVetoed("isolation level");
