@@ -47,6 +47,9 @@ public interface Fenced {
 
         JdbcTemplate database = new JdbcTemplate(source);
         beans.getBean(Declarations.Bean.class).required(() -> beans.getBean(Fenced.class).reserve(() -> {
+            if (variant.equals("serializable")) {
+                own.setIsolationLevel(TransactionTemplate.ISOLATION_SERIALIZABLE);
+            }
             (variant.equals("uncovered") ? other : own).execute(status -> database.update(arguments[1]));
             if (variant.equals("aborted")) {
                 Declarations.discard(() -> database.execute("select 1 / 0"));

@@ -56,7 +56,10 @@ public final class Seats {
             case "typed" -> seat.reserve(null, order, plain, context -> {
                 UUID id = UUID.randomUUID();
                 context.getActionContext().put("id", id.toString());
-                return id.equals(invoke(context, "BusinessActionContext", "getActionContext", "id", UUID.class));
+                context.getActionContext().put("flag", " ");
+                return Character.valueOf(' ')
+                        .equals(invoke(context, "BusinessActionContext", "getActionContext", "flag", Character.class))
+                        && id.equals(invoke(context, "BusinessActionContext", "getActionContext", "id", UUID.class));
             });
             case "addedObject", "lossyAddition" -> {
                 item.hidden = arguments[0].equals("addedObject") ? 0 : 1;

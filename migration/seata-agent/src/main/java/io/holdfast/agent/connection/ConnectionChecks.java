@@ -17,7 +17,8 @@ public final class ConnectionChecks {
 
     public static List<Hook> hooks() {
         return Stream.of(scopes(), DriverStatements.hooks(), DriverConnections.hooks(), ProxyConnections.hooks(),
-                GlobalBoundaries.hooks(), SpringCallbacks.hooks()).flatMap(List::stream).collect(Collectors.toList());
+                GlobalBoundaries.hooks(), SpringCallbacks.hooks(), ForwardedXid.hooks()).flatMap(List::stream)
+                .collect(Collectors.toList());
     }
 
     private static List<Hook> scopes() {

@@ -51,7 +51,7 @@ final class DriverStatements {
             return null;
         }
         Participation participation = Participation.current();
-        if (participation == Participation.NONE && !canMixWithBranch(call, connection)) {
+        if (participation == Participation.NONE && !ForwardedXid.isIgnored() && !canMixWithBranch(call, connection)) {
             return null;
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
@@ -112,6 +112,7 @@ final class DriverStatements {
             }
             return;
         }
+        ForwardedXid.requireBound(SQLException::new);
         boolean isAt = participation == Participation.AT;
         if (isAt && !Scope.AT_TEMPLATE.isEntered()
                 || participation == Participation.XA && !Scope.XA_TEMPLATE.isEntered()) {

@@ -38,11 +38,11 @@ final class ContextConversions {
         }
     }
 
-    /** The client parses the text of a value such as a UUID without its quotes, which fails. */
+    /** The client parses the text of a value such as a UUID without its quotes, which fails or yields null. */
     private static void readText(Call call) {
         Object value = call.arguments()[1];
         Class<?> type = (Class<?>) call.argument(2);
-        if (call.failure() != null && value instanceof String && !type.isPrimitive()) {
+        if ((call.failure() != null || call.result() == null) && value instanceof String && !type.isPrimitive()) {
             call.returnInstead(RoundTrip.read(RoundTrip.write(value), type));
         }
     }

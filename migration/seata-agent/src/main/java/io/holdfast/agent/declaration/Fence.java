@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -24,6 +25,7 @@ final class Fence {
     private static final Pattern ROUTING = Pattern.compile(".*\\.AbstractRoutingDataSource");
     private static final String FOREIGN_TRANSACTION = "writes its fence row outside its local transaction."
             + " Give the fence the transaction manager of its data source";
+    private static final ThreadLocal<@Nullable Connection> PHASE_TWO = new ThreadLocal<>();
 
     private final String action;
     /** Null until the Try writes a fence row. */
@@ -42,20 +44,41 @@ final class Fence {
                 current().ifPresent(fence -> fence.checkConfiguration(call.type()));
                 return null;
             }));
-            hooks.add(Hook.onSeata(handler, "updateStatusAndInvokeTargetMethod", call -> () -> {
-                if (call.failure() == null) {
-                    requireNotAborted((Connection) call.argument(0));
-                }
-            }));
+            hooks.add(Hook.onSeata(handler, "updateStatusAndInvokeTargetMethod", Fence::enterPhaseTwo));
         }
         hooks.add(Hook.onSeata("rm.tcc.store.db.TCCFenceStoreDataBaseDAO", "insertTCCFenceDO", Fence::beforeInsert));
         hooks.add(Hook.onSeata("integration.tx.api.fence.store.db.CommonFenceStoreDataBaseDAO", "insertCommonFenceDO",
                 Fence::beforeInsert));
         hooks.add(Hook.on(
                 ElementMatchers.named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
-                ElementMatchers.named("getTransaction"),
-                call -> current().<Completion>map(fence -> () -> fence.afterBegin(call)).orElse(null)));
+                ElementMatchers.named("getTransaction"), Fence::beforeBegin));
         return hooks;
+    }
+
+    private static Completion enterPhaseTwo(Call call) {
+        Connection connection = (Connection) call.argument(0);
+        PHASE_TWO.set(connection);
+        return () -> {
+            PHASE_TWO.remove();
+            if (call.failure() == null) {
+                requireNotAborted(connection);
+            }
+        };
+    }
+
+    /** Spring ignores the isolation level of a transaction that joins that of the fence. */
+    private static @Nullable Completion beforeBegin(Call begin) throws SQLException {
+        Fence fence = current().orElse(null);
+        Connection fenced = fence == null ? PHASE_TWO.get() : fence.connection;
+        Object definition = begin.arguments()[0];
+        if (fenced != null && definition != null) {
+            int level = (Integer) Members.get(definition, "getIsolationLevel");
+            if (level > Connection.TRANSACTION_NONE && level > fenced.getTransactionIsolation()) {
+                throw new IllegalStateException(Veto.refuse("the transaction " + Members.call(definition, "getName")
+                        + " would run at the lower isolation level of its fence. Lock its rows instead, or raise the level of the pool"));
+            }
+        }
+        return fence == null ? null : () -> fence.afterBegin(begin);
     }
 
     private static Optional<Fence> current() {

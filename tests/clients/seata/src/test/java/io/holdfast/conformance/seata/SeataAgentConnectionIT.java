@@ -262,4 +262,15 @@ class SeataAgentConnectionIT {
                     "stream: " + other.select().replace("id =", "id >=") + " for update nowait", "commit");
         }
     }
+
+    @Test
+    void forwardedXidMustBeBoundBeforeAWrite() throws Exception {
+        String xid = shop.begin();
+        assertThat(shop.scenario("", "Provider.call", xid, account.select() + "\nbind: " + xid + "\n" + write))
+                .isEmpty();
+        assertThat(account.balance()).isEqualTo(101);
+
+        assertThat(shop.scenario("", "Provider.call", xid, write)).contains("nothing has bound");
+        assertVetoed(xid, "nothing has bound");
+    }
 }

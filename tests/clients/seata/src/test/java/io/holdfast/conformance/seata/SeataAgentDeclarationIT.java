@@ -185,7 +185,8 @@ class SeataAgentDeclarationIT {
 
     @ParameterizedTest
     @CsvSource({"keyless, unique key", "routed, routing data source", "foreign, outside its local transaction",
-            "declined, has returned false", "uncovered, does not cover", "aborted, transaction is aborted"})
+            "serializable, lower isolation level", "declined, has returned false", "uncovered, does not cover",
+            "aborted, transaction is aborted"})
     void ineffectiveFenceIsRefused(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE && (dialect == Dialect.POSTGRESQL || !usage.equals("aborted")));
         assertThatThrownBy(() -> shop.scenario("", "Fenced.run", usage, account.update(5)))

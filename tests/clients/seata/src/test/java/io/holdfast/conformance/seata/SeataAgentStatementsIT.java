@@ -3,6 +3,7 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.sql.Connection;
@@ -86,6 +87,8 @@ class SeataAgentStatementsIT {
             select amount from purse where id = ? for update | 1=901 run | 60
             """)
     void acceptedStatementIsUndone(String sql, String script, String sum) throws SQLException {
+        assumeFalse(dialect == Dialect.POSTGRESQL && ClientVersion.SELECTED.number().startsWith("1.6")
+                && sql.contains("purse (amount)"), "this client throws if an INSERT omits its key");
         String xid = shop.begin();
 
         assertThat(shop.scenario(xid, "AtStatements.run", sql, script)).isEmpty();

@@ -211,7 +211,7 @@ class SeataAgentTablesIT {
     void namesakeIsNeverConfused() throws Exception {
         String table = table("int", "1", "create table tenant.%s (id int primary key, n int, v decimal(9,2))",
                 "insert into tenant.%s values (1, 0, 1.25)");
-        if (dialect == Dialect.MARIADB || ClientVersion.SELECTED.isAtLeast("2.2")) {
+        if (dialect == Dialect.MARIADB || ClientVersion.SELECTED.isAtLeast("1.6")) {
             restores(table, DELETE);
         } else {
             refuses("has cached other columns", table, DELETE);

@@ -1,0 +1,24 @@
+package driver;
+
+import org.springframework.context.ApplicationContext;
+import org.springframework.test.web.servlet.request.MockMvcRequestBuilders;
+import org.springframework.test.web.servlet.setup.MockMvcBuilders;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** A controller without Seata's interceptor. */
+@RestController
+public record Provider(Databases databases, String steps) {
+
+    /** Takes the xid for the header, and the steps of {@link Sessions} as lines. */
+    static Object call(ApplicationContext beans, String... arguments) throws Exception {
+        return MockMvcBuilders.standaloneSetup(new Provider(beans.getBean(Databases.class), arguments[1])).build()
+                .perform(MockMvcRequestBuilders.post("/").header("TX_XID", arguments[0])).andReturn().getResponse()
+                .getContentAsString();
+    }
+
+    @PostMapping("/")
+    public String handle() throws Exception {
+        return Sessions.run(databases.source("orders"), steps.split("\n"));
+    }
+}
