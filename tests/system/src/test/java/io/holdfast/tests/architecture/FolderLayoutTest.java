@@ -43,9 +43,10 @@ class FolderLayoutTest {
     }
 
     @Test
-    void mainCodeDependsOnlyOnEarlierFolders() throws Exception {
-        assertThat(dependencies()).isNotEmpty().allSatisfy((folder, used) -> assertThat(used)
-                .as("folders that %s uses", folder).isSubsetOf(LAYERS.subList(0, LAYERS.indexOf(folder) + 1)));
+    void mainCodeDependsOnlyOnEarlierFoldersAsTheDiagramShows() throws Exception {
+        assertThat(dependencies()).isNotEmpty().isEqualTo(drawn(ARROWS, " & "))
+                .allSatisfy((folder, used) -> assertThat(used)
+                        .as("folders that %s uses", folder).isSubsetOf(LAYERS.subList(0, LAYERS.indexOf(folder) + 1)));
     }
 
     @Test
@@ -58,11 +59,6 @@ class FolderLayoutTest {
             }
         }
         assertThat(drawn(BOX, ",(?: |<br>)")).isEqualTo(modules);
-    }
-
-    @Test
-    void diagramShowsExactlyTheActualDependencies() throws Exception {
-        assertThat(drawn(ARROWS, " & ")).isEqualTo(dependencies());
     }
 
     private static Map<String, Set<String>> drawn(Pattern element, String separator) throws IOException {

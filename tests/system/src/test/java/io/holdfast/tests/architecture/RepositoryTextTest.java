@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,8 @@ class RepositoryTextTest {
     private static final Pattern POM_NAMESPACE = Pattern
             .compile("https?://[a-z.]+/(?:POM/4\\.0\\.0|xsd/maven-4\\.0\\.0\\.xsd)");
 
+    /** Every match contains one of these. Most lines have none, and skip the slow patterns. */
+    private static final List<String> FRAGMENTS = List.of("/", ".org", ".com", ".io");
     private static final long MAX_TEXT_BYTES = 1 << 20;
 
     @Test
@@ -65,6 +68,9 @@ class RepositoryTextTest {
     }
 
     private static boolean isBoundToOneMachine(String line) {
+        if (FRAGMENTS.stream().noneMatch(line.toLowerCase(Locale.ROOT)::contains)) {
+            return false;
+        }
         String rest = POM_NAMESPACE.matcher(line).replaceAll("");
         return REGISTRY.matcher(rest).find() || FOLDER_OF_ONE_MACHINE.matcher(rest).find();
     }
