@@ -1,6 +1,9 @@
 package driver;
 
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.apache.seata.rm.tcc.api.BusinessActionContext;
@@ -9,6 +12,7 @@ import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
@@ -17,10 +21,13 @@ import org.springframework.util.ClassUtils;
 @LocalTCC
 public interface Fenced {
 
+    AtomicReference<Runnable> NEXT_CONFIRM = new AtomicReference<>();
+
     @TwoPhaseBusinessAction(name = "fenced", useTCCFence = true)
     boolean reserve(BooleanSupplier body);
 
     default void commit(BusinessActionContext context) {
+        Optional.ofNullable(NEXT_CONFIRM.getAndSet(null)).ifPresent(Runnable::run);
     }
 
     default void rollback(BusinessActionContext context) {
@@ -45,8 +52,9 @@ public interface Fenced {
         handler.getMethod("setTransactionTemplate", TransactionTemplate.class).invoke(null,
                 variant.equals("foreign") ? other : own);
 
-        JdbcTemplate database = new JdbcTemplate(source);
-        beans.getBean(Declarations.Bean.class).required(() -> beans.getBean(Fenced.class).reserve(() -> {
+        JdbcTemplate database = new JdbcTemplate(
+                variant.equals("ownConnection") ? new DelegatingDataSource(source) : source);
+        BooleanSupplier work = () -> {
             if (variant.equals("serializable")) {
                 own.setIsolationLevel(TransactionTemplate.ISOLATION_SERIALIZABLE);
             }
@@ -55,8 +63,19 @@ public interface Fenced {
                 Declarations.discard(() -> database.execute("select 1 / 0"));
             }
             return !variant.equals("declined");
-        }));
-        return "";
+        };
+        if (arguments.length == 2) {
+            beans.getBean(Declarations.Bean.class).required(() -> beans.getBean(Fenced.class).reserve(work));
+            return "";
+        }
+        CompletableFuture<Void> confirm = new CompletableFuture<>();
+        CompletableFuture<Void> outcome = confirm.thenRun(work::getAsBoolean);
+        NEXT_CONFIRM.set(() -> {
+            confirm.complete(null);
+            outcome.join();
+        });
+        beans.getBean(Declarations.Bean.class).required(() -> beans.getBean(Fenced.class).reserve(() -> true));
+        return outcome.handle((none, failure) -> String.valueOf(failure)).join();
     }
 
     class Bean implements Fenced {

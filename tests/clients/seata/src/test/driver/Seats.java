@@ -66,6 +66,9 @@ public final class Seats {
                 yield seat.reserve(null, order, plain,
                         context -> (Boolean) invoke(null, "BusinessActionContextUtil", "addContext", "item", item));
             }
+            case "addedEnum", "addedNull" -> seat.reserve(null, order, plain,
+                    context -> invoke(null, "BusinessActionContextUtil", "addContext", "value",
+                            arguments[0].equals("addedNull") ? null : Propagation.NEVER) != null);
             case "remote" -> seat.reserve(null, order, plain, context -> remotely(context, order));
             case "remoteRetry" ->
                 seat.reserve(null, order, plain, context -> remotely(context, order) && remotely(context, order));

@@ -70,6 +70,12 @@ final class Sessions {
         });
     }
 
+    static Object rollbackOnly(ApplicationContext beans, String... none) {
+        new TransactionTemplate(new DataSourceTransactionManager(beans.getBean(Databases.class).source("orders")))
+                .executeWithoutResult(status -> status.setRollbackOnly());
+        return "";
+    }
+
     static Object beginInLocalTransaction(ApplicationContext beans, String... none) throws Exception {
         DataSourceTransactionManager local = new DataSourceTransactionManager(
                 beans.getBean(Databases.class).source("orders"));

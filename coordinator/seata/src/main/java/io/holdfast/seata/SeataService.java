@@ -56,7 +56,8 @@ public final class SeataService implements RequestHandler {
         this.translator = translator;
         this.reachable = reachable;
         this.registry = registry;
-        this.connections = new Connections(client -> availability.disconnected(client.application()));
+        this.connections = new Connections(translator.options()::admits,
+                client -> availability.disconnected(client.application()));
         this.ids = new IdGenerator(clock);
         this.requests = new RequestRouter(cluster, translator);
         this.calls = new CallRouter(cluster, connections);

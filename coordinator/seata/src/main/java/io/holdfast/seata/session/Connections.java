@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The open connections of this node, and the choice of the one that receives a call. Thread-safe. */
@@ -22,9 +23,12 @@ public final class Connections {
 
     private final Map<Address, Connection> open = new ConcurrentHashMap<>();
     private final PendingCalls calls = new PendingCalls();
+    private final Predicate<Client> admitted;
     private final Consumer<Client> whenClosed;
 
-    public Connections(Consumer<Client> whenClosed) {
+    /** @param admitted selects the clients that may complete the branches of another connection */
+    public Connections(Predicate<Client> admitted, Consumer<Client> whenClosed) {
+        this.admitted = admitted;
         this.whenClosed = whenClosed;
     }
 
@@ -72,6 +76,7 @@ public final class Connections {
 
     private @Nullable Connection choose(BranchCall call) {
         List<Connection> audience = open.values().stream().filter(each -> isOfApplication(each.client(), call.origin())
+                && admitted.test(each.client())
                 && (call.audience() == BranchCall.Audience.APPLICATION
                         || each.client().host().equals(call.origin().host())))
                 .toList();

@@ -16,6 +16,7 @@ import io.holdfast.seata.codec.BranchStatus;
 import io.holdfast.seata.codec.ExceptionCode;
 import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.Request;
+import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.IdGenerator;
 import io.holdfast.seata.session.Invocation;
 import java.time.InstantSource;
@@ -68,7 +69,7 @@ final class BranchReports {
             }
             Incident incident = hasMissedPhaseTwo(command, reply)
                     ? Incident.LATE_CONTEXT
-                    : doubtAboutFailure(command, reply);
+                    : doubtAboutFailure(command, reply, invocation.client(), report.status());
             if (incident == null) {
                 return flagReportingAction(command, transaction).thenApply(recorded -> response(report, reply));
             }
@@ -120,7 +121,8 @@ final class BranchReports {
                 isOversized(report) ? Payload.EMPTY : BranchRequests.payload(report.data()));
     }
 
-    private @Nullable Incident doubtAboutFailure(Command.Report report, Reply reply) {
+    private @Nullable Incident doubtAboutFailure(Command.Report report, Reply reply, Client client,
+            BranchStatus status) {
         Transaction transaction = GlobalRequests.ownTransaction(reply);
         Branch branch = transaction == null ? null : transaction.branch(report.branchId());
         if (transaction == null || branch == null || report.outcome() != Command.PhaseOne.FAILED) {
@@ -128,6 +130,10 @@ final class BranchReports {
         }
         if (Objects.requireNonNull(branch.resource()).type() != ResourceType.XA) {
             return Incident.ofIgnoredFailure(Statuses.isCommitted(transaction), branch, options);
+        }
+        if (status == BranchStatus.PHASE_ONE_FAILED && XaAdmission.isProtected(client, branch.resource().id())) {
+            // The agent reports another status once a prepare has begun.
+            return null;
         }
         // The database can complete a prepare that its client has stopped waiting for, after the rollback has found nothing.
         long ageMillis = clock.millis() - IdGenerator.issuedAtMillis(Long.parseLong(report.branchId()));

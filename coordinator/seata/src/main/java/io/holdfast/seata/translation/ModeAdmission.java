@@ -12,7 +12,7 @@ record ModeAdmission(TranslationOptions options, Incident.Recorder incidents) {
 
     /** @throws IllegalArgumentException if only clients with the agent are admitted. A launcher needs it even without branches of its own */
     static void requireLauncher(Client client, TranslationOptions options) {
-        if (!client.hasAgent() && options.acceptedRisks().stream().noneMatch(Risk::enablesMode)) {
+        if (!options.admits(client)) {
             throw new IllegalArgumentException(
                     "start this client with -javaagent:holdfast-seata-agent.jar. See \"Modes\" in docs/reference/seata.md");
         }
@@ -23,7 +23,8 @@ record ModeAdmission(TranslationOptions options, Incident.Recorder incidents) {
         return switch (type) {
             case AT -> require(Risk.AT_MODE, Incident.UNREVIEWED_AT, invocation);
             case TCC -> require(Risk.TCC_MODE, Incident.UNREVIEWED_ACTION, invocation);
-            case SAGA_ANNOTATION -> require(Risk.SAGA_ACTIONS, Incident.UNREVIEWED_ACTION, invocation);
+            case SAGA_ANNOTATION -> require(Risk.SAGA_ACTIONS, Incident.UNREVIEWED_ACTION, invocation)
+                    .thenCompose(accepted -> admit(invocation, BranchType.TCC));
             // Their admission depends on the client version; see XaAdmission and MachineRequests.
             case XA, SAGA -> CompletableFuture.completedFuture(type);
         };

@@ -10,7 +10,7 @@ public enum Risk {
     AT_MODE,
     /** A client can omit the branch of a Try, change its parameters, or report a Confirm that the database has rolled back. */
     TCC_MODE,
-    /** The same applies to an annotated Saga action, which also has no fence. */
+    /** An annotated Saga action has no fence. Without the agent, it also needs {@link #TCC_MODE}. */
     SAGA_ACTIONS,
     /** seata-go reports some failures as success. */
     GO_CLIENTS,
@@ -120,7 +120,7 @@ public enum Risk {
     /** Whether it admits a mode for clients without the agent. */
     boolean enablesMode() {
         return switch (this) {
-            case AT_MODE, TCC_MODE, SAGA_ACTIONS, STATE_MACHINES, XA_DRIVERS, LEGACY_XA, XA_PREPARE_ON_CLOSE -> true;
+            case AT_MODE, TCC_MODE, STATE_MACHINES, XA_DRIVERS, LEGACY_XA, XA_PREPARE_ON_CLOSE -> true;
             default -> false;
         };
     }

@@ -1,6 +1,7 @@
 package io.holdfast.seata.translation;
 
 import io.holdfast.core.KindTerms;
+import io.holdfast.seata.session.Client;
 import java.util.Set;
 
 /**
@@ -18,5 +19,10 @@ public record TranslationOptions(DatabaseAliases aliases, int lockWaitMillis, bo
 
     public boolean accepts(Risk risk) {
         return acceptedRisks.contains(risk);
+    }
+
+    /** Whether the client may begin transactions and complete branches. */
+    public boolean admits(Client client) {
+        return client.hasAgent() || acceptedRisks.stream().anyMatch(Risk::enablesMode);
     }
 }

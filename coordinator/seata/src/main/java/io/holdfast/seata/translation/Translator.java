@@ -120,4 +120,8 @@ public final class Translator {
             case Request.BranchReport report -> reports.report(coordinator, invocation, report);
         };
     }
+
+    public TranslationOptions options() {
+        return options;
+    }
 }

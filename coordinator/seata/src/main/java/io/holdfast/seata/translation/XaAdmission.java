@@ -55,7 +55,7 @@ final class XaAdmission {
     }
 
     /** The agent runs the branches itself. Before 1.5, the protocol cannot report a missing one. */
-    private static boolean isProtected(Client client, String resourceId) {
+    static boolean isProtected(Client client, String resourceId) {
         return client.hasAgent() && client.version() >= Client.VERSION_1_5
                 && Stream.of("jdbc:postgresql:", "jdbc:mariadb:", "jdbc:mysql:").anyMatch(resourceId::startsWith);
     }

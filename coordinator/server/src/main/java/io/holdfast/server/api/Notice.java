@@ -162,7 +162,7 @@ public record Notice(Type type, List<String> subjects) {
         // Transactions of Seata's clients
         RETRIES_BLOCKED_ROLLBACK(Severity.WARNING,
                 "First restore the rows to their after image in undo_log. Otherwise the rollback is blocked again, "
-                        + "or skipped if the rows happen to equal their before image. Blocked branches"),
+                        + "or without the agent skipped if the rows happen to equal their before image. Blocked branches"),
         RETRIES_BLOCKED_COMMIT(Severity.WARNING,
                 "A retry does not restore lost writes. It helps only if the database has the prepared "
                         + "transaction again. Blocked branches"),

@@ -16,8 +16,11 @@ public final class ConnectionChecks {
     }
 
     public static List<Hook> hooks() {
-        return Stream.of(scopes(), DriverStatements.hooks(), DriverConnections.hooks(), ProxyConnections.hooks(),
-                GlobalBoundaries.hooks(), SpringCallbacks.hooks(), ForwardedXid.hooks()).flatMap(List::stream)
+        return Stream
+                .of(scopes(), DriverStatements.hooks(), DriverConnections.hooks(), ProxyConnections.hooks(),
+                        LocalRollbacks.hooks(), FencedWrites.hooks(),
+                        GlobalBoundaries.hooks(), SpringCallbacks.hooks(), ForwardedXid.hooks())
+                .flatMap(List::stream)
                 .collect(Collectors.toList());
     }
 

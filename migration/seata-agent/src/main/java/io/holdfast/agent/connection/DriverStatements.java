@@ -58,6 +58,11 @@ final class DriverStatements {
         for (Tokens sql : Tokens.split(sqlOf(call), isPostgres)) {
             Effect effect = Effect.of(sql);
             check(connection, sql, effect, participation);
+            if (participation == Participation.XA) {
+                XaVisibility.check(sql, effect);
+            } else if (effect == Effect.WRITE) {
+                FencedWrites.requireCovered(connection, sql);
+            }
             if (effect == Effect.LOCK && !isPostgres) {
                 // A streamed result would report its deadlock after this call.
                 ((Statement) call.target()).setFetchSize(0);

@@ -2,6 +2,7 @@ package io.holdfast.agent.connection;
 
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
+import io.holdfast.agent.cache.Recent;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -11,17 +12,18 @@ import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Vetoes a global transaction that ends, or leaves a service, before the local transactions with its writes. */
-final class GlobalBoundaries {
+public final class GlobalBoundaries {
 
     private static final String TRANSACTION = "tm.api.DefaultGlobalTransaction";
-    /** The xids whose commit this process checks. The launcher's transaction object keeps each alive. */
-    private static final Set<String> LAUNCHED = Collections
-            .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    /** The xids whose commit this process checks, with any reason to refuse it. The launcher's transaction object keeps each alive. */
+    private static final Map<String, Optional<String>> LAUNCHED = Collections.synchronizedMap(new WeakHashMap<>());
+    private static final Recent<Boolean> VETOED = new Recent<>();
 
     private GlobalBoundaries() {
     }
@@ -34,6 +36,14 @@ final class GlobalBoundaries {
                 Hook.onSeata("core.context.RootContext", "unbind", call -> () -> unbound((String) call.result())));
     }
 
+    /** A launcher in this process usually rolls back anyway, so its veto waits for an attempt to commit. */
+    public static void preventCommit(String xid, String reason) {
+        if (!LAUNCHED.replace(xid, Optional.empty(), Optional.of(reason)) && !LAUNCHED.containsKey(xid)
+                && VETOED.add(xid, true)) {
+            Veto.cast(xid, reason);
+        }
+    }
+
     /** JPA and MyBatis can delay writes until the local commit, when the global transaction has already ended. */
     private static Completion begin(Call call) {
         ForwardedXid.requireBound(IllegalStateException::new);
@@ -43,7 +53,7 @@ final class GlobalBoundaries {
         }
         return () -> {
             if (call.result() != null) {
-                LAUNCHED.add((String) call.result());
+                LAUNCHED.put((String) call.result(), Optional.empty());
             }
         };
     }
@@ -51,6 +61,9 @@ final class GlobalBoundaries {
     private static @Nullable Completion decide(Call call) {
         String xid = (String) Members.call(call.target(), "getXid");
         if (xid != null && String.valueOf(Members.field(call.target(), "role")).equals("Launcher")) {
+            if (call.name().equals("commit")) {
+                LAUNCHED.getOrDefault(xid, Optional.empty()).ifPresent(reason -> Veto.cast(xid, reason));
+            }
             LAUNCHED.remove(xid);
             if (LocalTransaction.abandon(xid, writer -> true) && call.name().equals("commit")) {
                 Veto.cast(xid, "a local transaction with AT writes is still open at the global commit."
@@ -61,7 +74,7 @@ final class GlobalBoundaries {
     }
 
     private static void unbound(@Nullable String xid) {
-        if (xid != null && !Scope.SUSPENSION.isInnermost() && !LAUNCHED.contains(xid)
+        if (xid != null && !Scope.SUSPENSION.isInnermost() && !LAUNCHED.containsKey(xid)
                 && LocalTransaction.abandon(xid, Thread.currentThread()::equals)) {
             Veto.cast(xid, "a local transaction with AT writes is still open when its service unbinds the xid."
                     + " End it first, or suspend with the propagation NOT_SUPPORTED");

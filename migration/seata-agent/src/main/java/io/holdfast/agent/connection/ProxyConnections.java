@@ -40,7 +40,6 @@ final class ProxyConnections {
         return Arrays.asList(
                 Hook.onSeata("rm.datasource.exec.ExecuteTemplate", "execute", ProxyConnections::execute),
                 Hook.onSeata(PROXY, namedOneOf("commit", "setAutoCommit"), ProxyConnections::commit),
-                Hook.onSeata(PROXY, "rollback", call -> Scope.PROXY.enter()),
                 Hook.onSeata("rm.datasource.AbstractConnectionProxy", "close", ProxyConnections::close));
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.agent.declaration;
 
+import io.holdfast.agent.cache.Recent;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Seata;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks that the body of an action runs once, for a branch of its own. */
 final class ActionBody {
 
-    private static final Recent STARTED = new Recent();
+    private static final Recent<Boolean> STARTED = new Recent<>();
 
     private ActionBody() {
     }
@@ -50,11 +51,8 @@ final class ActionBody {
             // Here, the local transaction of a fence or of @Transactional can still roll back.
             action.context().reportChanges();
             checkOutcome(action.xid, action.name, call.result(), call.failure());
-            if (call.failure() == null) {
-                action.fence.requireCommittable();
-                if (Results.isRejection(Results.requireFinished(call.result(), action.name))) {
-                    action.fence.discardTry();
-                }
+            if (call.failure() == null && Results.isRejection(Results.requireFinished(call.result(), action.name))) {
+                action.fence.discardTry();
             }
         };
     }
@@ -75,7 +73,7 @@ final class ActionBody {
 
     private static void start(Call call, Declaration declaration, ActionContext context) {
         // With the class in the key, a body can call the method that it overrides or decorates.
-        if (!STARTED.add(context.xid() + " " + context.branchId() + " " + call.type().getName())) {
+        if (!STARTED.add(context.xid() + " " + context.branchId() + " " + call.type().getName(), true)) {
             throw new RefusedActionException(context.name(), "was called twice for one branch. Turn off retries");
         }
         declaration.methods().flatMap(method -> ContextEntry.of(method, call.arguments()).stream()).forEach(entry -> {

@@ -1,5 +1,6 @@
 package io.holdfast.agent.declaration;
 
+import io.holdfast.agent.cache.Recent;
 import net.bytebuddy.description.type.TypeDefinition;
 import net.bytebuddy.description.type.TypeDescription;
 import org.jspecify.annotations.Nullable;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** Selects the classes that have or inherit one of the client's annotations, as they load. Thread-safe. */
 final class AnnotatedTypes {
 
-    private static final Recent PLAIN = new Recent();
+    private static final Recent<Boolean> PLAIN = new Recent<>();
 
     private AnnotatedTypes() {
     }
@@ -30,11 +31,11 @@ final class AnnotatedTypes {
                 || type.getInterfaces().asErasures().stream().anyMatch(AnnotatedTypes::isAnnotatedParent)) {
             return true;
         }
-        PLAIN.add(type.getName());
+        PLAIN.add(type.getName(), true);
         return false;
     }
 
     private static boolean isAnnotatedParent(@Nullable TypeDefinition parent) {
-        return parent != null && !PLAIN.contains(parent.asErasure().getName()) && isAnnotated(parent.asErasure());
+        return parent != null && PLAIN.get(parent.asErasure().getName()) == null && isAnnotated(parent.asErasure());
     }
 }

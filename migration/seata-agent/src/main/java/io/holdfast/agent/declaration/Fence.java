@@ -4,13 +4,12 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +38,7 @@ final class Fence {
 
     static List<Hook> hooks() {
         List<Hook> hooks = new ArrayList<>();
-        for (String handler : Arrays.asList("rm.tcc.TCCFenceHandler", "rm.fence.SpringFenceHandler")) {
+        for (String handler : Seata.FENCE_HANDLERS) {
             hooks.add(Hook.onSeata(handler, "prepareFence", call -> {
                 current().ifPresent(fence -> fence.checkConfiguration(call.type()));
                 return null;
@@ -56,14 +55,8 @@ final class Fence {
     }
 
     private static Completion enterPhaseTwo(Call call) {
-        Connection connection = (Connection) call.argument(0);
-        PHASE_TWO.set(connection);
-        return () -> {
-            PHASE_TWO.remove();
-            if (call.failure() == null) {
-                requireNotAborted(connection);
-            }
-        };
+        PHASE_TWO.set((Connection) call.argument(0));
+        return PHASE_TWO::remove;
     }
 
     /** Spring ignores the isolation level of a transaction that joins that of the fence. */
@@ -148,21 +141,6 @@ final class Fence {
     void discardTry() {
         if (connection != null) {
             Members.call(Objects.requireNonNull(transaction), "setRollbackOnly");
-        }
-    }
-
-    void requireCommittable() throws SQLException {
-        if (connection != null) {
-            requireNotAborted(connection);
-        }
-    }
-
-    /** After a caught SQL error, PostgreSQL fails every statement, but turns the commit into a rollback without an error. */
-    private static void requireNotAborted(Connection connection) throws SQLException {
-        if (connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
-            try (Statement probe = connection.createStatement()) {
-                probe.execute("select 1");
-            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.agent.declaration;
 
+import io.holdfast.agent.cache.Recent;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -18,18 +19,18 @@ import org.jspecify.annotations.Nullable;
 final class FenceTable {
 
     private static final Set<String> KEY = new HashSet<>(Arrays.asList("xid", "branch_id"));
-    private static final Recent VERIFIED = new Recent();
+    private static final Recent<Boolean> VERIFIED = new Recent<>();
 
     private FenceTable() {
     }
 
     static boolean hasKey(Connection connection, String table) throws SQLException {
         String identity = connection.getMetaData().getURL() + " " + table;
-        if (!VERIFIED.contains(identity)) {
+        if (VERIFIED.get(identity) == null) {
             if (!uniqueKeys(connection, table).contains(KEY)) {
                 return false;
             }
-            VERIFIED.add(identity);
+            VERIFIED.add(identity, true);
         }
         return true;
     }

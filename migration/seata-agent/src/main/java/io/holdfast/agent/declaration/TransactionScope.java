@@ -1,5 +1,6 @@
 package io.holdfast.agent.declaration;
 
+import io.holdfast.agent.connection.GlobalBoundaries;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -18,13 +19,12 @@ final class TransactionScope {
     private static final List<String> COMMITTED = Arrays.asList("Committed", "Committing", "CommitRetrying",
             "AsyncCommitting");
     private static final ThreadLocal<@Nullable TransactionScope> CURRENT = new ThreadLocal<>();
-    private static final Recent VETOED = new Recent();
 
     private final @Nullable TransactionScope outer = CURRENT.get();
     private final @Nullable String outerXid = Seata.xid();
     private @Nullable String launchedXid;
     private @Nullable Call launcher;
-    private @Nullable String failure;
+    private boolean hasFailed;
 
     private TransactionScope() {
     }
@@ -33,24 +33,19 @@ final class TransactionScope {
         return Arrays.asList(Hook.onSeata(TEMPLATE, "execute", call -> new TransactionScope().enter()),
                 Hook.onSeata(TEMPLATE, "beginTransaction", call -> current()::noteBegin),
                 Hook.onSeata(TEMPLATE, "commitTransaction", call -> () -> current().requireCommitted(call)),
-                Hook.onSeata("tm.api.transaction.TransactionInfo", "rollbackOn", call -> () -> decideRollback(call)),
-                Hook.onSeata("tm.api.DefaultGlobalTransaction", "commit", TransactionScope::beforeCommit));
+                Hook.onSeata("tm.api.transaction.TransactionInfo", "rollbackOn", call -> () -> decideRollback(call)));
     }
 
-    /** Prevents the commit. A launcher on this thread usually rolls back anyway, so its veto waits for an attempt to commit. */
+    /** Prevents the commit, and makes a launcher on this thread roll back after any exception. */
     static void fail(String xid, String event) {
-        String reason = event + ", so the transaction must roll back";
-        TransactionScope scope = launcherOf(xid);
         if (Seata.mode() == Seata.Mode.SAGA) {
             // A state machine handles the failures of its states.
             return;
         }
-        if (scope == null) {
-            if (VETOED.add(xid)) {
-                Veto.cast(xid, reason);
-            }
-        } else if (scope.failure == null) {
-            scope.failure = reason;
+        GlobalBoundaries.preventCommit(xid, event + ", so the transaction must roll back");
+        TransactionScope scope = launcherOf(xid);
+        if (scope != null) {
+            scope.hasFailed = true;
         }
     }
 
@@ -97,20 +92,12 @@ final class TransactionScope {
         if (scope == null) {
             return;
         }
-        if (scope.failure != null) {
+        if (scope.hasFailed) {
             call.returnInstead(true);
         } else if (scope.launchedXid == null && scope.outerXid != null && Objects.equals(call.result(), true)) {
             fail(scope.outerXid, "the participant " + Members.call(call.target(), "getName") + " has thrown "
                     + call.argument(0).getClass().getName());
         }
-    }
-
-    private static @Nullable Completion beforeCommit(Call call) {
-        TransactionScope scope = launcherOf(Members.call(call.target(), "getXid"));
-        if (scope != null && scope.launchedXid != null && scope.failure != null) {
-            Veto.cast(scope.launchedXid, scope.failure);
-        }
-        return null;
     }
 
     /** Older clients ignore the status, and 1.6 rolls back after its timeout without an exception. */

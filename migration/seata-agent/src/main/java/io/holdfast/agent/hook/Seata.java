@@ -1,5 +1,8 @@
 package io.holdfast.agent.hook;
 
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +14,10 @@ public final class Seata {
     public enum Mode {
         NONE, AT, TCC, SAGA, SAGA_ANNOTATION, XA
     }
+
+    /** The class has moved in 2.0. */
+    public static final List<String> FENCE_HANDLERS = Collections
+            .unmodifiableList(Arrays.asList("rm.tcc.TCCFenceHandler", "rm.fence.SpringFenceHandler"));
 
     private static final String APACHE = "org.apache.seata.";
     private static final String LEGACY = "io.seata.";

@@ -1,10 +1,8 @@
 package io.holdfast.agent.protocol;
 
+import io.holdfast.agent.cache.Recent;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +15,7 @@ public final class Veto {
     /** Holdfast reads a report for this branch as a veto. Seata's server only rejects it. */
     private static final long BRANCH_ID = Long.MIN_VALUE;
     private static final int MAX_REASON_CHARS = 1_000;
-    private static final int MAX_REMEMBERED = 10_000;
-    private static final Map<String, String> REASONS = Collections.synchronizedMap(new LinkedHashMap<String, String>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
-            return size() > MAX_REMEMBERED;
-        }
-    });
+    private static final Recent<String> REASONS = new Recent<>();
 
     private Veto() {
     }
@@ -44,7 +36,7 @@ public final class Veto {
     /** Returns once the server has stored the veto, or the request has failed. A commit from this process fails either way. */
     public static void cast(String xid, String reason) {
         String shortened = reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
-        REASONS.putIfAbsent(xid, shortened);
+        REASONS.add(xid, shortened);
         try {
             Object type = Members.field(Seata.type("core.model.BranchType"), "AT");
             Members.call(Members.get(Seata.type("rm.DefaultResourceManager"), "get"), "branchReport", type, xid,

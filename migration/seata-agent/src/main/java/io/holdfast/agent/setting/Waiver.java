@@ -12,6 +12,7 @@ public enum Waiver {
     SHARED_TABLES("sharedTables"),
     HIDDEN_TRIGGERS("acceptHiddenTriggers"),
     NON_DURABLE_COMMITS("acceptNonDurableCommits"),
+    LOCAL_ROLLBACKS("acceptLocalRollbacks"),
     NO_BRANCH("actionsWithoutBranch"),
     LOCAL_TRANSACTION("actionsInLocalTransactions"),
     SHARED_METHODS("actionsWithSharedMethods"),

@@ -31,6 +31,7 @@ final class RawClient implements AutoCloseable {
     private final List<Received> unread = new ArrayList<>();
     private String version = JAVA_VERSION;
     private String application = "";
+    private String extraData = "";
     private int lastId;
 
     RawClient(Server server) throws IOException {
@@ -49,6 +50,12 @@ final class RawClient implements AutoCloseable {
         return new RawClient(server).register(REQUEST, JAVA_VERSION, application);
     }
 
+    static RawClient withAgent(Server server, String application) throws IOException {
+        RawClient client = new RawClient(server);
+        client.extraData = "holdfast-agent=1";
+        return client.register(REQUEST, JAVA_VERSION, application);
+    }
+
     static RawClient go(Server server, String application) throws IOException {
         return new RawClient(server).register(ONE_WAY, GO_VERSION, application);
     }
@@ -56,13 +63,13 @@ final class RawClient implements AutoCloseable {
     RawClient register(int kind, String clientVersion, String name) throws IOException {
         version = clientVersion;
         application = name;
-        write(frame(kind, ++lastId, Requests.registerLauncher(version, application)));
+        write(frame(kind, ++lastId, Requests.registerLauncher(version, application, extraData)));
         assertThat(response(lastId).isSuccess()).isTrue();
         return this;
     }
 
     RawClient offer(String resource) throws IOException {
-        assertThat(call(Requests.registerResource(version, application, resource)).isSuccess()).isTrue();
+        assertThat(call(Requests.registerResource(version, application, resource, extraData)).isSuccess()).isTrue();
         return this;
     }
 

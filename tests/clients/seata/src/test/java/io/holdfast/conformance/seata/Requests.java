@@ -20,11 +20,19 @@ final class Requests {
     }
 
     static byte[] registerLauncher(String version, String application) {
-        return body(101, version, application, "default_tx_group", "");
+        return registerLauncher(version, application, "");
+    }
+
+    static byte[] registerLauncher(String version, String application, String extraData) {
+        return body(101, version, application, "default_tx_group", extraData);
     }
 
     static byte[] registerResource(String version, String application, String resource) {
-        return body(103, version, application, "default_tx_group", "", new LongText(resource));
+        return registerResource(version, application, resource, "");
+    }
+
+    static byte[] registerResource(String version, String application, String resource, String extraData) {
+        return body(103, version, application, "default_tx_group", extraData, new LongText(resource));
     }
 
     static byte[] begin() {

@@ -90,7 +90,7 @@ class SeataAgentConnectionIT {
     @Test
     void correctUsageCommits() throws Exception {
         assertCommits(lock, write, "unwrap", account.select());
-        assertCommits("begin", write, "rollback", write, lock, "commit", write, "autoCommit");
+        assertCommits("begin", lock, "rollback", write, lock, "commit", write, "autoCommit");
         assertCommits("begin", write, "unbind", account.select(), "resume", "commit");
         assertCommits("begin", "suspend", write, "commit", "resume", write, "commit");
         assertThat(run("", "begin", write, "unwrap", write, "commit")).isEmpty();
@@ -123,12 +123,18 @@ class SeataAgentConnectionIT {
     }
 
     @Test
-    void xaRefusesAConnectionFromBeforeTheBegin() throws Exception {
+    void xaRefusesWorkPastItsProxy() throws Exception {
         try (Application bank = deployment.start("xa-sessions", Application.WITH_AGENT, "driver.mode=xa")) {
             String xid = bank.begin();
             assertThat(bank.scenario("", "Sessions.proxied", "bind: " + xid, write))
                     .contains("bypasses Seata's XA proxy");
             assertThatThrownBy(() -> bank.commit(xid)).hasMessageContaining("cannot commit");
+            String reader = bank.begin();
+            assertThat(bank.scenario(reader, "Sessions.unproxied", account.select())).isEmpty();
+            bank.join(reader, account.addWithXa(1));
+            assertThat(bank.scenario(reader, "Sessions.unproxied", account.select())).contains("could miss the writes");
+            assertThatThrownBy(() -> bank.commit(reader)).hasMessageContaining("cannot commit");
+
             bank.transactional(account.addWithXa(5));
             eventually(() -> assertThat(account.balance()).isEqualTo(105));
         }
@@ -272,5 +278,32 @@ class SeataAgentConnectionIT {
 
         assertThat(shop.scenario("", "Provider.call", xid, write)).contains("nothing has bound");
         assertVetoed(xid, "nothing has bound");
+    }
+
+    @Test
+    void localRollbackPreventsTheCommit() throws Exception {
+        assertRefused("AT writes was rolled back", write, "begin", write, "rollback");
+
+        String marked = shop.begin(account.add(1));
+        shop.scenario(marked, "Sessions.rollbackOnly");
+        assertVetoed(marked, "setRollbackOnly()");
+
+        try (RawClient launcher = RawClient.java(deployment.server, "launcher")) {
+            String remote = launcher.begin();
+            assertThat(run(remote, write, "begin", write, "rollback")).isEmpty();
+            launcher.call(Requests.commit(remote));
+            eventually(() -> assertThat(account.balance()).isEqualTo(100));
+        }
+    }
+
+    @Test
+    void waiverAllowsALocalRetry() throws Exception {
+        try (Application retrying = deployment.start("retrying", Application.WITH_AGENT, "driver.mode=at",
+                "holdfast.agent.acceptLocalRollbacks=true")) {
+            String xid = retrying.begin();
+            retrying.scenario(xid, "Sessions.proxied", "begin", write, "rollback", write, "commit");
+            assertThat(retrying.commit(xid)).isEqualTo("Committed");
+            assertThat(account.balance()).isEqualTo(101);
+        }
     }
 }

@@ -45,7 +45,7 @@ class SeataAgentDeclarationIT {
                 + " gmt_create timestamp, gmt_modified timestamp";
         dialect.database("orders").execute(fence + ", primary key (xid, branch_id))");
         dialect.database("billing").execute(fence + ")");
-        server = Server.launch("seata.acceptedRisks: [legacy-postgres, saga-actions]");
+        server = Server.launch("seata.acceptedRisks: [tcc-mode, legacy-postgres, saga-actions]");
         shop = new Application(ClientVersion.SELECTED, "shop", dialect, List.of(server), Application.WITH_AGENT,
                 "driver.mode=at",
                 "holdfast.agent.sharedTables=account",
@@ -186,12 +186,28 @@ class SeataAgentDeclarationIT {
     @ParameterizedTest
     @CsvSource({"keyless, unique key", "routed, routing data source", "foreign, outside its local transaction",
             "serializable, lower isolation level", "declined, has returned false", "uncovered, does not cover",
-            "aborted, transaction is aborted"})
+            "aborted, has aborted", "ownConnection, on a connection that its fence"})
     void ineffectiveFenceIsRefused(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE && (dialect == Dialect.POSTGRESQL || !usage.equals("aborted")));
         assertThatThrownBy(() -> shop.scenario("", "Fenced.run", usage, account.update(5)))
                 .hasMessageContaining(message);
 
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"addedEnum, cannot read back", "addedNull, null cannot replace 'value'"})
+    void additionThatPhaseTwoWouldMisreadIsRefused(String usage, String message) {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5"));
+        assertThatThrownBy(() -> shop.scenario("", "Seats.run", usage, order.id())).hasMessageContaining(message);
+        eventually(() -> assertThat(order.effects()).containsExactly("try", "cancel"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ownConnection, on a connection that its fence", "serializable, lower isolation level"})
+    void confirmOutsideItsFenceIsRefusedAndRetried(String usage, String message) throws Exception {
+        assumeTrue(HAS_FENCE);
+        assertThat(shop.scenario("", "Fenced.run", usage, account.update(5), "in the first Confirm")).contains(message);
         assertThat(account.balance()).isEqualTo(100);
     }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.conformance.seata;
 
+import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +19,7 @@ class SeataModesIT {
             "saga-actions", Requests.SAGA_ACTION);
 
     @ParameterizedTest
-    @ValueSource(strings = {"at-mode", "tcc-mode", "saga-actions"})
+    @ValueSource(strings = {"at-mode", "tcc-mode", "tcc-mode, saga-actions"})
     void riskEnablesOnlyItsOwnMode(String risk) throws Exception {
         try (Server server = Server.launch("seata.acceptedRisks: [" + risk + "]").awaitReady();
                 RawClient client = RawClient.java(server, "shop")) {
@@ -26,7 +27,7 @@ class SeataModesIT {
                 boolean isAdmitted = client.call(Requests.branch(client.begin(), mode.getValue(), "stock", ""))
                         .isSuccess();
 
-                assertThat(isAdmitted).isEqualTo(mode.getKey().equals(risk));
+                assertThat(isAdmitted).isEqualTo(risk.contains(mode.getKey()));
                 assertThat(server.output().contains("usage-shop-" + mode.getKey())).isEqualTo(!isAdmitted);
             }
         }
@@ -77,6 +78,49 @@ class SeataModesIT {
 
                 assertThat(client.response(commit).status()).isEqualTo(Received.COMMITTED);
             }
+        }
+    }
+
+    @Test
+    void sagaActionsAloneAdmitOnlyClientsWithTheAgent() throws Exception {
+        try (Server server = Server.launch("seata.acceptedRisks: [saga-actions]").awaitReady();
+                RawClient checked = RawClient.withAgent(server, "shop");
+                RawClient unchecked = RawClient.java(server, "billing")) {
+            String xid = checked.begin(Requests.SAGA_ACTION, "stock", "");
+            assertThat(unchecked.call(Requests.begin()).isSuccess()).isFalse();
+            assertThat(unchecked.call(Requests.branch(xid, Requests.SAGA_ACTION, "payment", "")).isSuccess()).isFalse();
+        }
+    }
+
+    @Test
+    void vetoSurvivesACrashAndItsRollbackWaitsForAnInstanceWithTheAgent() throws Exception {
+        try (Server server = Server.launch("seata.acceptedRisks: []").awaitReady()) {
+            String xid;
+            try (RawClient client = RawClient.withAgent(server, "shop")) {
+                xid = client.begin(Requests.TCC, "stock", "");
+                client.call(Requests.branchFailure(xid, Long.MIN_VALUE));
+            }
+            server.killAndRestart();
+
+            try (RawClient unchecked = RawClient.java(server, "shop").offer("stock")) {
+                unchecked.send(Requests.commit(xid));
+                eventually(() -> assertThat(server.get("transactions/" + xid).toString())
+                        .contains("is connected for the application shop"));
+                try (RawClient checked = RawClient.withAgent(server, "shop").offer("stock")) {
+                    assertThat(checked.nextCall().isCommit()).isFalse();
+                }
+            }
+        }
+    }
+
+    @Test
+    void localXaRollbackWithTheAgentIsNoIncident() throws Exception {
+        try (Server server = Server.launch("seata.acceptedRisks: []").awaitReady();
+                RawClient client = RawClient.withAgent(server, "shop")) {
+            String xid = client.begin(Requests.XA, "jdbc:postgresql://db.invalid/shop", "");
+            long branch = Long.parseLong(server.get("transactions/" + xid).findValue("branchId").asText());
+            assertThat(client.call(Requests.branchFailure(xid, branch)).isSuccess()).isTrue();
+            assertThat(server.output()).doesNotContain(":late:");
         }
     }
 }
