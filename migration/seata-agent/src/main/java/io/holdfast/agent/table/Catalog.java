@@ -16,6 +16,9 @@ public final class Catalog {
 
     private static final Pattern TRIGGER_GRANT = Pattern.compile(
             "^GRANT [A-Z_, ]*\\b(?:ALL PRIVILEGES|TRIGGER)\\b[A-Z_, ]* ON (?:\\*|[`\"](?<databases>[^`\"]+)[`\"])\\.\\* TO ");
+    /** With {@code partial_revokes}, MySQL can exempt a database from a global grant. */
+    private static final Pattern TRIGGER_REVOCATION = Pattern.compile(
+            "^REVOKE [A-Z_, ]*\\b(?:ALL PRIVILEGES|TRIGGER)\\b[A-Z_, ]* ON [`\"](?<database>[^`\"]+)[`\"]\\.\\* FROM ");
     private static final String MYSQL_KEYS = "select group_concat(lower(column_name) order by column_name)"
             + " from information_schema.statistics where table_schema = ? and table_name = ? and non_unique = 0"
             + " group by index_name";
@@ -54,7 +57,12 @@ public final class Catalog {
         if (isPostgres) {
             return true;
         }
-        for (String grant : column("show grants")) {
+        List<String> grants = column("show grants");
+        if (grants.stream().map(TRIGGER_REVOCATION::matcher)
+                .anyMatch(revocation -> revocation.find() && revocation.group("database").equalsIgnoreCase(schema))) {
+            return false;
+        }
+        for (String grant : grants) {
             Matcher matcher = TRIGGER_GRANT.matcher(grant);
             if (matcher.find() && (matcher.group("databases") == null
                     || !column("select 1 from dual where ? like ?", schema, matcher.group("databases")).isEmpty())) {
