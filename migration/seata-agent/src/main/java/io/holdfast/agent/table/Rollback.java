@@ -5,11 +5,15 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
 import java.lang.reflect.Constructor;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,7 @@ final class Rollback {
     private static final ThreadLocal<Rollback> CURRENT = new ThreadLocal<>();
 
     private final Object dataSource;
+    private final Set<String> inspectedTables = new HashSet<>();
     private Map<?, ?> context = Collections.emptyMap();
 
     private Rollback(Object dataSource) {
@@ -43,6 +48,8 @@ final class Rollback {
         return rollback == null ? null : () -> {
             Object parsed = call.result();
             rollback.context = parsed == null ? Collections.emptyMap() : (Map<?, ?>) parsed;
+            // The client can start over in a new local transaction.
+            rollback.inspectedTables.clear();
         };
     }
 
@@ -81,7 +88,36 @@ final class Rollback {
             if (call.failure() == null && Boolean.FALSE.equals(call.result()) && changesRows(item)) {
                 throw dirty(item, "a write outside the transaction has restored the before image");
             }
+            Rollback rollback = CURRENT.get();
+            if (rollback != null && Boolean.TRUE.equals(call.result())) {
+                rollback.requireNoSideEffects((Connection) call.argument(0), item);
+            }
         };
+    }
+
+    /** The table may have changed since its admission. On MariaDB and MySQL, the validation has already locked its definition. */
+    private void requireNoSideEffects(Connection connection, Object undoItem)
+            throws SQLException, ReflectiveOperationException {
+        String name = (String) Members.get(undoItem, "getTableName");
+        if (!inspectedTables.add(name)) {
+            return;
+        }
+        Session session = new Session(dataSource, connection);
+        Table table = Table.resolve(session.catalog, name);
+        if (TableAdmission.isAccepted(table)) {
+            return;
+        }
+        if (session.catalog.isPostgres()) {
+            try (Statement statement = session.connection.createStatement()) {
+                statement.execute("lock table " + table.sql + " in row exclusive mode");
+            }
+        }
+        for (TableDefect defect : TableDefect.values()) {
+            if (defect.writesDuringRollback() && defect.affects(session.catalog, table)) {
+                throw dirty(undoItem, "it has " + defect.description() + "; remove that or add the table to "
+                        + Waiver.TABLES.property() + ", and retry the rollback");
+            }
+        }
     }
 
     private static boolean changesRows(Object undoItem) {

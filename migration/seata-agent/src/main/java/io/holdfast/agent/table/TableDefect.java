@@ -111,6 +111,11 @@ public enum TableDefect {
         return this == UNSIGNED_KEY || this == DRIVER_DEPENDENT_COLUMN || this == NAMESAKE;
     }
 
+    /** Whether a rollback can change other rows than those of its images. */
+    boolean writesDuringRollback() {
+        return this == CASCADE || this == TRIGGER || this == WRITING_FUNCTION;
+    }
+
     /** Returns the affected tables of the current database, possibly with repetitions. */
     public List<String> findTables(Catalog catalog) throws SQLException {
         if (catalog.isPostgres()) {

@@ -265,6 +265,31 @@ class SeataAgentTablesIT {
     }
 
     @Test
+    void laterTriggerBlocksTheRollback() throws Exception {
+        String audit = table("int", "1", either("alter table %s engine MyISAM",
+                "create function audit() returns trigger language plpgsql as 'begin update %s set n = 9; return new; end'"));
+        String table = table("int", "1");
+        String xid = write(table, UPDATE);
+        database.execute("create trigger later after update on " + table + " for each row "
+                + either("update " + audit + " set n = 9", "execute function audit()"));
+
+        assertBlocked(xid);
+        assertThat(rows(table)).containsExactly("1 1 1");
+        assertThat(rows(audit)).containsExactly("1 0 1");
+    }
+
+    @Test
+    void laterCascadeBlocksTheRollback() throws Exception {
+        String parent = table("int", "1");
+        String xid = write(parent, "insert into %s (id, n, v) values (2, 0, 2)");
+        String child = table("int", "2",
+                "alter table %s add foreign key (v) references " + parent + " (id) on delete cascade");
+
+        assertBlocked(xid);
+        assertThat(rows(child)).containsExactly("1 0 2");
+    }
+
+    @Test
     void updateThatRepeatsAConcurrentOneIsNoForeignWrite() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
         String table = table("int", "1");
