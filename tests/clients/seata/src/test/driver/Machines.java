@@ -2,9 +2,13 @@ package driver;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -33,12 +37,14 @@ public final class Machines {
     private static final Journal JOURNAL = new Journal(DATABASE);
     private static final ThreadPoolExecutor EXECUTOR = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
             new LinkedBlockingQueue<>());
+    private static final Set<String> DECLINED = ConcurrentHashMap.newKeySet();
 
     private static volatile Object engine;
 
     /** A bean without {@code equals}. */
     public static class Item {
         public int count;
+        public transient int discount;
     }
 
     /** JSON loses its field. */
@@ -84,7 +90,29 @@ public final class Machines {
         return outcome(
                 engine.getClass().getMethod("startWithBusinessKey", String.class, String.class, String.class, Map.class)
                         .invoke(engine, arguments[0], null, arguments[1],
-                                Map.of("order", arguments[1], arguments[2], value(arguments[3]))));
+                                parameters(arguments[1], arguments[2], value(arguments[3]))));
+    }
+
+    private static Map<String, Object> parameters(String order, String name, Object value) {
+        Map<String, Object> parameters = new HashMap<>(Map.of("order", order));
+        parameters.put("item", null);
+        parameters.put("free", null);
+        parameters.put(name, value);
+        return Collections.unmodifiableMap(parameters);
+    }
+
+    /** Modifies a parameter before the first state runs. */
+    static void startAndModify(ApplicationContext beans, String... order) {
+        CompletableFuture<Void> modified = new CompletableFuture<>();
+        EXECUTOR.execute(modified::join);
+        try {
+            Item item = new Item();
+            item.count = 1;
+            engine().startAsync("sale", null, parameters(order[0], "item", item), null);
+            item.count = 2;
+        } finally {
+            modified.complete(null);
+        }
     }
 
     static Object startInLocalTransaction(ApplicationContext beans, String... order) {
@@ -94,7 +122,7 @@ public final class Machines {
 
     /** Returns what remains bound to the calling thread and to that of the executor. */
     static Object startAsync(ApplicationContext beans, String... order) throws Exception {
-        StateMachineInstance instance = engine().startAsync("sale", null, Map.of("order", order[0]), null);
+        StateMachineInstance instance = engine().startAsync("sale", null, parameters(order[0], "item", null), null);
         String bound;
         do {
             bound = EXECUTOR.submit(Machines::bound).get();
@@ -137,6 +165,11 @@ public final class Machines {
                 opaque.hidden = 1;
                 yield opaque;
             }
+            case "transient" -> {
+                Item item = new Item();
+                item.discount = 1;
+                yield item;
+            }
             default -> kind;
         };
     }
@@ -170,6 +203,24 @@ public final class Machines {
     public boolean modify(String order, Item item) {
         item.count++;
         return pay(order, item);
+    }
+
+    public boolean discount(String order, Item item) {
+        item.discount++;
+        return pay(order, item);
+    }
+
+    public boolean count(String order, Item item) {
+        return JOURNAL.record(order, "pay " + item.count);
+    }
+
+    public Boolean declineOnce(String order, Item item) {
+        pay(order, item);
+        return DECLINED.add(order) ? Boolean.FALSE : null;
+    }
+
+    public String reserveInChinese(String order) {
+        return reserve(order) + "\u7968";
     }
 
     public boolean modifyAndFail(String order, Item item) {

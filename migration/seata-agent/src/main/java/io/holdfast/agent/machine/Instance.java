@@ -49,8 +49,16 @@ final class Instance {
         return states().stream().anyMatch(state -> (Boolean) Members.get(state, "isForCompensation"));
     }
 
-    Map<?, ?> startParameters() {
-        return (Map<?, ?>) Members.get(target, "getStartParams");
+    /** @param attempt one of its states */
+    boolean hasEarlierResult(Object attempt) {
+        Object name = Members.get(attempt, "getName");
+        return Members.call(attempt, "getStateIdRetriedFor") != null && states().stream().anyMatch(
+                state -> name.equals(Members.call(state, "getName")) && Members.call(state, "getOutputParams") != null);
+    }
+
+    @SuppressWarnings("unchecked")
+    Map<Object, Object> startParameters() {
+        return (Map<Object, Object>) Members.get(target, "getStartParams");
     }
 
     Map<?, ?> endParameters() {

@@ -4,6 +4,10 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.value.Equivalence;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out what a recovery would read from the engine's log. */
@@ -16,7 +20,7 @@ final class LogFormat {
         this.serializer = serializer;
     }
 
-    String write(Object value) {
+    private String write(Object value) {
         return serializer == null ? "" : (String) Members.get(serializer, "serialize", value);
     }
 
@@ -30,7 +34,22 @@ final class LogFormat {
 
     /** A serializer can treat the value of a map differently. */
     boolean preservesVariable(String name, Object value) {
-        return preserves(new HashMap<>(Collections.singletonMap(name, value)));
+        return preserves(variable(name, value));
+    }
+
+    /** For a value that the log preserves. */
+    Object copyVariable(Object value) {
+        return ((Map<?, ?>) Objects.requireNonNull(readBack(variable("copy", value)))).values().iterator().next();
+    }
+
+    /** Changes when one of the values is modified, also in a field that the log omits. */
+    String fingerprint(List<Object> values) {
+        return write(values) + values.stream().map(value -> value == null || preservesVariable("value", value))
+                .collect(Collectors.toList());
+    }
+
+    private static Map<String, Object> variable(String name, Object value) {
+        return new HashMap<>(Collections.singletonMap(name, value));
     }
 
     /** Null if the log cannot hold the value. The parser's exception is dropped, because it quotes business data. */

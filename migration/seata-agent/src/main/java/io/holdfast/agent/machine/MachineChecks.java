@@ -38,8 +38,8 @@ public final class MachineChecks {
                         Outcomes::ofState),
                 Hook.onSeata("saga.engine.pcext.utils.CompensationHolder", "findStateInstListToBeCompensated",
                         call -> afterReturn(call, () -> Outcomes.ofCompensation(call))),
-                Hook.onSeata("saga.engine.store.db.AbstractStore", "executeUpdate",
-                        call -> () -> Outcomes.ofUpdate(call)),
+                Hook.onSeata("saga.engine.store.db.AbstractStore",
+                        ElementMatchers.named("executeUpdate").and(ElementMatchers.takesArguments(3)), LogWrite::enter),
                 Hook.onSeata(EngineSettings.STORE, "branchReport", EngineSettings::skipUnregisteredState));
     }
 

@@ -1,8 +1,10 @@
 package io.holdfast.agent.machine;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +36,8 @@ final class MachineState {
             return attributes.matcher(attribute).matches();
         }
     }
+
+    private static final Pattern VARIABLE_OR_TEXT = Pattern.compile("\\['?(\\w+)'?]|'[^']*'");
 
     private final String name;
     private final JsonNode json;
@@ -92,8 +96,19 @@ final class MachineState {
     }
 
     /** Recognizes the forms of {@link MachineExpression}. */
+    List<String> readVariables() {
+        List<String> variables = new ArrayList<>();
+        Matcher match = VARIABLE_OR_TEXT.matcher(String.join(" ", variableInputs()) + " "
+                + String.join(" ", json.path("Choices").findValuesAsText("Expression")));
+        while (match.find()) {
+            if (match.group(1) != null) {
+                variables.add(match.group(1));
+            }
+        }
+        return variables;
+    }
+
     boolean reads(String variable) {
-        String expressions = json.path("Input") + " " + json.path("Choices");
-        return expressions.contains("[" + variable + "]") || expressions.contains("['" + variable + "']");
+        return readVariables().contains(variable);
     }
 }

@@ -38,8 +38,8 @@ final class Outcomes {
 
     /** If a recovery has taken over, the engine only logs that, and the original caller would see a success. */
     static void ofUpdate(Call update) {
-        Object row = update.arguments()[update.arguments().length - 1];
-        if (row != null && Objects.equals(update.result(), 0) && update.failure() == null
+        Object row = update.argument(2);
+        if (Objects.equals(update.result(), 0)
                 && Seata.type("saga.statelang.domain.StateMachineInstance").isInstance(row)) {
             Members.call(row, "setStatus", Instance.status("UN"));
             Members.call(row, "setException", new Instance(row).review().refusal(

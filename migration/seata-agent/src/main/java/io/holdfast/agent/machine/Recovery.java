@@ -4,7 +4,6 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.value.Equivalence;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,7 @@ final class Recovery {
 
     private Recovery(Direction direction, @Nullable Map<?, ?> replacements) {
         this.direction = direction;
-        this.replacements = replacements == null ? Collections.emptyMap() : replacements;
+        this.replacements = replacements == null ? new HashMap<>() : new HashMap<>(replacements);
     }
 
     static Completion forward(Call call) {
@@ -39,7 +38,9 @@ final class Recovery {
         Completion restoration = ThreadContext.save();
         if (!Step.callsSubMachine()) {
             ThreadContext.requireNoTransaction(call.argument(0));
-            PENDING.set(new Recovery(direction, (Map<?, ?>) call.arguments()[1]));
+            Recovery recovery = new Recovery(direction, (Map<?, ?>) call.arguments()[1]);
+            call.arguments()[1] = recovery.replacements;
+            PENDING.set(recovery);
         }
         return () -> {
             PENDING.remove();
@@ -84,6 +85,8 @@ final class Recovery {
             replacements.forEach((name, value) -> review.require(
                     Equivalence.EXACT.holds(value, instance.endParameters().get(name)),
                     "do not replace '" + name + "': compensations need the values with which their states ran"));
+            // The stored values are equal, and the caller cannot modify them during an asynchronous run.
+            replacements.clear();
         }
         if (review.isStrict()) {
             settings.reportStates();

@@ -21,12 +21,16 @@ final class Review {
     final String name;
     final List<String> violations;
     final Set<String> outputs;
+    /** The variables that some state reads and none assigns. */
+    final Set<String> parameters;
     final Comparisons comparisons;
 
     private Review(String name, List<String> violations, Collection<MachineState> states) {
         this.name = name;
         this.violations = violations;
         outputs = states.stream().flatMap(state -> state.outputs().stream()).collect(Collectors.toSet());
+        parameters = states.stream().flatMap(state -> state.readVariables().stream())
+                .filter(variable -> !outputs.contains(variable)).collect(Collectors.toSet());
         comparisons = new Comparisons(states);
     }
 

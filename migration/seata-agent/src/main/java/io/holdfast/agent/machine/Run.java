@@ -39,6 +39,11 @@ final class Run {
         return Members.get(instruction(), "getState", context);
     }
 
+    /** Seata's {@code StateInstance} of the current state. */
+    Object attempt() {
+        return variable("VAR_NAME_STATE_INST");
+    }
+
     private Object variable(String key) {
         return Members.get(context, "getVariable", constant(key));
     }

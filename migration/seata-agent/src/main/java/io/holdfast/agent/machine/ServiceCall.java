@@ -49,9 +49,9 @@ final class ServiceCall {
         // A retry receives the same arguments, and a compensation the same inputs.
         List<Object> shared = new ArrayList<>(inputs);
         shared.addAll(Arrays.asList((Object[]) call.argument(2)));
-        String before = review.isStrict() ? log.write(shared) : null;
+        String before = review.isStrict() ? log.fingerprint(shared) : null;
         return () -> {
-            step.require(before == null || before.equals(log.write(shared)),
+            step.require(before == null || before.equals(log.fingerprint(shared)),
                     "it has modified an argument, which its retry or compensation needs. Return the new value as an Output");
             if (call.failure() instanceof Error) {
                 // The engine casts it to Exception, and would neither record nor compensate the state.
@@ -60,6 +60,9 @@ final class ServiceCall {
             Object result = call.result();
             if (result != null) {
                 checkResult(result);
+            } else if (call.failure() == null) {
+                step.require(!hasOutput() || !step.run.instance().hasEarlierResult(step.run.attempt()),
+                        "its null result would keep the Output of an earlier attempt. Return a value");
             }
         };
     }
@@ -74,9 +77,7 @@ final class ServiceCall {
         Class<?>[] types = method.getParameterTypes();
         for (int i = 0; i < Math.min(arguments.length, inputs.size()); i++) {
             Object received = widened(arguments[i], types[i]);
-            step.require(
-                    Equivalence.isSameObject(inputs.get(i), received)
-                            || Equivalence.CONVERTED.holds(inputs.get(i), received),
+            step.require(Equivalence.CONVERTED.holds(inputs.get(i), received),
                     "the conversion to " + types[i].getName() + " changes its Input " + (i + 1) + ". Pass that type");
         }
     }
@@ -94,15 +95,17 @@ final class ServiceCall {
         return argument;
     }
 
+    private boolean hasOutput() {
+        Map<?, ?> outputs = (Map<?, ?>) Members.call(step.run.state(), "getOutput");
+        return outputs != null && !outputs.isEmpty();
+    }
+
     private void checkResult(Object result) {
         Object state = step.run.state();
         step.require(review.comparisons.fitsResult((String) Members.get(state, "getName"), result),
                 "its result is compared with a literal of another type. Return that type");
-        Map<?, ?> outputs = (Map<?, ?>) Members.call(state, "getOutput");
         step.require(
-                outputs == null || outputs.isEmpty()
-                        ? log.canRead(result)
-                        : log.preserves(result) && log.preservesVariable("result", result),
+                hasOutput() ? log.preserves(result) && log.preservesVariable("result", result) : log.canRead(result),
                 "its result would change in the state log. Return a string or a boolean");
     }
 }

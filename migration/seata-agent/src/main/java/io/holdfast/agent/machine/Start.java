@@ -12,6 +12,8 @@ import java.util.Objects;
 final class Start {
 
     private static final int PARAMETERS = 3;
+    private static final int ASYNCHRONOUS = 4;
+    private static final ThreadLocal<Boolean> IS_ASYNCHRONOUS = ThreadLocal.withInitial(() -> false);
 
     private Start() {
     }
@@ -22,6 +24,7 @@ final class Start {
             // The engine writes the business key into the map, where a later start would find it.
             Map<?, ?> parameters = (Map<?, ?>) call.arguments()[PARAMETERS];
             call.arguments()[PARAMETERS] = parameters == null ? new HashMap<>() : new HashMap<>(parameters);
+            IS_ASYNCHRONOUS.set((Boolean) call.argument(ASYNCHRONOUS));
         }
         return ThreadContext.save();
     }
@@ -41,6 +44,8 @@ final class Start {
                     "nothing would recover it. Give its engine a DbStateMachineConfig with the default state log store");
             review.require(!settings.overwritesAttempts(),
                     "a recovery needs every attempt. Disable sagaRetryPersistModeUpdate and sagaCompensatePersistModeUpdate");
+            review.parameters.forEach(name -> review.require(instance.startParameters().containsKey(name),
+                    "the start parameter '" + name + "' is missing. Pass it, if only as null"));
             settings.reportStates();
         }
         review.require(Members.call(instance.target, "getParentId") == null,
@@ -50,6 +55,11 @@ final class Start {
                 checkParameter(review, settings.logFormat(), String.valueOf(name), value);
             }
         });
+        // The caller could modify its values during the run. With the waiver, it may rely on a state that modifies them.
+        if (IS_ASYNCHRONOUS.get() && review.isStrict()) {
+            instance.startParameters().entrySet().stream().filter(entry -> entry.getValue() != null)
+                    .forEach(entry -> entry.setValue(settings.logFormat().copyVariable(entry.getValue())));
+        }
     }
 
     private static void checkParameter(Review review, LogFormat log, String name, Object value) {

@@ -13,13 +13,16 @@ import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,18 @@ public enum Equivalence {
 
     /** False for a cycle, and for a key with which input data could make the JSON parser instantiate a class. */
     public static boolean isPlainData(Object value) {
-        return EXACT.holds(value, value);
+        return isPlainData(value, 0);
+    }
+
+    private static boolean isPlainData(@Nullable Object value, int depth) {
+        if (value == null || !isSequence(value) && !hasProperties(value)) {
+            return true;
+        }
+        if (depth > MAX_DEPTH || value instanceof Map && properties(value).containsKey("@type")) {
+            return false;
+        }
+        Collection<?> parts = isSequence(value) ? elements(value) : properties(value).values();
+        return parts.stream().allMatch(part -> isPlainData(part, depth + 1));
     }
 
     public boolean holds(@Nullable Object value, @Nullable Object copy) {
@@ -43,10 +57,11 @@ public enum Equivalence {
     }
 
     private boolean holds(@Nullable Object value, @Nullable Object copy, int depth) {
-        if (value == null || copy == null) {
-            return value == null && copy == null;
+        if (isSameObject(value, copy)) {
+            return true;
         }
-        if (depth > MAX_DEPTH || this == EXACT && !kind(value).equals(kind(copy))) {
+        if (value == null || copy == null || depth > MAX_DEPTH
+                || this == EXACT && !(kind(value).equals(kind(copy)) && holdsForOmittedState(value, copy, depth + 1))) {
             return false;
         }
         if (isSequence(value) && isSequence(copy)) {
@@ -67,6 +82,32 @@ public enum Equivalence {
         return value.equals(copy) || this == CONVERTED && text(value).equals(text(copy));
     }
 
+    /** JSON omits transient fields, a comparator, and the fields that a subclass adds to a collection. */
+    private boolean holdsForOmittedState(Object value, Object copy, int depth) {
+        boolean extendsCollection = value instanceof ArrayList || value instanceof HashMap || value instanceof HashSet;
+        if (!extendsCollection && (value instanceof Map || !hasProperties(value))) {
+            return Objects.equals(comparator(value), comparator(copy));
+        }
+        // Bytecode enhancers, such as Hibernate's, mark their own fields with a dollar sign.
+        return fields(value.getClass())
+                .filter(field -> !isOfJdk(field.getDeclaringClass()) && !field.getName().contains("$")
+                        && (extendsCollection || Modifier.isTransient(field.getModifiers())))
+                .allMatch(field -> field.getDeclaringClass().isInstance(copy) && holdsForField(
+                        Members.field(value, field.getName()), Members.field(copy, field.getName()), depth));
+    }
+
+    private boolean holdsForField(@Nullable Object value, @Nullable Object copy, int depth) {
+        boolean isLock = value instanceof Lock || value != null && value.getClass() == Object.class;
+        return isLock ? copy != null : holds(value, copy, depth);
+    }
+
+    private static @Nullable Object comparator(Object value) {
+        if (value instanceof SortedMap) {
+            return ((SortedMap<?, ?>) value).comparator();
+        }
+        return value instanceof SortedSet ? ((SortedSet<?>) value).comparator() : null;
+    }
+
     private boolean holdsForElements(List<?> expected, List<?> actual, boolean isUnordered, int depth) {
         if (expected.size() != actual.size()) {
             return false;
@@ -74,8 +115,7 @@ public enum Equivalence {
         for (int i = 0; i < expected.size(); i++) {
             int match = i;
             while (!holds(expected.get(i), actual.get(match), depth)) {
-                // Searching for an element that equals nothing would take exponential time in a cycle.
-                if (!isUnordered || isSameObject(expected.get(i), actual.get(match)) || ++match == actual.size()) {
+                if (!isUnordered || ++match == actual.size()) {
                     return false;
                 }
             }
@@ -85,7 +125,7 @@ public enum Equivalence {
     }
 
     @SuppressWarnings("ReferenceEquality")
-    public static boolean isSameObject(@Nullable Object value, @Nullable Object copy) {
+    private static boolean isSameObject(@Nullable Object value, @Nullable Object copy) {
         return value == copy;
     }
 

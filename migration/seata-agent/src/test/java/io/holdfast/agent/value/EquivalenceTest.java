@@ -11,11 +11,40 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 class EquivalenceTest {
 
     record Delivery(long count, DayOfWeek day) {}
+
+    static final class Price {
+        final transient Object lock = new Object();
+        final transient Logger log = Logger.getGlobal();
+        transient int discount;
+    }
+
+    static final class Page extends ArrayList<String> {
+        private static final long serialVersionUID = 1;
+
+        int total;
+    }
+
+    @Test
+    void storedValueKeepsWhatJsonOmits() {
+        Price price = new Price();
+        Page page = new Page();
+        assertThat(EXACT.holds(List.of(price, page), List.of(new Price(), new Page()))).isTrue();
+
+        price.discount = 1;
+        page.total = 1;
+
+        assertThat(EXACT.holds(price, new Price())).isFalse();
+        assertThat(EXACT.holds(page, new Page())).isFalse();
+        assertThat(EXACT.holds(page, List.of())).isFalse();
+        assertThat(EXACT.holds(new TreeMap<>(String.CASE_INSENSITIVE_ORDER), new TreeMap<>())).isFalse();
+    }
 
     @Test
     void storedValueKeepsItsTypeAndOrder() {

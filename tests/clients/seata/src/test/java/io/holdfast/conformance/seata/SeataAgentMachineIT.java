@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SeataAgentMachineIT {
 
-    private static final String SALE = """
+    static final String SALE = """
             {"Name": "sale", "Version": "1", "StartState": "Reserve", "States": {
               "Reserve": {TASK: "reserve", "Input": ["$.[order]"], "Output": {"ticket": "$.#root"}, "CompensateState": "Release",
                 "Status": {THROWN, "#root instanceof T(String)": "SU"}, "Next": "Free"},
@@ -75,7 +75,8 @@ class SeataAgentMachineIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"item, opaque, would change", "paid, yes, also an Output", "free, true, another type"})
+    @CsvSource({"item, opaque, would change", "item, transient, would change", "paid, yes, also an Output",
+            "free, true, another type"})
     void startParameterIsRefused(String name, String kind, String reason) throws Exception {
         assertThatThrownBy(() -> call("start", "sale", order.id(), name, kind)).hasMessageContaining(reason);
 
@@ -85,6 +86,7 @@ class SeataAgentMachineIT {
     @ParameterizedTest
     @CsvSource({"pay, fraction, changes its Input 2, reserve", "overloaded, item, ParameterTypes, reserve",
             "text, item, another type, reserve pay", "modify, item, modified an argument, reserve pay",
+            "discount, item, modified an argument, reserve pay",
             "later, item, Remove @Async, reserve", "error, item, planned error, reserve pay"})
     void refusedStateIsCompensated(String method, String kind, String reason, String effects) throws Exception {
         deploy("database", SALE.replace("pay", method));
@@ -181,6 +183,52 @@ class SeataAgentMachineIT {
         assertThat(call("startAsync", order.id())).isEqualTo("null/null null/null");
 
         assertThat(order.effects()).containsExactly("reserve", "pay");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"database", "jackson"})
+    void asynchronousRunKeepsTheValuesOfItsStart(String engine) throws Exception {
+        deploy(engine, SALE.replace("pay", "count"));
+
+        call("startAndModify", order.id());
+
+        eventually(() -> assertThat(order.effects()).hasSize(2));
+        assertThat(order.effects()).containsExactly("reserve", "pay 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[item]", "[free]"})
+    void missingParameterNeedsTheWaiver(String variable) throws Exception {
+        String definition = SALE.replace(variable, "['absent']");
+        deploy("database", definition);
+        assertThatThrownBy(() -> start("sale")).hasMessageContaining("'absent' is missing");
+        assertThat(order.effects()).isEmpty();
+
+        deploy("database", definition.replace("sale", "waived"));
+        assertThat(start("waived")).isEqualTo(SUCCEEDED);
+    }
+
+    @Test
+    void bracketsInATextAreNoParameter() throws Exception {
+        deploy("database", SALE.replace("[free] == true", "[free] == '[absent]'"));
+
+        assertThat(start("sale")).isEqualTo(SUCCEEDED);
+    }
+
+    @Test
+    void retryCannotKeepAnEarlierOutput() throws Exception {
+        deploy("database", SALE.replace("sale", "waived").replace("pay", "declineOnce").replace(
+                "true\": \"SU\"}, \"Catch", "false\": \"SU\", \"#root == null\": \"SU\"}, \"Catch"));
+        start("waived");
+        // A reported failure would let the server race with this recovery.
+        loseEnd("end_params");
+        database.execute(
+                "update seata_state_inst set status = 'UN' where name = 'Pay' and machine_inst_id = '" + xid() + "'");
+
+        assertThat(call("forward", xid())).startsWith("UN/SU");
+
+        eventually(() -> assertThat(server.output()).contains("Output of an earlier attempt"));
+        assertThat(order.effects()).containsExactly("reserve", "pay", "pay", "refund", "release");
     }
 
     @Test

@@ -1,0 +1,117 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static io.holdfast.conformance.seata.SeataAgentMachineIT.SALE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** State machines under the agent, with a log that truncates and transcodes text without an error. */
+@Tag("nightly")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SeataAgentMachineLogIT {
+
+    private final Database database = lossyDatabase();
+    private final Server server = Server.launch("seata.acceptedRisks: []");
+    private final Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB, List.of(server),
+            Application.WITH_AGENT, "driver.url=" + Dialect.MARIADB.driverUrl().replace("DATABASE", database.name())
+                    + "&jdbcCompliantTruncation=false&sessionVariables=sql_mode=''");
+    private Path directory;
+    private Order order;
+
+    SeataAgentMachineLogIT() throws Exception {
+    }
+
+    private static Database lossyDatabase() throws Exception {
+        Database database = Dialect.MARIADB.database("lossy");
+        for (String table : List.of("journal", "fault", "seata_state_machine_def", "seata_state_machine_inst",
+                "seata_state_inst")) {
+            database.execute("create table " + table + " like orders." + table,
+                    "alter table " + table + " convert to character set latin1");
+        }
+        database.execute("alter table seata_state_machine_inst modify start_params varchar(900) character set utf8mb3");
+        return database;
+    }
+
+    @BeforeEach
+    void deploySale(@TempDir Path definitions) throws Exception {
+        directory = definitions;
+        order = database.newOrder();
+        deploy(SALE);
+    }
+
+    @AfterAll
+    void stop() {
+        shop.close();
+        server.close();
+    }
+
+    @Test
+    void textThatFitsIsAccepted() throws Exception {
+        assertThat(start("café")).startsWith("SU/null");
+
+        assertThat(order.effects()).containsExactly("reserve", "pay");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"x, 1000", "😀, 1"})
+    void changedParameterRefusesTheStart(String text, int repetitions) throws Exception {
+        assertThatThrownBy(() -> start(text.repeat(repetitions))).hasMessageContaining("start_params would change");
+
+        assertThat(order.effects()).isEmpty();
+        assertThat(stored("id")).isEmpty();
+    }
+
+    @Test
+    void changedResultStopsTheRunUntilItsRecovery() throws Exception {
+        deploy(SALE.replace("reserve", "reserveInChinese"));
+
+        assertThatThrownBy(() -> start("")).hasMessageContaining("output_params would change");
+
+        String xid = stored("id").getFirst();
+        eventually(() -> assertThat(server.output()).contains(xid + ":late:refused"));
+        database.execute("update seata_state_machine_inst set gmt_updated = '2020-01-01'",
+                "update seata_state_inst set gmt_started = '2020-01-01'");
+        assertThat(shop.scenario("", "Machines.compensate", xid)).startsWith("UN/SU");
+        assertThat(order.effects()).containsExactly("reserve", "release");
+    }
+
+    @Test
+    void changedEndIsNotStored() throws Exception {
+        assertThatThrownBy(() -> start("票")).hasMessageContaining("end_params would change");
+
+        assertThat(stored("end_params")).containsOnlyNulls();
+    }
+
+    @Test
+    void changedDefinitionIsRefused() {
+        assertThatThrownBy(() -> deploy(SALE.replace("[free] == true", "[free] == '票'")))
+                .hasMessageContaining("content would change");
+    }
+
+    private void deploy(String definition) throws Exception {
+        shop.scenario("", "Machines.deploy", "database",
+                Files.writeString(directory.resolve("machine.json"), definition).toUri().toString());
+    }
+
+    private String start(String note) {
+        return shop.scenario("", "Machines.start", "sale", order.id(), "note", note);
+    }
+
+    private List<String> stored(String column) throws Exception {
+        return database
+                .column("select " + column + " from seata_state_machine_inst where business_key = '" + order.id()
+                        + "'");
+    }
+}
