@@ -40,8 +40,6 @@ final class BoundSessions {
                     + " Hibernate Session is bound to the thread, because its entities would outlive a rollback."
                     + " Set spring.jpa.open-in-view=false, and begin outside SUPPORTS and NOT_SUPPORTED scopes that have used one"));
         }
-        // An earlier result must not answer a locking read.
-        clearMyBatis();
         return null;
     }
 

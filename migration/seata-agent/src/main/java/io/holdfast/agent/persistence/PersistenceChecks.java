@@ -12,7 +12,9 @@ public final class PersistenceChecks {
     }
 
     public static List<Hook> hooks() {
-        return Stream.of(BoundSessions.hooks(), MyBatisBatches.hooks(), MyBatisCaches.hooks(), HibernateCaches.hooks())
+        return Stream
+                .of(BoundSessions.hooks(), MyBatisBatches.hooks(), MyBatisCaches.hooks(), MyBatisSessionCaches.hooks(),
+                        HibernateCaches.hooks(), StaleEntities.hooks(), CurrentRows.hooks(), EntityUpdates.hooks())
                 .flatMap(List::stream).collect(Collectors.toList());
     }
 }

@@ -61,8 +61,9 @@ final class Application implements AutoCloseable {
                 "-Dservice.default.grouplist="
                         + servers.stream().map(Endpoint::address).collect(Collectors.joining(";")),
                 "-Ddriver.application=" + name, "-Ddriver.url=" + dialect.driverUrl()));
+        arguments.addAll(List.of("-cp", version.classPath() + File.pathSeparator + Workspace.DRIVER));
         Stream.of(properties).forEach(property -> arguments.add(property.startsWith("-") ? property : "-D" + property));
-        arguments.addAll(List.of("-cp", version.classPath() + File.pathSeparator + Workspace.DRIVER, "driver.Driver"));
+        arguments.add("driver.Driver");
         return Workspace.java(arguments);
     }
 

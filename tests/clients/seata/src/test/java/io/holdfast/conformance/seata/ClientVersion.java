@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
@@ -45,7 +46,7 @@ record ClientVersion(String number) {
                 Path directory = Files.createDirectories(Workspace.BUILD.resolve("seata-" + number));
                 String libraries = Libraries.resolve("libraries.xml", directory.resolve("classpath.txt"),
                         "-Dseata.group=" + namespace(), "-Dseata.version=" + number);
-                classPath = compile(directory, libraries) + File.pathSeparator + libraries;
+                classPath = compile(directory, libraries, "*.java", source -> source) + File.pathSeparator + libraries;
                 CLASS_PATHS.put(this, classPath);
             }
             return classPath;
@@ -57,16 +58,16 @@ record ClientVersion(String number) {
         return isAtLeast("2.1") ? "org.apache.seata" : "io.seata";
     }
 
-    private Path compile(Path directory, String libraries) throws IOException {
+    Path compile(Path directory, String libraries, String glob, UnaryOperator<String> edit) throws IOException {
         Path classes = directory.resolve("classes");
         List<String> arguments = new ArrayList<>(
                 List.of("--release", "17", "-proc:none", "-nowarn", "-d", classes.toString(), "-cp", libraries));
-        try (DirectoryStream<Path> sources = Files.newDirectoryStream(Workspace.DRIVER, "*.java")) {
+        try (DirectoryStream<Path> sources = Files.newDirectoryStream(Workspace.DRIVER, glob)) {
             for (Path source : sources) {
                 String name = source.getFileName().toString();
                 if (isAtLeast(FIRST_VERSIONS.getOrDefault(name, "0"))) {
                     arguments.add(Files.writeString(directory.resolve(name),
-                            Files.readString(source).replace("org.apache.seata", namespace())).toString());
+                            edit.apply(Files.readString(source)).replace("org.apache.seata", namespace())).toString());
                 }
             }
         }

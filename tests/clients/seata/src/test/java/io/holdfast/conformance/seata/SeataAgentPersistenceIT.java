@@ -1,46 +1,130 @@
 package io.holdfast.conformance.seata;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The agent's checks of the sessions, batches and caches of Hibernate and MyBatis. */
 @Tag("nightly")
 @ParameterizedClass
-@MethodSource(Dialect.SELECTED)
+@MethodSource("stacks")
 class SeataAgentPersistenceIT {
 
+    private static final String STALE = "Hibernate would keep the old values";
     private static final Map<Dialect, Application> SHOPS = new EnumMap<>(Dialect.class);
 
+    private final Dialect dialect;
+    private final Hibernate hibernate;
     private final Deployment deployment;
     private final Application shop;
     private final Account account;
 
-    SeataAgentPersistenceIT(Dialect dialect) throws Exception {
+    SeataAgentPersistenceIT(Dialect dialect, Hibernate hibernate) throws Exception {
+        this.dialect = dialect;
+        this.hibernate = hibernate;
         deployment = Deployment.on(dialect);
-        Application running = SHOPS.get(dialect);
-        shop = running == null ? start(deployment) : running;
-        SHOPS.put(dialect, shop);
+        shop = Objects.requireNonNull(SHOPS.get(dialect));
         account = deployment.orders.newAccount();
     }
 
-    private static Application start(Deployment deployment) throws Exception {
-        deployment.orders.execute("create table tariff (id int primary key, price int)");
-        deployment.orders.execute("insert into tariff values (1, 7)");
-        deployment.orders.execute("create table account_tags (account_id varchar(64) primary key, tags varchar(64))");
-        return deployment.start("mappings", Application.WITH_AGENT, "driver.mode=at");
+    static Stream<Arguments> stacks() {
+        return Dialect.selected()
+                .flatMap(dialect -> Stream.of(Hibernate.values()).map(each -> Arguments.of(dialect, each)));
     }
 
-    @AfterAll
-    static void stopShops() {
+    @BeforeParameterizedClassInvocation
+    static void startShop(Dialect dialect, Hibernate hibernate) throws Exception {
+        if (!SHOPS.containsKey(dialect)) {
+            createTables(Deployment.on(dialect).orders);
+        }
+        SHOPS.put(dialect, start(dialect, hibernate, "at"));
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stopShop() {
         SHOPS.values().forEach(Application::close);
+    }
+
+    private static Application start(Dialect dialect, Hibernate hibernate, String mode) throws Exception {
+        return Deployment.on(dialect).start("mappings-" + mode, Application.WITH_AGENT, hibernate.classPathOption(),
+                "driver.mode=" + mode);
+    }
+
+    private static void createTables(Database orders) throws SQLException {
+        orders.execute("create table tariff (id int primary key, price int)");
+        orders.execute("insert into tariff values (1, 7)");
+        orders.execute("create table account_tags (account_id varchar(64) primary key, tags varchar(64))");
+        orders.execute("""
+                create table pouch (holder varchar(64), slot int, version int default 0, balance int default 100,
+                    rate decimal(6, 2), note varchar(64), opened date, closed date, account_id varchar(64),
+                    parent_holder varchar(64), parent_slot int, primary key (holder, slot))""");
+        orders.execute("create table coupon (id bigint primary key, holder varchar(64))");
+        orders.execute("create table coupon_keys (sequence_name varchar(64) primary key, next_val bigint)");
+        orders.execute("create table key_counter (id int primary key, next_val bigint)");
+        orders.execute("insert into key_counter values (1, 0)");
+    }
+
+    private void createPouches() throws SQLException {
+        assumeTrue(dialect != Dialect.POSTGRESQL || ClientVersion.SELECTED.isAtLeast("1.6"),
+                "older clients support composite keys only on MySQL");
+        deployment.orders.execute("""
+                insert into pouch (holder, slot, rate, note, opened, account_id, parent_holder, parent_slot)
+                values ('%1$s', 1, null, null, null, null, null, null),
+                    ('%1$s', 2, 1.5, 'text', '2020-02-03', '%1$s', '%1$s', 3)""".formatted(account.id()));
+    }
+
+    private Step changePouch(int slot, String assignments) {
+        return Step.at(deployment.orders,
+                "update pouch set " + assignments + " where holder = '" + account.id() + "' and slot = " + slot);
+    }
+
+    private List<String> pouchBalances() throws SQLException {
+        return deployment.orders
+                .column("select balance from pouch where holder = '" + account.id() + "' order by slot");
+    }
+
+    /** Another global transaction runs {@code undone} first, and rolls back at the step undo. */
+    private String runLocal(String xid, String steps, Step... undone) {
+        return shop.scenario(xid, "Entities.run", account.id(), steps, undone.length == 0 ? "" : shop.begin(undone));
+    }
+
+    private String commit(String steps, Step... undone) {
+        String xid = shop.begin();
+        String result = runLocal(xid, steps, undone);
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+        return result;
+    }
+
+    private void assertRefused(String reason, String steps, Step... undone) {
+        String xid = shop.begin();
+        assertThatThrownBy(() -> runLocal(xid, steps, undone), steps).hasMessageContaining(reason);
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining(reason);
+    }
+
+    /** The client cannot parse FOR UPDATE OF or FOR NO KEY UPDATE. */
+    private boolean needsNativeLocks() {
+        return dialect == Dialect.POSTGRESQL;
+    }
+
+    private List<String> locks() {
+        return needsNativeLocks()
+                ? List.of("lockNative", "lockJdbc", "lockMapper")
+                : List.of("lockNative", "lockJdbc", "lockMapper", "lockQuery", "lockFind", "lockEntity");
     }
 
     private String run(String steps) {
@@ -89,5 +173,108 @@ class SeataAgentPersistenceIT {
     void changeThatIsPendingAtASuspensionIsUndone() throws Exception {
         assertThat(run("begin changeAndSuspend rollback")).contains("changeAndSuspend=101").doesNotContain("failed");
         assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void lockOfAnEntityWithUndoneValuesIsRefused() throws Exception {
+        for (String lock : locks()) {
+            assertRefused(STALE, "load undo " + lock + " add", account.add(1));
+            assertRefused(STALE, "load undo add flush " + lock, account.add(1));
+        }
+        assertRefused(STALE, "loadReadOnly undo lockNative", account.add(1));
+        assertThatThrownBy(() -> runLocal("", "load undo lockNative add", account.add(1))).hasMessageContaining(STALE);
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void lockOfACurrentEntityCommits() throws Exception {
+        for (String lock : locks()) {
+            commit("load " + lock + " add " + lock + " add");
+        }
+        commit("load undo " + (needsNativeLocks() ? "clear lockNative" : "lockRefresh") + " add", account.add(1));
+        runLocal("", "load lockNative add");
+        assertThat(account.balance()).isEqualTo(120 + 20 * locks().size());
+    }
+
+    @Test
+    void eachKindOfPropertyIsCompared() throws Exception {
+        createPouches();
+        for (String change : List.of("rate = 2", "note = 'undone'", "closed = '2021-01-01'", "account_id = holder",
+                "parent_holder = holder, parent_slot = 4")) {
+            assertRefused(STALE, "loadPouches undo lockPouch", changePouch(1, change));
+        }
+    }
+
+    @Test
+    void otherRowsAndRoundedWritesDoNotPreventALock() throws Exception {
+        createPouches();
+        commit("loadPouches undo lockPouch clear", changePouch(2, "balance = 0"));
+        commit("roundPouch flush lockPouch addPouches");
+        assertThat(pouchBalances()).containsExactly("110", "110");
+    }
+
+    @Test
+    void versionThatOccursTwiceIsRefused() throws Exception {
+        createPouches();
+        deployment.orders.execute("update pouch set note = null where holder = '" + account.id() + "'");
+        assertRefused("under the version", "loadPouches undo competeForPouch addPouches",
+                changePouch(1, "balance = 900, version = 1"));
+        assertThat(pouchBalances()).containsExactly("50", "100");
+
+        String xid = shop.begin();
+        assertThatThrownBy(() -> runLocal(xid, "loadPouches competeForPouch addPouches"))
+                .hasMessageContaining("OptimisticLock");
+        runLocal(xid, "addPouches");
+        shop.commit(xid);
+        assertThat(pouchBalances()).containsExactly("60", "110");
+    }
+
+    @Test
+    void batchOfVersionedUpdatesIsUndone() throws Exception {
+        createPouches();
+        String xid = shop.begin();
+        runLocal(xid, "addPouches");
+        assertThat(pouchBalances()).containsExactly("110", "110");
+        shop.rollback(xid);
+        assertThat(pouchBalances()).containsExactly("100", "100");
+    }
+
+    @Test
+    void sessionCacheAnswersNeitherALockNorAReadAfterIt() {
+        for (String lock : List.of("lockMapper", "lockJdbc")) {
+            assertThat(commit("readCommitted readMapper undo " + lock + " readMapper", account.add(1)))
+                    .isEqualTo("100");
+        }
+        assertThat(commit("lockMapper addJdbc lockMapper")).isEqualTo("110");
+    }
+
+    @Test
+    void keysDoNotRepeatAfterARollback() throws Exception {
+        assertFreshKeys(shop);
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Entities.runAsAction", account.id(), "create clear", "")).isEmpty();
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+    }
+
+    @Test
+    void keysDoNotRepeatAfterAnXaRollback() throws Exception {
+        assumeTrue(hibernate == Hibernate.V6, "one version justifies the time for another process");
+        try (Application xa = start(dialect, hibernate, "xa")) {
+            assertFreshKeys(xa);
+        }
+    }
+
+    private void assertFreshKeys(Application application) throws SQLException {
+        for (String step : dialect == Dialect.POSTGRESQL ? List.of("create") : List.of("create", "increment")) {
+            List<String> keys = new ArrayList<>();
+            for (int i = 0; i < 2; i++) {
+                String xid = application.begin();
+                keys.add(application.scenario(xid, "Entities.run", account.id(), "add flush " + step, ""));
+                application.rollback(xid);
+            }
+            assertThat(keys).doesNotHaveDuplicates();
+        }
+        assertThat(account.balance()).isEqualTo(100);
+        assertThat(deployment.orders.column("select id from coupon")).isEmpty();
     }
 }

@@ -1,0 +1,63 @@
+package io.holdfast.agent.persistence;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.HiddenContext;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the row of an entity past its session. Hibernate's {@code getDatabaseSnapshot} loses embedded values since version 6. */
+final class CurrentRows {
+
+    private static final ThreadLocal<Boolean> IS_READING = ThreadLocal.withInitial(() -> false);
+
+    private CurrentRows() {
+    }
+
+    static List<Hook> hooks() {
+        return Collections.singletonList(
+                Hook.onSeata("rm.datasource.AbstractConnectionProxy", "prepareStatement",
+                        call -> IS_READING.get() ? addLock(call) : null));
+    }
+
+    /** Returns the stored counterpart of each value, or nothing without a row. */
+    static List<?> read(Object session, String entityName, Object entity, List<LoadedValue> values) {
+        // Outside a transaction, a query would release the connection under the running statement.
+        if (values.isEmpty() || !(Boolean) Members.get(session, "isTransactionInProgress")) {
+            return Collections.emptyList();
+        }
+        // With the constant, each row is an array.
+        Object query = Members.get(session, "createQuery", values.stream().map(value -> "e." + value.path)
+                .collect(Collectors.joining(", ", "select ", ", 1 from " + entityName + " e where e = :entity")));
+        Members.call(query, "setParameter", "entity", entity);
+        Members.call(query, "setHint", "org.hibernate.flushMode", "MANUAL");
+        // Hibernate would run a pending batch before the query, and thus without an undo log.
+        Members.call(Members.get(session, "getJdbcCoordinator"), "executeBatch");
+        Runnable restore = HiddenContext.enter();
+        IS_READING.set(true);
+        try {
+            List<?> rows = (List<?>) Members.get(query, "list");
+            return rows.isEmpty() ? rows : Arrays.asList((Object[]) rows.get(0)).subList(0, values.size());
+        } finally {
+            IS_READING.remove();
+            restore.run();
+        }
+    }
+
+    /** Under REPEATABLE READ, InnoDB returns the current row only to a locking read. */
+    private static @Nullable Completion addLock(Call call) {
+        String sql = (String) call.argument(0);
+        // PostgreSQL cannot lock an outer join or a union.
+        if (!Members.get(call.target(), "getDbType").equals("postgresql")
+                || Stream.of(" join ", " union ").noneMatch(sql::contains)) {
+            call.arguments()[0] = sql + " for update";
+        }
+        return null;
+    }
+}

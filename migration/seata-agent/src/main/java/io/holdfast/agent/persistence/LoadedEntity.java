@@ -1,0 +1,125 @@
+package io.holdfast.agent.persistence;
+
+import io.holdfast.agent.hook.Members;
+import java.lang.reflect.Proxy;
+import java.sql.PreparedStatement;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** An entity in a session, through the interfaces that Hibernate 5, 6 and 7 share. Confined to the thread of the session. */
+final class LoadedEntity {
+
+    private static final List<String> UNLOCKED = Arrays.asList("NONE", "READ", "OPTIMISTIC",
+            "OPTIMISTIC_FORCE_INCREMENT");
+    /** Hibernate's entries, which a refresh replaces. */
+    private static final Set<Object> UPDATED_WHILE_STALE = Collections
+            .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    private final Object session;
+    private final Object instance;
+    private final Object entry;
+    private final Object persister;
+
+    private LoadedEntity(Object session, Object instance, Object entry) {
+        this.session = session;
+        this.instance = instance;
+        this.entry = entry;
+        persister = Members.get(entry, "getPersister");
+    }
+
+    static LoadedEntity of(Object session, Object instance) {
+        return new LoadedEntity(session, instance,
+                Members.get(Members.get(session, "getPersistenceContext"), "getEntry", instance));
+    }
+
+    static List<LoadedEntity> allOf(Object session) {
+        Object context = Members.get(session, "getPersistenceContext");
+        return Stream.of((Map.Entry<?, ?>[]) Members.get(context, "reentrantSafeEntityEntries"))
+                // During a refresh, Hibernate 5 keeps the entry without its key.
+                .filter(each -> Members.call(each.getValue(), "getId") != null
+                        && (Boolean) Members.get(context, "containsEntity",
+                                Members.get(each.getValue(), "getEntityKey")))
+                .map(each -> new LoadedEntity(session, each.getKey(), each.getValue())).collect(Collectors.toList());
+    }
+
+    static boolean locksRow(Object lockMode) {
+        return !UNLOCKED.contains(((Enum<?>) lockMode).name());
+    }
+
+    String name() {
+        return (String) Members.get(persister, "getEntityName");
+    }
+
+    Stream<Object> tables() {
+        return Stream.of((Object[]) Members.get(persister, "getPropertySpaces"));
+    }
+
+    /** The value that Hibernate binds for each column of the id. */
+    Map<String, Object> key() {
+        String[] columns = (String[]) Members.get(persister, "getIdentifierColumnNames");
+        Map<String, Object> key = new HashMap<>();
+        Object recorder = Proxy.newProxyInstance(LoadedEntity.class.getClassLoader(),
+                new Class<?>[]{PreparedStatement.class},
+                (proxy, setter, arguments) -> key.put(columns[(Integer) arguments[0] - 1], arguments[1]));
+        Members.call(Members.get(persister, "getIdentifierType"), "nullSafeSet", recorder, Members.get(entry, "getId"),
+                1, session);
+        return key;
+    }
+
+    void markUpdatedWhileStale() {
+        UPDATED_WHILE_STALE.add(entry);
+    }
+
+    boolean wasUpdatedWhileStale() {
+        return UPDATED_WHILE_STALE.contains(entry);
+    }
+
+    /** False once its local transaction has written or locked the row, and while it has no values. */
+    boolean canBeStale() {
+        String status = ((Enum<?>) Members.get(entry, "getStatus")).name();
+        return (status.equals("READ_ONLY") || status.equals("MANAGED") && Members.call(entry, "getLoadedState") != null)
+                && !locksRow(Members.get(entry, "getLockMode"));
+    }
+
+    /** Locks the row, and returns the indexes of the properties that were loaded with other values. Hibernate reports a missing row. */
+    List<Integer> staleProperties() {
+        return canBeStale() ? staleAmong(values()) : Collections.emptyList();
+    }
+
+    private List<Integer> staleAmong(List<LoadedValue> values) {
+        List<?> stored = CurrentRows.read(session, name(), instance, values);
+        if (stored.isEmpty() && values.stream().anyMatch(LoadedValue::isNested)) {
+            // For some references, Hibernate adds an inner join, which drops a row without one.
+            return staleAmong(values.stream().filter(value -> !value.isNested()).collect(Collectors.toList()));
+        }
+        return IntStream.range(0, stored.size()).filter(i -> !values.get(i).matches(stored.get(i)))
+                .mapToObj(i -> values.get(i).property).collect(Collectors.toList());
+    }
+
+    /** Omits formulas and Hibernate's synthetic properties. */
+    private List<LoadedValue> values() {
+        String[] names = (String[]) Members.get(persister, "getPropertyNames");
+        Object[] types = (Object[]) Members.get(persister, "getPropertyTypes");
+        boolean[] updatable = (boolean[]) Members.get(persister, "getPropertyUpdateability");
+        boolean[] insertable = (boolean[]) Members.get(persister, "getPropertyInsertability");
+        Object[] loaded = loadedState();
+        return IntStream.range(0, names.length)
+                .filter(i -> updatable[i] || insertable[i] && !names[i].endsWith("Backref"))
+                .boxed().flatMap(i -> LoadedValue.allOf(session, i, names[i], types[i], loaded[i]))
+                .collect(Collectors.toList());
+    }
+
+    /** Hibernate keeps no copy for a read-only entity. */
+    private Object[] loadedState() {
+        Object state = Members.call(entry, "getLoadedState");
+        return (Object[]) (state == null ? Members.get(persister, "getPropertyValues", instance) : state);
+    }
+}

@@ -1,0 +1,257 @@
+package driver;
+
+import java.io.Serializable;
+import java.math.BigDecimal;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import javax.persistence.AttributeConverter;
+import javax.persistence.Convert;
+import javax.persistence.Embeddable;
+import javax.persistence.EmbeddedId;
+import javax.persistence.Entity;
+import javax.persistence.EntityManager;
+import javax.persistence.FetchType;
+import javax.persistence.GeneratedValue;
+import javax.persistence.GenerationType;
+import javax.persistence.Id;
+import javax.persistence.JoinColumn;
+import javax.persistence.LockModeType;
+import javax.persistence.ManyToOne;
+import javax.persistence.OneToMany;
+import javax.persistence.TableGenerator;
+import javax.persistence.Version;
+import javax.sql.DataSource;
+import org.apache.ibatis.annotations.Select;
+import org.apache.seata.core.context.RootContext;
+import org.apache.seata.core.model.BranchType;
+import org.apache.seata.tm.TransactionManagerHolder;
+import org.hibernate.SessionFactory;
+import org.hibernate.annotations.Formula;
+import org.hibernate.cfg.Configuration;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Loads, locks and creates entities in one local transaction, which MyBatis and a JdbcTemplate share. */
+final class Entities {
+
+    @Entity(name = "account")
+    public static class Account {
+        @Id
+        String id;
+        int balance;
+        @OneToMany(mappedBy = "account")
+        List<Pouch> pouchs;
+    }
+
+    /** Has the kinds of properties whose snapshots differ in form from their loaded values. */
+    @Entity(name = "pouch")
+    public static class Pouch {
+        @EmbeddedId
+        Key id;
+        @Version
+        int version;
+        int balance;
+        BigDecimal rate;
+        @Convert(converter = Notes.class)
+        Note note;
+        Validity validity;
+        @ManyToOne(fetch = FetchType.LAZY)
+        Account account;
+        @ManyToOne(fetch = FetchType.LAZY)
+        @JoinColumn(name = "parent_holder", referencedColumnName = "holder")
+        @JoinColumn(name = "parent_slot", referencedColumnName = "slot")
+        Pouch parent;
+        @Formula("balance * 2")
+        int doubled;
+    }
+
+    @Embeddable
+    public static class Key implements Serializable {
+        String holder;
+        long slot;
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Key key && holder.equals(key.holder) && slot == key.slot;
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(holder, slot);
+        }
+    }
+
+    @Embeddable
+    public static class Validity {
+        LocalDate opened;
+        LocalDate closed;
+    }
+
+    public static class Note {
+        String text;
+    }
+
+    public static class Notes implements AttributeConverter<Note, String> {
+        @Override
+        public String convertToDatabaseColumn(Note note) {
+            return note == null ? null : note.text;
+        }
+
+        @Override
+        public Note convertToEntityAttribute(String text) {
+            Note note = new Note();
+            note.text = text;
+            return text == null ? null : note;
+        }
+    }
+
+    @Entity(name = "coupon")
+    public static class Coupon {
+        @Id
+        @GeneratedValue(strategy = GenerationType.TABLE, generator = "coupons")
+        @TableGenerator(name = "coupons", table = "coupon_keys", allocationSize = 1)
+        long id;
+        String holder;
+    }
+
+    public interface Balances {
+        @Select("select balance from account where id = #{id}")
+        int read(String id);
+
+        @Select("select balance from account where id = #{id} for update")
+        int lock(String id);
+    }
+
+    private static final LockModeType LOCK = LockModeType.PESSIMISTIC_WRITE;
+    private static Entities instance;
+
+    private final EntityManager entities;
+    private final Balances balances;
+    private final JdbcTemplate jdbc;
+    private final JdbcTemplate unproxied = new JdbcTemplate(Databases.pool("orders"));
+    private final TransactionTemplate local;
+
+    private Entities(DataSource source) throws Exception {
+        Configuration configuration = new Configuration().addAnnotatedClass(Account.class)
+                .addAnnotatedClass(Pouch.class).addAnnotatedClass(Coupon.class)
+                .setProperty("hibernate.cache.use_second_level_cache", "false")
+                .setProperty("hibernate.jdbc.batch_size", "10");
+        if (System.getProperty("driver.url").startsWith("jdbc:mysql")) {
+            configuration.setProperty("hibernate.dialect", "org.hibernate.dialect.MariaDBDialect");
+        }
+        configuration.getProperties().put("hibernate.connection.datasource", source);
+        SessionFactory hibernate = configuration.buildSessionFactory();
+        entities = SharedEntityManagerCreator.createSharedEntityManager(hibernate);
+        JpaTransactionManager transactions = new JpaTransactionManager(hibernate);
+        transactions.setDataSource(source);
+        transactions.setJpaDialect(new HibernateJpaDialect());
+        local = new TransactionTemplate(transactions);
+        jdbc = new JdbcTemplate(source);
+        SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
+        factory.setDataSource(source);
+        factory.getObject().getConfiguration().addMapper(Balances.class);
+        balances = new SqlSessionTemplate(factory.getObject()).getMapper(Balances.class);
+    }
+
+    /** Takes an account, its steps, and the xid for the step undo. Uses a global lock if it has no xid. Returns the last result. */
+    static synchronized Object run(ApplicationContext beans, String... arguments) throws Exception {
+        if (instance == null) {
+            String xid = RootContext.unbind();
+            instance = new Entities(beans.getBean(Databases.class).source("orders"));
+            RootContext.bind(Objects.toString(xid, ""));
+        }
+        Callable<String> work = () -> instance.local.execute(status -> {
+            Object result = null;
+            for (String step : arguments[1].split(" ")) {
+                try {
+                    result = instance.step(step, arguments[0], arguments[2]);
+                } catch (Exception e) {
+                    throw new IllegalStateException(step + " failed", e);
+                }
+            }
+            return String.valueOf(result);
+        });
+        return RootContext.inGlobalTransaction() ? work.call() : beans.getBean(Boundaries.class).locked(work);
+    }
+
+    /** Like {@link #run}, with the branch type of a Try. */
+    static Object runAsAction(ApplicationContext beans, String... arguments) throws Exception {
+        RootContext.bindBranchType(BranchType.TCC);
+        try {
+            return run(beans, arguments);
+        } finally {
+            RootContext.unbindBranchType();
+        }
+    }
+
+    private Object step(String name, String id, String otherXid) throws Exception {
+        return switch (name) {
+            case "readCommitted" -> jdbc.update("set transaction isolation level read committed");
+            case "undo" -> TransactionManagerHolder.get().rollback(otherXid);
+            case "load" -> entities.find(Account.class, id);
+            case "loadReadOnly" -> entities.createQuery("from account where id = ?1").setParameter(1, id)
+                    .setHint("org.hibernate.readOnly", true).getSingleResult();
+            case "add" -> entities.find(Account.class, id).balance += 10;
+            case "clear" -> done(entities::clear);
+            case "flush" -> done(entities::flush);
+            case "lockNative" ->
+                entities.createNativeQuery("select * from account where id = ?1 for update", Account.class)
+                        .setParameter(1, id).getSingleResult();
+            case "lockQuery" -> entities.createQuery("from account where id = ?1").setParameter(1, id)
+                    .setLockMode(LOCK).getSingleResult();
+            case "lockFind" -> entities.find(Account.class, id, LOCK);
+            case "lockEntity" -> done(() -> entities.lock(entities.find(Account.class, id), LOCK));
+            case "lockRefresh" -> done(() -> entities.refresh(entities.find(Account.class, id), LOCK));
+            case "lockJdbc" -> jdbc.queryForList("select id from account where id = ? for update", id);
+            case "lockMapper" -> balances.lock(id);
+            case "readMapper" -> balances.read(id);
+            case "addJdbc" -> jdbc.update("update account set balance = balance + 10 where id = ?", id);
+            case "loadPouches" -> List.of(pouch(id, 1), pouch(id, 2));
+            case "lockPouch" ->
+                jdbc.queryForList("select slot from pouch where holder = ? and slot = 1 for update", id);
+            case "addPouches" -> (pouch(id, 1).balance += 10) + (pouch(id, 2).balance += 10);
+            case "roundPouch" -> pouch(id, 1).rate = new BigDecimal("0.12345");
+            case "competeForPouch" -> compete(id);
+            case "create" -> {
+                Coupon coupon = new Coupon();
+                coupon.holder = id;
+                entities.persist(coupon);
+                yield coupon.id;
+            }
+            case "increment" ->
+                new MySQLMaxValueIncrementer(jdbc.getDataSource(), "key_counter", "next_val").nextLongValue();
+            default -> throw new IllegalArgumentException(name);
+        };
+    }
+
+    private Pouch pouch(String holder, long slot) {
+        Key key = new Key();
+        key.holder = holder;
+        key.slot = slot;
+        return entities.find(Pouch.class, key);
+    }
+
+    private int compete(String holder) {
+        String xid = RootContext.unbind();
+        try {
+            return unproxied.update(
+                    "update pouch set balance = 50, version = version + 1 where holder = ? and slot = 1", holder);
+        } finally {
+            RootContext.bind(xid);
+        }
+    }
+
+    private static String done(Runnable step) {
+        step.run();
+        return "";
+    }
+}
