@@ -37,7 +37,7 @@
               </relocations>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <manifestEntries><Premain-Class>io.holdfast.agent.Agent</Premain-Class></manifestEntries>
+                  <manifestEntries><Premain-Class>io.holdfast.agent.Agent</Premain-Class><Can-Retransform-Classes>true</Can-Retransform-Classes></manifestEntries>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer"><resource>META-INF/NOTICE</resource></transformer>
               </transformers>

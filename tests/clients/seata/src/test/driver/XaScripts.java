@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
+import org.apache.seata.core.context.RootContext;
 import org.apache.seata.rm.datasource.xa.ConnectionProxyXA;
 import org.apache.seata.rm.datasource.xa.DataSourceProxyXA;
 import org.springframework.context.ApplicationContext;
@@ -108,13 +109,18 @@ final class XaScripts {
         template.setReadOnly(true);
         template.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
         JdbcTemplate jdbc = new JdbcTemplate(source);
+        String xid = RootContext.unbind();
+        CompletableFuture<Void> hasRead = new CompletableFuture<>();
+        CompletableFuture<Void> update = hasRead.thenRunAsync(() -> {
+            try (DruidDataSource other = (DruidDataSource) Databases.pool(arguments[0])) {
+                new JdbcTemplate(other).update(arguments[2]);
+            }
+        });
+        RootContext.bind(xid);
         return template.execute(status -> {
             Integer before = jdbc.queryForObject(arguments[1], Integer.class);
-            CompletableFuture.runAsync(() -> {
-                try (DruidDataSource other = (DruidDataSource) Databases.pool(arguments[0])) {
-                    new JdbcTemplate(other).update(arguments[2]);
-                }
-            }).join();
+            hasRead.complete(null);
+            update.join();
             return List.of(before, jdbc.queryForObject(arguments[1], Integer.class));
         });
     }

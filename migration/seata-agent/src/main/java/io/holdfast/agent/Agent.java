@@ -2,6 +2,7 @@ package io.holdfast.agent;
 
 import io.holdfast.agent.connection.ConnectionChecks;
 import io.holdfast.agent.declaration.DeclarationChecks;
+import io.holdfast.agent.handoff.HandoffChecks;
 import io.holdfast.agent.hook.Installation;
 import io.holdfast.agent.machine.MachineChecks;
 import io.holdfast.agent.persistence.PersistenceChecks;
@@ -36,13 +37,15 @@ public final class Agent {
             System.exit(2);
         }
         // On a shared method, later checks run inside earlier ones. A statement thus sees the refusals of its table.
-        Installation.install(instrumentation, Stream.of(ProtocolHooks.hooks(), StatementChecks.hooks(),
-                TableChecks.hooks(),
-                ConnectionChecks.hooks(),
-                PersistenceChecks.hooks(),
-                XaChecks.hooks(),
-                DeclarationChecks.hooks(),
-                MachineChecks.hooks())
-                .flatMap(List::stream).collect(Collectors.toList()));
+        Installation.install(instrumentation,
+                Stream.of(HandoffChecks.hooks(), ProtocolHooks.hooks(), StatementChecks.hooks(),
+                        TableChecks.hooks(),
+                        ConnectionChecks.hooks(),
+                        PersistenceChecks.hooks(),
+                        XaChecks.hooks(),
+                        DeclarationChecks.hooks(),
+                        MachineChecks.hooks())
+                        .flatMap(List::stream).collect(Collectors.toList()),
+                HandoffChecks.jdkHooks());
     }
 }

@@ -5,6 +5,7 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
+import io.holdfast.agent.handoff.LostXid;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -51,7 +52,8 @@ final class DriverStatements {
             return null;
         }
         Participation participation = Participation.current();
-        if (participation == Participation.NONE && !ForwardedXid.isIgnored() && !canMixWithBranch(call, connection)) {
+        if (participation == Participation.NONE && !ForwardedXid.isIgnored() && !LostXid.isPresent()
+                && !canMixWithBranch(call, connection)) {
             return null;
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
@@ -67,7 +69,7 @@ final class DriverStatements {
                 // A streamed result would report its deadlock after this call.
                 ((Statement) call.target()).setFetchSize(0);
             }
-            if (participation == Participation.AT
+            if (participation == Participation.AT || LostXid.isPresent()
                     || participation == Participation.XA && !Scope.XA_TEMPLATE.isEntered()) {
                 requireNoWritingFunction(connection, sql, isPostgres);
             }
@@ -118,6 +120,10 @@ final class DriverStatements {
             return;
         }
         ForwardedXid.requireBound(SQLException::new);
+        if (effect == Effect.WRITE && LostXid.isPresent() && !Tables.areUnmanaged(sql)) {
+            LostXid.refuse("a write" + Tables.of(sql).stream().findFirst().map(table -> " of " + table).orElse(""),
+                    SQLException::new);
+        }
         boolean isAt = participation == Participation.AT;
         if (isAt && !Scope.AT_TEMPLATE.isEntered()
                 || participation == Participation.XA && !Scope.XA_TEMPLATE.isEntered()) {
@@ -153,6 +159,10 @@ final class DriverStatements {
         try {
             String name = WritingFunctions.firstIn(sql, connection, isPostgres);
             if (name != null && !Waiver.UNMANAGED_FUNCTIONS.lists(name)) {
+                if (Participation.current() == Participation.NONE) {
+                    LostXid.refuse("a write of the view or function " + name, SQLException::new);
+                    return;
+                }
                 throw new SQLException(Veto.refuse("a rollback would not undo the writes of the view or function "
                         + name
                         + ". If a function has none, declare it as " + (isPostgres ? "STABLE" : "READS SQL DATA")

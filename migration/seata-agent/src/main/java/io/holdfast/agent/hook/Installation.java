@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
+import net.bytebuddy.dynamic.Nexus;
 import net.bytebuddy.matcher.ElementMatchers;
 import net.bytebuddy.utility.JavaModule;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +20,14 @@ public final class Installation {
     }
 
     /** Does nothing if the agent is given twice. Of two hooks on one method, the later one runs inside the earlier one. */
-    public static void install(Instrumentation instrumentation, List<Hook> all) {
+    public static void install(Instrumentation instrumentation, List<Hook> all, List<JdkHook> jdkHooks) {
         if (!hooks.isEmpty()) {
             return;
         }
         hooks = all;
+        // This unused feature calls Unsafe, about which Java 24 warns. Shading confines the property to our copy of Byte Buddy.
+        System.setProperty(Nexus.PROPERTY, "true");
+        new JdkInstallation().install(instrumentation, jdkHooks);
         AgentBuilder builder = new AgentBuilder.Default().disableClassFormatChanges()
                 .with(AgentBuilder.TypeStrategy.Default.DECORATE)
                 .ignore(ElementMatchers.nameStartsWith("io.holdfast.agent."))

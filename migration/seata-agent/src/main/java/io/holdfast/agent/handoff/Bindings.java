@@ -1,0 +1,61 @@
+package io.holdfast.agent.handoff;
+
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the client as it begins, binds, suspends and decides transactions. */
+final class Bindings {
+
+    private Bindings() {
+    }
+
+    static Stream<Hook> hooks() {
+        return Stream.of(
+                Hook.onSeata("core.context.RootContext", namedOneOf("bind", "unbind"),
+                        call -> () -> ThreadOrigins.current().rebind(Seata.xid())),
+                Hook.onSeata("tm.DefaultTransactionManager", "begin", call -> () -> {
+                    if (call.result() != null) {
+                        Origin.launch((String) call.result());
+                    }
+                }),
+                Hook.onSeata("tm.DefaultTransactionManager", namedOneOf("commit", "rollback", "globalReport"), call -> {
+                    Origin.decide((String) call.argument(0));
+                    return null;
+                }),
+                Hook.onSeata("tm.api.GlobalTransactionContext", "getCurrentOrCreate", call -> refuseBegin()),
+                Hook.onSeata("tm.api.TransactionalTemplate", "execute", Bindings::propagate));
+    }
+
+    private static @Nullable Completion propagate(Call call) {
+        String xid = Seata.xid();
+        if (xid != null) {
+            // Earlier tasks still belong to the transaction while the template suspends it.
+            return Origin.hold(xid)::release;
+        }
+        if (!LostXid.isPresent()) {
+            return null;
+        }
+        switch (Members.get(Members.get(call.argument(0), "getTransactionInfo"), "getPropagation").toString()) {
+            case "REQUIRED" :
+                return refuseBegin();
+            case "NOT_SUPPORTED" :
+            case "REQUIRES_NEW" :
+            case "NEVER" :
+                return ThreadOrigins.current().enter(null)::run;
+            default :
+                return null;
+        }
+    }
+
+    private static @Nullable Completion refuseBegin() {
+        LostXid.refuse("a second global transaction", IllegalStateException::new);
+        return null;
+    }
+}

@@ -1,0 +1,30 @@
+package io.holdfast.agent.handoff;
+
+import io.holdfast.agent.protocol.Veto;
+import java.util.function.Function;
+
+/** The state of a task that lacks the xid of the transaction that submitted it. */
+public final class LostXid {
+
+    private LostXid() {
+    }
+
+    public static boolean isPresent() {
+        return ThreadOrigins.current().lost() != null;
+    }
+
+    /** Throws only in such a task, and only once its transaction cannot commit. */
+    public static <E extends Exception> void refuse(String work, Function<String, E> refusal) throws E {
+        Origin origin = ThreadOrigins.current().lost();
+        if (origin == null) {
+            return;
+        }
+        String reason = work + " would survive a rollback, because its global transaction has handed it to the thread '"
+                + Thread.currentThread().getName()
+                + "' without the xid. Run it on the thread of the transaction, or bind"
+                + " the xid in the task and wait for it. Declare independent work with the propagation NOT_SUPPORTED";
+        if (origin.veto(reason)) {
+            throw refusal.apply(Veto.refuse(reason));
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.holdfast.agent.handoff;
+
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/** A global transaction as the origin of tasks. It lasts until its launcher decides, or the last thread of a service releases it. Thread-safe. */
+final class Origin {
+
+    /** The first refusal usually ends the transaction while other tasks are still about to write. */
+    private static final long AFTER_VETO_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_HELD = 100_000;
+    private static final Map<String, Origin> HELD = Collections.synchronizedMap(new LinkedHashMap<String, Origin>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Origin> eldest) {
+            return size() > MAX_HELD;
+        }
+    });
+
+    private final String xid;
+    /** Guarded by {@code HELD}. */
+    private int holders;
+    /** Makes the end, and thus the commit, wait for a veto that is under way. */
+    private final Lock vetoing = new ReentrantLock();
+    private volatile boolean isLaunchedHere;
+    private volatile boolean hasEnded;
+    private volatile boolean isVetoed;
+    private volatile long vetoNanos;
+
+    private Origin(String xid) {
+        this.xid = xid;
+    }
+
+    static Origin hold(String xid) {
+        synchronized (HELD) {
+            Origin origin = HELD.computeIfAbsent(xid, Origin::new);
+            origin.holders++;
+            return origin;
+        }
+    }
+
+    static void launch(String xid) {
+        hold(xid).isLaunchedHere = true;
+    }
+
+    static void decide(String xid) {
+        Origin origin = HELD.remove(xid);
+        if (origin != null) {
+            origin.end();
+        }
+    }
+
+    void release() {
+        synchronized (HELD) {
+            if (--holders > 0) {
+                return;
+            }
+            HELD.remove(xid, this);
+        }
+        end();
+    }
+
+    private void end() {
+        vetoing.lock();
+        hasEnded = true;
+        vetoing.unlock();
+    }
+
+    boolean restrictsTasks() {
+        return !hasEnded || isVetoed && System.nanoTime() - vetoNanos < AFTER_VETO_NANOS;
+    }
+
+    /** Returns whether the transaction is certain not to commit. Otherwise, a refusal could lose work without anyone noticing. */
+    boolean veto(String reason) {
+        vetoing.lock();
+        try {
+            if (!hasEnded && !isVetoed && preventCommit(reason)) {
+                vetoNanos = System.nanoTime();
+                isVetoed = true;
+            }
+            return isVetoed;
+        } finally {
+            vetoing.unlock();
+        }
+    }
+
+    private boolean preventCommit(String reason) {
+        // A cancelled task could not wait for the server.
+        boolean isInterrupted = Thread.interrupted();
+        try {
+            if (isLaunchedHere) {
+                Veto.cast(xid, reason);
+                return true;
+            }
+            // A service can outlast its caller. The first query avoids an incident, and the second detects a race.
+            return isUncommitted() && Veto.cast(xid, reason) && isUncommitted();
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private boolean isUncommitted() {
+        try {
+            String status = Members.get(Members.get(Seata.type("tm.TransactionManagerHolder"), "get"), "getStatus", xid)
+                    .toString();
+            return status.equals("Begin") || status.contains("Rollback");
+        } catch (Exception e) {
+            Logger.getLogger(Origin.class.getName()).log(Level.SEVERE,
+                    "Cannot confirm a veto of " + xid + ", so a task without its xid proceeds outside it", e);
+            return false;
+        }
+    }
+}

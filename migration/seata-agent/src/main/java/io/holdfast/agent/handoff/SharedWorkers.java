@@ -1,0 +1,47 @@
+package io.holdfast.agent.handoff;
+
+import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
+import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
+
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.JdkHook;
+import java.util.stream.Stream;
+import net.bytebuddy.description.type.TypeDescription;
+import net.bytebuddy.matcher.ElementMatcher;
+
+/** Exempts tasks that a transaction happens to start, and that then do the work of others. */
+final class SharedWorkers {
+
+    private SharedWorkers() {
+    }
+
+    static Stream<JdkHook> jdkHooks() {
+        // A task that waits on a queue is a consumer. SynchronousQueue is missing because HikariCP passes connections through one.
+        Stream<JdkHook> consumers = Stream.of("ArrayBlockingQueue", "LinkedBlockingQueue", "LinkedBlockingDeque",
+                "PriorityBlockingQueue", "DelayQueue", "LinkedTransferQueue")
+                .map(queue -> JdkHook.onResult("java.util.concurrent." + queue,
+                        namedOneOf("take", "drainTo").or(named("poll").and(takesArguments(2))),
+                        element -> ThreadOrigins.current().switchTo(null)));
+        // The scheduler of virtual threads must not wait for the locks of a TaskMap.
+        return Stream.concat(consumers, Stream.of(JdkHook.around("java.lang.VirtualThread",
+                method -> !method.isStatic() && method.getName().contains("RunContinuation"),
+                thread -> ThreadOrigins.current().withhold())));
+    }
+
+    static Stream<Hook> hooks() {
+        return Stream.of(
+                startedBy(named("org.springframework.beans.factory.support.AbstractAutowireCapableBeanFactory"),
+                        "doCreateBean"),
+                startedBy(nameStartsWith("org.springframework.").and(nameEndsWith("ListenerContainer")), "start"),
+                // Netty, Guava, gRPC and Dubbo, which other libraries also relocate.
+                startedBy(nameEndsWith(".SingleThreadEventExecutor"), "doStartThread"),
+                startedBy(nameEndsWith(".SequentialExecutor").or(nameEndsWith(".SerializingExecutor")), "execute"));
+    }
+
+    private static Hook startedBy(ElementMatcher<? super TypeDescription> types, String method) {
+        return Hook.on(types, named(method), call -> ThreadOrigins.current().withhold()::run);
+    }
+}

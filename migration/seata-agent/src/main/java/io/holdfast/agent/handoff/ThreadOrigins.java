@@ -1,0 +1,78 @@
+package io.holdfast.agent.handoff;
+
+import io.holdfast.agent.hook.Seata;
+import org.jspecify.annotations.Nullable;
+
+/** The transaction that a thread has bound, and the one that submitted its current task. Confined to that thread. */
+final class ThreadOrigins {
+
+    private static final TaskMap<Origin> STARTED = new TaskMap<>();
+    private static final ThreadLocal<ThreadOrigins> CURRENT = ThreadLocal.withInitial(ThreadOrigins::new);
+
+    private @Nullable Origin bound;
+    private @Nullable Origin inherited = STARTED.get(Thread.currentThread());
+    private int withholdings;
+    private final Runnable stopWithholding = () -> withholdings--;
+    private final Runnable forget = () -> inherited = null;
+
+    private ThreadOrigins() {
+    }
+
+    static ThreadOrigins current() {
+        return CURRENT.get();
+    }
+
+    /** Call this before the thread starts. */
+    static void passTo(@Nullable Object thread) {
+        Origin origin = current().forNewTask();
+        if (thread != null && origin != null) {
+            STARTED.attach(thread, origin);
+        }
+    }
+
+    /** A task that has bound an xid manages its own context, so it may also unbind it. */
+    void rebind(@Nullable String xid) {
+        Origin previous = bound;
+        bound = xid == null ? null : Origin.hold(xid);
+        if (previous != null) {
+            inherited = null;
+            previous.release();
+        }
+    }
+
+    /** The transaction for which this thread works without an xid. */
+    @Nullable
+    Origin lost() {
+        return bound == null && inherited != null && inherited.restrictsTasks() ? inherited : null;
+    }
+
+    @Nullable
+    Origin forNewTask() {
+        if (withholdings > 0) {
+            return null;
+        }
+        if (bound == null) {
+            return lost();
+        }
+        Seata.Mode mode = Seata.mode();
+        return mode == Seata.Mode.AT || mode == Seata.Mode.XA ? bound : null;
+    }
+
+    /** For a worker that has finished its previous task. */
+    void switchTo(@Nullable Origin origin) {
+        inherited = origin;
+    }
+
+    /** For a task that can run within another. Returns the code that leaves it. */
+    Runnable enter(@Nullable Origin origin) {
+        Origin outer = inherited;
+        inherited = origin;
+        return outer == null ? forget : () -> inherited = outer;
+    }
+
+    /** New tasks have no origin until the returned code has run. */
+    Runnable withhold() {
+        withholdings++;
+        return stopWithholding;
+    }
+}

@@ -1,0 +1,55 @@
+package io.holdfast.agent.handoff;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.JdkHook;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Follows tasks that get a thread of their own. */
+final class ThreadTasks {
+
+    private static final Pattern DEFAULT_NAME = Pattern.compile("(Thread-\\d+)?");
+
+    private ThreadTasks() {
+    }
+
+    static Stream<JdkHook> jdkHooks() {
+        return Stream.of(JdkHook.around("java.lang.Thread", named("start"), ThreadTasks::start),
+                JdkHook.around("java.lang.VirtualThread", named("start").and(takesArguments(1)), ThreadTasks::start),
+                JdkHook.onFirstArgument("java.util.concurrent.ThreadPerTaskExecutor",
+                        named("start").and(takesArguments(Thread.class)), ThreadOrigins::passTo));
+    }
+
+    static Stream<Hook> hooks() {
+        return Stream.of(Hook.on(named("org.springframework.core.task.SimpleAsyncTaskExecutor"), named("doExecute"),
+                ThreadTasks::wrap));
+    }
+
+    /** Libraries name their background threads, and nothing else distinguishes those from a single task. */
+    private static @Nullable Runnable start(Object thread) {
+        if (ThreadOrigins.current().forNewTask() != null
+                && DEFAULT_NAME.matcher(((Thread) thread).getName()).matches()) {
+            ThreadOrigins.passTo(thread);
+        }
+        return null;
+    }
+
+    /** This executor has no queue in which the identity of a task could matter. */
+    private static @Nullable Completion wrap(Call call) {
+        Origin origin = ThreadOrigins.current().forNewTask();
+        if (origin != null) {
+            Runnable task = (Runnable) call.argument(0);
+            call.arguments()[0] = (Runnable) () -> {
+                ThreadOrigins.current().switchTo(origin);
+                task.run();
+            };
+        }
+        return null;
+    }
+}

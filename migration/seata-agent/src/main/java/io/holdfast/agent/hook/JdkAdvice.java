@@ -1,0 +1,62 @@
+package io.holdfast.agent.hook;
+
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import net.bytebuddy.asm.Advice;
+
+/** The code that Byte Buddy copies into the JDK, where it can use only the JDK's types. */
+@SuppressWarnings("unchecked")
+final class JdkAdvice {
+
+    /** The observer of the hook. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Observer {
+    }
+
+    private JdkAdvice() {
+    }
+
+    static final class Around {
+        @Advice.OnMethodEnter
+        static Runnable enter(@Observer Object observer, @Advice.This Object target) {
+            return ((Function<Object, Runnable>) observer).apply(target);
+        }
+
+        @Advice.OnMethodExit(onThrowable = Throwable.class)
+        static void exit(@Advice.Enter Runnable afterwards) {
+            if (afterwards != null) {
+                afterwards.run();
+            }
+        }
+    }
+
+    static final class FirstArgument {
+        @Advice.OnMethodEnter
+        static void enter(@Observer Object observer, @Advice.Argument(0) Object argument) {
+            ((Consumer<Object>) observer).accept(argument);
+        }
+    }
+
+    static final class Result {
+        @Advice.OnMethodExit
+        static void exit(@Observer Object observer, @Advice.Return Object result) {
+            ((Consumer<Object>) observer).accept(result);
+        }
+    }
+
+    static final class Construction {
+        @Advice.OnMethodExit
+        static void exit(@Observer Object observer, @Advice.This Object target) {
+            ((Consumer<Object>) observer).accept(target);
+        }
+    }
+
+    static final class FirstTask {
+        @Advice.OnMethodEnter
+        static void enter(@Observer Object observer, @Advice.FieldValue("firstTask") Object task) {
+            ((Consumer<Object>) observer).accept(task);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.holdfast.agent.hook;
+
+import java.util.function.Consumer;
+import java.util.function.Function;
+import net.bytebuddy.description.method.MethodDescription;
+import net.bytebuddy.matcher.ElementMatcher;
+import net.bytebuddy.matcher.ElementMatchers;
+import org.jspecify.annotations.Nullable;
+
+/** Selects methods of {@code java.base} for an observer, which must not throw. Classes that this JDK lacks are skipped. Immutable. */
+public final class JdkHook {
+
+    final String className;
+    final ElementMatcher<? super MethodDescription> methods;
+    final Class<?> advice;
+    final Object observer;
+
+    private JdkHook(String className, ElementMatcher<? super MethodDescription> methods, Class<?> advice,
+            Object observer) {
+        this.className = className;
+        this.methods = methods;
+        this.advice = advice;
+        this.observer = observer;
+    }
+
+    /** The observer receives the target, and returns the code to run after the method, if any. */
+    public static JdkHook around(String className, ElementMatcher<? super MethodDescription> methods,
+            Function<Object, @Nullable Runnable> observer) {
+        return new JdkHook(className, methods, JdkAdvice.Around.class, observer);
+    }
+
+    public static JdkHook onFirstArgument(String className, ElementMatcher<? super MethodDescription> methods,
+            Consumer<@Nullable Object> observer) {
+        return new JdkHook(className, methods, JdkAdvice.FirstArgument.class, observer);
+    }
+
+    public static JdkHook onResult(String className, ElementMatcher<? super MethodDescription> methods,
+            Consumer<@Nullable Object> observer) {
+        return new JdkHook(className, methods, JdkAdvice.Result.class, observer);
+    }
+
+    public static JdkHook onConstruction(String className, Consumer<Object> observer) {
+        return new JdkHook(className, ElementMatchers.isConstructor(), JdkAdvice.Construction.class, observer);
+    }
+
+    /** Observes the task with which a worker of a {@code ThreadPoolExecutor} starts, on the thread of that worker. */
+    public static JdkHook onFirstTask(Consumer<@Nullable Object> observer) {
+        return new JdkHook("java.util.concurrent.ThreadPoolExecutor$Worker", ElementMatchers.named("run"),
+                JdkAdvice.FirstTask.class, observer);
+    }
+}

@@ -1,0 +1,218 @@
+package driver;
+
+import com.google.common.util.concurrent.MoreExecutors;
+import com.zaxxer.hikari.HikariDataSource;
+import io.netty.channel.nio.NioEventLoopGroup;
+import java.util.List;
+import java.util.Timer;
+import java.util.TimerTask;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.seata.core.context.RootContext;
+import org.apache.seata.tm.api.GlobalTransactionContext;
+import org.apache.seata.tm.api.TransactionalExecutor;
+import org.apache.seata.tm.api.TransactionalTemplate;
+import org.apache.seata.tm.api.transaction.Propagation;
+import org.apache.seata.tm.api.transaction.TransactionInfo;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Passes work along a route of threads and propagations, and returns its result or its swallowed failure. */
+final class Handoffs {
+
+    private static final Executor POOL = Executors.newSingleThreadExecutor();
+    private static final ScheduledExecutorService SCHEDULER = Executors.newScheduledThreadPool(1);
+    private static final Semaphore GATE = new Semaphore(0);
+
+    private static volatile FutureTask<String> forgotten;
+
+    private final Databases databases;
+    private final String sql;
+
+    private Handoffs(Databases databases, String sql) {
+        this.databases = databases;
+        this.sql = sql;
+    }
+
+    static Object run(ApplicationContext beans, String... routeAndSql) {
+        return new Handoffs(beans.getBean(Databases.class), routeAndSql[1]).follow(List.of(routeAndSql[0].split(" ")));
+    }
+
+    /** Opens the gate, and awaits the forgotten task. */
+    static String release(ApplicationContext beans, String... none) throws Exception {
+        GATE.release();
+        return forgotten.get();
+    }
+
+    private String follow(List<String> route) {
+        try {
+            return route.isEmpty()
+                    ? "done"
+                    : step(route.get(0).split(":"), () -> follow(route.subList(1, route.size())));
+        } catch (Throwable e) {
+            return e.toString();
+        }
+    }
+
+    private String step(String[] step, Callable<String> rest) throws Throwable {
+        switch (step[0]) {
+            case "write" -> databases.autoCommit("orders", sql);
+            case "read" -> databases.read("orders", sql);
+            case "rest" -> Propagators.rest(step[1], step[2]);
+            case "feign" -> Propagators.feign(step[1], step[2]);
+            case "dubbo" -> Propagators.dubbo(step[1]);
+            case "begin" -> GlobalTransactionContext.getCurrentOrCreate().begin();
+            case "interrupt" -> Thread.currentThread().interrupt();
+            case "gate" -> GATE.acquire();
+            case "hikari" -> {
+                try (HikariDataSource pool = new HikariDataSource()) {
+                    pool.setJdbcUrl(System.getProperty("driver.url").replace("DATABASE", "orders"));
+                    pool.setInitializationFailTimeout(-1);
+                    pool.setMaximumPoolSize(1);
+                    new JdbcTemplate(pool).execute(sql);
+                }
+            }
+            case "forget" -> {
+                GATE.drainPermits();
+                forgotten = new FutureTask<>(() -> follow(List.of(step).subList(1, step.length)));
+                new Thread(forgotten).start();
+            }
+            case "release" -> {
+                return release(null);
+            }
+            case "REQUIRED", "REQUIRES_NEW", "SUPPORTS", "NOT_SUPPORTED" -> {
+                return propagate(Propagation.valueOf(step[0]), rest);
+            }
+            default -> {
+                FutureTask<String> task = new FutureTask<>(rest);
+                hand(step[0], task);
+                return task.get(1, TimeUnit.MINUTES);
+            }
+        }
+        return rest.call();
+    }
+
+    private static void hand(String mechanism, Runnable task) throws Throwable {
+        switch (mechanism) {
+            case "pool" -> POOL.execute(task);
+            case "newPool" -> Executors.newCachedThreadPool().submit(task);
+            case "scheduler" -> SCHEDULER.execute(task);
+            case "forkJoin" -> ForkJoinPool.commonPool().execute(task);
+            case "future" -> CompletableFuture.runAsync(task);
+            case "thread" -> new Thread(task).start();
+            case "virtual" -> Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
+            case "perTask" -> ((Executor) Executors.class.getMethod("newThreadPerTaskExecutor", ThreadFactory.class)
+                    .invoke(null, Executors.defaultThreadFactory())).execute(task);
+            case "async" -> {
+                ProxyFactory proxy = new ProxyFactory(task);
+                proxy.addAdvice(new AsyncExecutionInterceptor(new SimpleAsyncTaskExecutor()));
+                ((Runnable) proxy.getProxy()).run();
+            }
+            case "stage" -> {
+                CompletableFuture<String> reply = new CompletableFuture<>();
+                reply.thenRun(task);
+                outside(() -> POOL.execute(() -> reply.complete("")));
+            }
+            case "stream" -> {
+                Thread caller = Thread.currentThread();
+                Semaphore finished = new Semaphore(0);
+                IntStream.range(0, 2).parallel().forEach(index -> {
+                    if (Thread.currentThread() == caller) {
+                        finished.acquireUninterruptibly();
+                    } else {
+                        task.run();
+                        finished.release();
+                    }
+                });
+            }
+            case "decorated" -> {
+                String xid = RootContext.getXID();
+                POOL.execute(() -> {
+                    RootContext.bind(xid);
+                    task.run();
+                    RootContext.unbind();
+                });
+            }
+            default -> share(mechanism, task);
+        }
+    }
+
+    /** Starts a worker within the transaction, which then runs the task for someone else. */
+    private static void share(String worker, Runnable task) throws Throwable {
+        switch (worker) {
+            case "lazyPool" -> shareExecutor(Executors.newFixedThreadPool(1, Thread::new), task);
+            case "lazyForkJoin" -> shareExecutor(new ForkJoinPool(1), task);
+            case "eventLoop" -> shareExecutor(new NioEventLoopGroup(1, Executors.newCachedThreadPool()), task);
+            case "sequential" -> shareExecutor(MoreExecutors.newSequentialExecutor(POOL), task);
+            case "periodic" -> SCHEDULER.scheduleAtFixedRate(task, 0, 1, TimeUnit.DAYS);
+            case "timer" -> new Timer().schedule(new TimerTask() {
+                @Override
+                public void run() {
+                    task.run();
+                }
+            }, 0);
+            case "consumer" -> {
+                BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
+                POOL.execute(new FutureTask<>(() -> Executors.callable(queue.take()).call()));
+                outside(() -> queue.add(task));
+            }
+            case "foreignStage" -> {
+                CompletableFuture<String> shared = new CompletableFuture<>();
+                outside(() -> shared.thenRun(() -> {
+                }).thenRunAsync(task, POOL));
+                POOL.execute(() -> shared.complete(""));
+            }
+            case "lazyBean" -> {
+                GenericApplicationContext context = new GenericApplicationContext();
+                context.registerBean(Thread.class, () -> new Thread(task), bean -> bean.setInitMethodName("start"));
+                context.refresh();
+            }
+            default -> throw new IllegalArgumentException("unknown step " + worker);
+        }
+    }
+
+    private static void shareExecutor(Executor executor, Runnable task) throws Throwable {
+        CountDownLatch queued = new CountDownLatch(1);
+        executor.execute(new FutureTask<>(() -> queued.await(1, TimeUnit.MINUTES)));
+        outside(() -> executor.execute(task));
+        queued.countDown();
+    }
+
+    private static void outside(Runnable work) throws Throwable {
+        propagate(Propagation.NOT_SUPPORTED, Executors.callable(work, ""));
+    }
+
+    private static String propagate(Propagation propagation, Callable<String> work) throws Throwable {
+        return (String) new TransactionalTemplate().execute(new TransactionalExecutor() {
+            @Override
+            public Object execute() throws Exception {
+                return work.call();
+            }
+
+            @Override
+            public TransactionInfo getTransactionInfo() {
+                TransactionInfo info = new TransactionInfo();
+                info.setName("handoff");
+                info.setTimeOut(60_000);
+                info.setPropagation(propagation);
+                return info;
+            }
+        });
+    }
+}

@@ -1,0 +1,68 @@
+package driver;
+
+import static org.springframework.test.util.ReflectionTestUtils.invokeMethod;
+
+import java.io.File;
+import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.mock.http.client.MockClientHttpRequest;
+
+/** Passes requests through the interceptors of {@code propagators.xml}, without sending them. */
+final class Propagators {
+
+    private static ClassLoader libraries;
+
+    private Propagators() {
+    }
+
+    static void rest(String method, String header) throws Exception {
+        MockClientHttpRequest request = new MockClientHttpRequest(HttpMethod.valueOf(method), URI.create("/"));
+        request.getHeaders().add(header, "value");
+        ((ClientHttpRequestInterceptor) create("com.alibaba.cloud.seata.rest.SeataRestTemplateInterceptor"))
+                .intercept(request, new byte[0], (sent, body) -> null);
+    }
+
+    static void feign(String method, String header) throws Exception {
+        Object request = create("feign.RequestTemplate");
+        invokeMethod(request, "method", method);
+        invokeMethod(request, "header", header, List.of("value"));
+        invokeMethod(create("com.alibaba.cloud.seata.feign.SeataFeignRequestInterceptor"), "apply", request);
+    }
+
+    static void dubbo(String attachment) throws Exception {
+        Object invocation = create("org.apache.dubbo.rpc.RpcInvocation");
+        invokeMethod(invocation, "setAttachment", attachment, "value");
+        Object invoker = Proxy.newProxyInstance(libraries,
+                new Class<?>[]{libraries.loadClass("org.apache.dubbo.rpc.Invoker")},
+                (proxy, method, arguments) -> method.getName().equals("getInterface") ? Action.class : null);
+        invokeMethod(create("org.apache.dubbo.seata.SeataTransactionPropagationConsumerFilter"), "invoke", invoker,
+                invocation);
+    }
+
+    private static synchronized Object create(String className) throws Exception {
+        if (libraries == null) {
+            List<URL> jars = new ArrayList<>();
+            for (String jar : System.getProperty("driver.propagators").split(File.pathSeparator)) {
+                jars.add(new File(jar).toURI().toURL());
+            }
+            libraries = new URLClassLoader(jars.toArray(URL[]::new)) {
+                @Override
+                public Class<?> loadClass(String name) throws ClassNotFoundException {
+                    try {
+                        return super.loadClass(name);
+                    } catch (NoClassDefFoundError e) {
+                        // The client has its own copy of the filter, but no Dubbo.
+                        return findClass(name);
+                    }
+                }
+            };
+        }
+        return libraries.loadClass(className).getConstructor().newInstance();
+    }
+}
