@@ -13,7 +13,7 @@ public final class LostXid {
         return ThreadOrigins.current().lost() != null;
     }
 
-    /** Throws only in such a task, and only once its transaction cannot commit. */
+    /** Throws only in such a task, after a veto of its transaction. */
     public static <E extends Exception> void refuse(String work, Function<String, E> refusal) throws E {
         Origin origin = ThreadOrigins.current().lost();
         if (origin == null) {

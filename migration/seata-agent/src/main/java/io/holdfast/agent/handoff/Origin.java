@@ -78,7 +78,7 @@ final class Origin {
         return !hasEnded || isVetoed && System.nanoTime() - vetoNanos < AFTER_VETO_NANOS;
     }
 
-    /** Returns whether the transaction is certain not to commit. Otherwise, a refusal could lose work without anyone noticing. */
+    /** Returns false once it is too late to prevent the commit. A refusal could then lose work without anyone noticing. */
     boolean veto(String reason) {
         vetoing.lock();
         try {
@@ -101,7 +101,11 @@ final class Origin {
                 return true;
             }
             // A service can outlast its caller. The first query avoids an incident, and the second detects a race.
-            return isUncommitted() && Veto.cast(xid, reason) && isUncommitted();
+            if (hasCommitted()) {
+                return false;
+            }
+            Veto.cast(xid, reason);
+            return !hasCommitted();
         } finally {
             if (isInterrupted) {
                 Thread.currentThread().interrupt();
@@ -109,14 +113,14 @@ final class Origin {
         }
     }
 
-    private boolean isUncommitted() {
+    private boolean hasCommitted() {
         try {
             String status = Members.get(Members.get(Seata.type("tm.TransactionManagerHolder"), "get"), "getStatus", xid)
                     .toString();
-            return status.equals("Begin") || status.contains("Rollback");
+            return !status.equals("Begin") && !status.contains("Rollback");
         } catch (Exception e) {
             Logger.getLogger(Origin.class.getName()).log(Level.SEVERE,
-                    "Cannot confirm a veto of " + xid + ", so a task without its xid proceeds outside it", e);
+                    "Cannot read the status of " + xid + ", so its task without the xid is refused", e);
             return false;
         }
     }

@@ -48,11 +48,12 @@ public final class Installation {
 
     private static AgentBuilder.Transformer transformer(int index) {
         Hook hook = hooks.get(index);
-        Advice advice = Advice.withCustomMapping().bind(CallAdvice.Index.class, index).to(CallAdvice.class);
         return (builder, type, loader, module, domain) -> {
             if (hook.isRequired && type.getDeclaredMethods().filter(hook.methods).isEmpty()) {
                 fail("this version of " + type.getName() + " is not supported");
             }
+            // Most hooks apply to at most one class, so creating it earlier would only delay the start.
+            Advice advice = Advice.withCustomMapping().bind(CallAdvice.Index.class, index).to(CallAdvice.class);
             return builder.visit(advice.on(hook.methods));
         };
     }

@@ -33,8 +33,8 @@ public final class Veto {
         return "Holdfast agent: " + reason + ". See " + MANUAL;
     }
 
-    /** Returns whether the server has received the veto. A commit from this process fails either way. */
-    public static boolean cast(String xid, String reason) {
+    /** Returns once the server has stored the veto, or the request has failed. A commit from this process fails either way. */
+    public static void cast(String xid, String reason) {
         String shortened = reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
         REASONS.add(xid, shortened);
         try {
@@ -42,11 +42,9 @@ public final class Veto {
             Members.call(Members.get(Seata.type("rm.DefaultResourceManager"), "get"), "branchReport", type, xid,
                     BRANCH_ID,
                     Members.field(Seata.type("core.model.BranchStatus"), "PhaseOne_Failed"), shortened);
-            return true;
         } catch (Exception e) {
             Logger.getLogger(Veto.class.getName()).log(Level.SEVERE,
                     "Cannot deliver the veto of " + xid + ": " + reason, e);
-            return false;
         }
     }
 

@@ -16,7 +16,7 @@ final class Deployment {
     final Database orders;
     final Database billing;
 
-    private final Dialect dialect;
+    final Dialect dialect;
     private @Nullable Application shop;
 
     private Deployment(Dialect dialect) throws Exception {

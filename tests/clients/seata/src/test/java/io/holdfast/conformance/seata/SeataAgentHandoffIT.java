@@ -180,4 +180,16 @@ class SeataAgentHandoffIT {
         }
         assertCommits(100 + commits);
     }
+
+    @Test
+    void aServiceWithoutItsCoordinatorStillRefuses() throws Exception {
+        try (Server server = Server.launch("{}");
+                Application isolated = new Application(ClientVersion.SELECTED, "isolated", deployment.dialect,
+                        List.of(server), Application.WITH_AGENT, "driver.mode=at")) {
+            isolated.rollback(isolated.begin());
+            server.kill();
+            assertThat(run(isolated, "pool write")).contains(REFUSED);
+        }
+        assertThat(account.balance()).isEqualTo(100);
+    }
 }
