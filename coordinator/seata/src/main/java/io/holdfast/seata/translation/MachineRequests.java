@@ -69,8 +69,9 @@ final class MachineRequests {
             if (view == null || !(view.transaction().terms().kindTerms() instanceof KindTerms.StateMachine)
                     || tracksAnother(view.transaction(), invocation.client())
                             && !options.accepts(Risk.UNTRACKED_STATE_MACHINES)) {
-                return CompletableFuture.completedFuture(Failures.of(invocation, "this state machine has not begun the"
-                        + " transaction. Start the state machine outside other global transactions"));
+                return CompletableFuture.completedFuture(
+                        Failures.of(invocation, "start the state machine outside other global transactions,"
+                                + " and give its engine the application id and group of its client"));
             }
             byte[] response = Messages.branchRegistered(invocation.newId());
             return MachineReview.isResumed(view.transaction(), options)

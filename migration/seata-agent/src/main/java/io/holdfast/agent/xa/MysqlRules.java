@@ -40,9 +40,9 @@ final class MysqlRules implements DatabaseRules {
 
     @Override
     public @Nullable String objectionTo(String sql) throws SQLException {
-        if (Tokens.split(sql, false).stream()
-                .anyMatch(tokens -> tokens.contains("lock", "in", "share") || tokens.contains("for", "share"))) {
-            return "the locks of LOCK IN SHARE MODE can end before the global commit. Use FOR UPDATE";
+        if (Tokens.split(sql, false).stream().anyMatch(SharedLocks::areTakenBy)) {
+            return "the shared locks of LOCK IN SHARE MODE, and of a join or query within a write, can end before the global commit."
+                    + " Use FOR UPDATE in each query block";
         }
         Matcher target = TARGET.matcher(sql);
         if (!target.lookingAt()) {

@@ -335,4 +335,14 @@ class SeataAgentXaIT {
                 .hasMessageContaining("the business logic has failed");
         assertVetoed("was rolled back");
     }
+
+    @Test
+    void queryWithinAWriteNeedsAnExclusiveLock() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        String conditional = add + " and exists (" + database.newAccount().select();
+
+        assertThat(run("open", conditional + " for update)")).isEmpty();
+        run(conditional + ")", "close");
+        assertVetoed("in each query block");
+    }
 }
