@@ -1,5 +1,6 @@
 package driver;
 
+import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -12,13 +13,14 @@ final class AtStatements {
     }
 
     /**
-     * The arguments are the SQL and a script of words: {@code INDEX=VALUE}, {@code add}, {@code clear}, {@code batch} or {@code run}. Returns
-     * the messages of the failures.
+     * The arguments are the SQL and a script of words: {@code INDEX=VALUE}, {@code INDEX<STREAM}, {@code add}, {@code clear}, {@code batch} or {@code run}. A third
+     * selects auto-commit. Returns the messages of the failures.
      */
     static String run(ApplicationContext beans, String... arguments) {
         StringBuilder failures = new StringBuilder();
         try (Connection connection = beans.getBean(Databases.class).source("orders").getConnection()) {
-            connection.setAutoCommit(false);
+            boolean isAutoCommit = arguments.length > 2;
+            connection.setAutoCommit(isAutoCommit);
             try (PreparedStatement statement = connection.prepareStatement(arguments[0])) {
                 for (String word : arguments[1].split(" ")) {
                     apply(statement, word);
@@ -26,7 +28,9 @@ final class AtStatements {
             } catch (SQLException | RuntimeException e) {
                 failures.append(e);
             }
-            connection.commit();
+            if (!isAutoCommit) {
+                connection.commit();
+            }
         } catch (SQLException e) {
             failures.append(e);
         }
@@ -34,6 +38,10 @@ final class AtStatements {
     }
 
     private static void apply(PreparedStatement statement, String word) throws SQLException {
+        if (word.charAt(1) == '<') {
+            statement.setCharacterStream(word.charAt(0) - '0', new StringReader(word.substring(2)), word.length() - 2);
+            return;
+        }
         switch (word) {
             case "add" -> statement.addBatch();
             case "clear" -> statement.clearBatch();

@@ -65,6 +65,10 @@ final class DriverStatements {
             } else if (effect == Effect.WRITE) {
                 FencedWrites.requireCovered(connection, sql);
             }
+            if (participation == Participation.AT || participation == Participation.XA
+                    && (effect == Effect.WRITE || !Scope.XA_TEMPLATE.isEntered())) {
+                refuseRowCounts(sql);
+            }
             if (effect == Effect.LOCK && !isPostgres) {
                 // A streamed result would report its deadlock after this call.
                 ((Statement) call.target()).setFetchSize(0);
@@ -135,6 +139,14 @@ final class DriverStatements {
         }
         if (effect == Effect.WRITE && !Scope.XA_TEMPLATE.isEntered() && !connection.getAutoCommit()) {
             LocalTransaction.addWrite(connection, isAt ? ProxyConnections.currentBuffer() : null);
+        }
+    }
+
+    private static void refuseRowCounts(Tokens sql) throws SQLException {
+        if (sql.contains("row_count", "(") || sql.contains("found_rows", "(")) {
+            throw new SQLException(
+                    Veto.refuse("ROW_COUNT() and FOUND_ROWS() can describe a query of the client or the agent."
+                            + " Use the update count of JDBC, or COUNT(*)"));
         }
     }
 

@@ -4,17 +4,26 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.Veto;
+import java.io.InputStream;
+import java.io.Reader;
+import java.sql.Blob;
+import java.sql.Clob;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.SQLXML;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** One statement on its way through the client. Its methods throw {@link Unverifiable}. Confined to its thread. */
 final class Execution {
 
+    private static final List<Class<?>> STREAMS = Arrays.asList(InputStream.class, Reader.class, Blob.class, Clob.class,
+            SQLXML.class);
     private static final String CALLBACK = "statementCallback";
 
     private final Object statement;
@@ -38,6 +47,10 @@ final class Execution {
         Unverifiable.require(!hasOwnText || !(statement instanceof PreparedStatement),
                 "do not pass another text to a PreparedStatement");
         effect = Effects.of(sql, isPostgres);
+        LastKeys.check(connection, sql);
+        Unverifiable.require(
+                Effect.READ.equals(effect) || streamIndexes().allMatch(index -> index <= parametersBeforeCondition()),
+                "the client reads the parameters of a condition twice. Bind a string or an array instead of a stream or LOB");
     }
 
     void beforePlainRead() {
@@ -54,6 +67,8 @@ final class Execution {
     /** Runs once per attempt, before the client reads its before image. */
     Completion beforeWrite(Call call) {
         requireAgreement(effect instanceof Effect.Write);
+        Unverifiable.require(outcome == null || !streamIndexes().findAny().isPresent(),
+                "the client cannot repeat a write with a stream or LOB after a lock conflict. Run it in a local transaction");
         Effect.Write write = (Effect.Write) Objects.requireNonNull(effect);
         Object executor = call.target();
         Object callback = Objects.requireNonNull(Members.field(executor, CALLBACK));
@@ -78,6 +93,7 @@ final class Execution {
 
     void recordKeys(@Nullable Object keys) {
         Objects.requireNonNull(outcome).generatedKeys.record(keys);
+        LastKeys.generatedOn(connection);
     }
 
     SQLException refusal(Exception cause) {
@@ -96,6 +112,18 @@ final class Execution {
             AbortedTransactions.abort(connection);
             throw refusal;
         }
+    }
+
+    /** The parameters that a driver can read only once. */
+    private IntStream streamIndexes() {
+        return parameterSets.stream().flatMap(set -> set.entrySet().stream())
+                .filter(parameter -> STREAMS.stream().anyMatch(type -> type.isInstance(parameter.getValue())))
+                .mapToInt(Map.Entry::getKey);
+    }
+
+    private long parametersBeforeCondition() {
+        return new SqlText(sql, isPostgres).keywords.split("\\bwhere\\b", 2)[0].chars().filter(each -> each == '?')
+                .count();
     }
 
     private String describe(String reason) {

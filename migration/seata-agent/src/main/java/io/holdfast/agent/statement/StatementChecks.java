@@ -27,7 +27,7 @@ public final class StatementChecks {
     public static List<Hook> hooks() {
         List<Hook> hooks = new ArrayList<>(Bindings.hooks());
         hooks.addAll(AbortedTransactions.hooks());
-        Collections.addAll(hooks,
+        Collections.addAll(hooks, LastKeys.hook(),
                 Hook.onSeata("rm.datasource.StatementProxy", "addBatch", StatementChecks::refuseTextBatch),
                 Hook.onSeata("rm.datasource.StatementProxy", "executeBatch", StatementChecks::beforeBatch),
                 Hook.onSeata(EXECUTORS + "ExecuteTemplate",

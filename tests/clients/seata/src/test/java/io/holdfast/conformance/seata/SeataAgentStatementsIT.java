@@ -74,6 +74,7 @@ class SeataAgentStatementsIT {
             update purse set amount = 20 where id = 901 or id = 902 | run | 70
             update purse set id = ?, amount = 0 where (id = ?) | 1=901 2=901 run | 50
             update purse set amount = amount + ? where id = ? | 1=1 2=901 add add 2=902 add batch clear add batch | 64
+            update purse set amount = length(?) where id = ? | 1<abc 2=901 run | 53
             update purse set amount = ? | batch | 60
             delete from purse where id = ? | 1=903 1=901 run 1=902 run | 30
             delete from purse where abs(amount) < 25 | run | 30
@@ -107,6 +108,9 @@ class SeataAgentStatementsIT {
             select amount from purse where amount > 0 and (id = 901 or id = 902) for update | run | other rows
             /*M! delete from purse where id = ( */ select 901 /*M! ) */ | run | comments
             update purse set amount = 0; update purse set amount = 1 | run | one statement
+            select row_count() | run | ROW_COUNT()
+            select found_rows() | run | FOUND_ROWS()
+            update purse set amount = ? where id = 901 and concat(amount) = ? | 1=0 2<10 run | instead of a stream
             truncate table purse | run | AT supports
             """)
     void refusedStatementHasNoEffectAndPreventsTheCommit(String sql, String script, String reason) throws SQLException {
@@ -164,6 +168,37 @@ class SeataAgentStatementsIT {
                     "insert into purse (amount, id) values (abs(?), ?)", "1=902 2=null run"))
                     .contains("does not have the inserted rows");
             assertThat(rows()).isEqualTo(ORIGINAL);
+        }
+    }
+
+    @Test
+    void lastKeyIsReadOnlyBeforeTheUndoLogReplacesIt() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB || ClientVersion.SELECTED.isAtLeast("1.7"));
+        String parent = "insert into purse (amount) values (1)";
+        String child = "update purse set amount = " + (dialect == Dialect.MARIADB ? "LAST_INSERT_ID()" : "lastval()")
+                + " where id = 901";
+        String xid = shop.begin();
+
+        assertThat(shop.scenario(xid, "Sessions.proxied", "begin", parent, child, "commit")).isEmpty();
+        List<String> key = orders.column("select id from purse where id not in (901, 902, 903)");
+        assertThat(shop.scenario(xid, "Sessions.proxied", parent, child)).contains("that of an undo log");
+        assertThat(orders.column("select amount from purse where id = 901")).isEqualTo(key);
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void streamIsNotSentAgainAfterALockConflict() throws Exception {
+        try (Server server = Server.launch("seata.acceptedRisks: [legacy-postgres, batch-retries, ignored-conflicts]");
+                Application retrying = new Application(ClientVersion.SELECTED, "retrying", dialect, List.of(server),
+                        Application.WITH_AGENT, "driver.mode=at")) {
+            String write = "update purse set amount = length(?) where id = 901";
+            String holder = retrying.begin();
+            assertThat(retrying.scenario(holder, "AtStatements.run", write, "1<abc run", "auto-commit")).isEmpty();
+
+            assertThat(retrying.scenario(retrying.begin(), "AtStatements.run", write, "1<abcde run", "auto-commit"))
+                    .contains("cannot repeat a write with a stream");
+            assertThat(rows()).contains("901:3");
+            assertThat(retrying.rollback(holder)).isEqualTo("Rollbacked");
         }
     }
 
