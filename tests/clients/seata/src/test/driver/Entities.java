@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import javax.persistence.AttributeConverter;
+import javax.persistence.Column;
 import javax.persistence.Convert;
 import javax.persistence.Embeddable;
 import javax.persistence.EmbeddedId;
@@ -70,6 +71,8 @@ final class Entities {
         @JoinColumn(name = "parent_holder", referencedColumnName = "holder")
         @JoinColumn(name = "parent_slot", referencedColumnName = "slot")
         Pouch parent;
+        @Column(insertable = false, updatable = false)
+        Integer points;
         @Formula("balance * 2")
         int doubled;
     }
@@ -201,6 +204,9 @@ final class Entities {
             case "loadReadOnly" -> entities.createQuery("from account where id = ?1").setParameter(1, id)
                     .setHint("org.hibernate.readOnly", true).getSingleResult();
             case "add" -> entities.find(Account.class, id).balance += 10;
+            case "merge" -> entities.merge(entities.find(Account.class, id));
+            case "mergePouch" -> entities.merge(pouch(id, 1));
+            case "removePouch" -> done(() -> entities.remove(pouch(id, 1)));
             case "clear" -> done(entities::clear);
             case "flush" -> done(entities::flush);
             case "lockNative" ->

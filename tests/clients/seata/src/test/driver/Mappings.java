@@ -79,9 +79,11 @@ final class Mappings {
     private final SqlSessionTemplate simple;
     private final SqlSessionTemplate batch;
     private final TransactionTemplate scope;
+    private final Boundaries boundaries;
     private GlobalTransaction global;
 
-    private Mappings(DataSource source) throws Exception {
+    private Mappings(DataSource source, Boundaries boundaries) throws Exception {
+        this.boundaries = boundaries;
         Configuration configuration = new Configuration().addAnnotatedClass(Account.class)
                 .addAnnotatedClass(Tariff.class)
                 .setProperty("hibernate.cache.region.factory_class", "ehcache")
@@ -102,7 +104,7 @@ final class Mappings {
     /** Takes an account and its steps. Returns a line with the result or the error of each step. */
     static synchronized Object run(ApplicationContext beans, String... arguments) throws Exception {
         if (instance == null) {
-            instance = new Mappings(beans.getBean(Databases.class).source("orders"));
+            instance = new Mappings(beans.getBean(Databases.class).source("orders"), beans.getBean(Boundaries.class));
         }
         List<String> results = new ArrayList<>();
         instance.scope.executeWithoutResult(status -> {
@@ -134,6 +136,7 @@ final class Mappings {
             }
             case "read" -> simple.getMapper(Plain.class).read(id);
             case "queue" -> batch.getMapper(Plain.class).write(id);
+            case "queueLocked" -> boundaries.locked(() -> step("queue", id).toString());
             case "flush" -> batch.flushStatements().size();
             case "readCached" -> simple.getMapper(Cached.class).read();
             case "lockCached" -> simple.getMapper(Cached.class).lock();

@@ -76,12 +76,14 @@ final class Sessions {
         return "";
     }
 
-    static Object beginInLocalTransaction(ApplicationContext beans, String... none) throws Exception {
+    static Object beginInLocalTransaction(ApplicationContext beans, String... lockedSteps) throws Exception {
         DataSourceTransactionManager local = new DataSourceTransactionManager(
                 beans.getBean(Databases.class).source("orders"));
         var status = local.getTransaction(null);
         try {
-            return beans.getBean(Boundaries.class).transactional(RootContext::getXID);
+            return lockedSteps.length > 0
+                    ? locked(beans, lockedSteps)
+                    : beans.getBean(Boundaries.class).transactional(RootContext::getXID);
         } finally {
             local.rollback(status);
         }

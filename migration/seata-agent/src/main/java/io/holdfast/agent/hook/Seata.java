@@ -58,6 +58,11 @@ public final class Seata {
         return type == null ? Mode.NONE : Mode.valueOf(((Enum<?>) type).name());
     }
 
+    /** Whether the client analyzes the statements of this thread: in AT mode, or under {@code @GlobalLock}. */
+    public static boolean isAt() {
+        return mode() == Mode.AT || requiresGlobalLock();
+    }
+
     public static boolean requiresGlobalLock() {
         return loader != null && (Boolean) Members.get(context(), "requireGlobalLock");
     }

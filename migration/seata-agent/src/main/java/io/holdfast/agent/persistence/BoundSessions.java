@@ -29,6 +29,7 @@ final class BoundSessions {
     static List<Hook> hooks() {
         return Arrays.asList(
                 Hook.onSeata("core.context.RootContext", namedOneOf("bind", "unbind"), BoundSessions::flush),
+                Hook.onSeata("rm.GlobalLockTemplate", "execute", call -> beginGlobalLock()),
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", call -> begin()),
                 Hook.onSeata("tm.api.DefaultGlobalTransaction", namedOneOf("commit", "rollback"),
                         BoundSessions::decide));
@@ -39,6 +40,15 @@ final class BoundSessions {
             throw new IllegalStateException(Veto.refuse("a global transaction cannot begin while an EntityManager or"
                     + " Hibernate Session is bound to the thread, because its entities would outlive a rollback."
                     + " Set spring.jpa.open-in-view=false, and begin outside SUPPORTS and NOT_SUPPORTED scopes that have used one"));
+        }
+        return null;
+    }
+
+    private static @Nullable Completion beginGlobalLock() {
+        if (!CacheRules.locksAreGlobal() && (Spring.isInWritingTransaction() || !persistenceContexts().isEmpty())) {
+            throw new IllegalStateException(Veto
+                    .refuse("@GlobalLock cannot begin inside a Spring transaction or while an EntityManager is bound,"
+                            + " because deferred writes would run without it. Put it on the outermost method, and set spring.jpa.open-in-view=false"));
         }
         return null;
     }

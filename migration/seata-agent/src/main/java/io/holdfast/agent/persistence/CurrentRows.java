@@ -32,26 +32,36 @@ final class CurrentRows {
         if (values.isEmpty() || !(Boolean) Members.get(session, "isTransactionInProgress")) {
             return Collections.emptyList();
         }
-        // With the constant, each row is an array.
-        Object query = Members.get(session, "createQuery", values.stream().map(value -> "e." + value.path)
-                .collect(Collectors.joining(", ", "select ", ", 1 from " + entityName + " e where e = :entity")));
-        Members.call(query, "setParameter", "entity", entity);
-        Members.call(query, "setHint", "org.hibernate.flushMode", "MANUAL");
         // Hibernate would run a pending batch before the query, and thus without an undo log.
         Members.call(Members.get(session, "getJdbcCoordinator"), "executeBatch");
         Runnable restore = HiddenContext.enter();
-        IS_READING.set(true);
         try {
-            List<?> rows = (List<?>) Members.get(query, "list");
+            // With the constant, each row is an array.
+            List<?> rows = lock(session, entityName, entity,
+                    values.stream().map(value -> "e." + value.path).collect(Collectors.joining(", ", "", ", 1")));
             return rows.isEmpty() ? rows : Arrays.asList((Object[]) rows.get(0)).subList(0, values.size());
         } finally {
-            IS_READING.remove();
             restore.run();
+        }
+    }
+
+    /** @param selection in HQL, with the alias {@code e} */
+    static List<?> lock(Object session, String entityName, Object entity, String selection) {
+        Object query = Members.get(session, "createQuery",
+                "select " + selection + " from " + entityName + " e where e = :entity");
+        Members.call(query, "setParameter", "entity", entity);
+        Members.call(query, "setHint", "org.hibernate.flushMode", "MANUAL");
+        IS_READING.set(true);
+        try {
+            return (List<?>) Members.get(query, "list");
+        } finally {
+            IS_READING.remove();
         }
     }
 
     /** Under REPEATABLE READ, InnoDB returns the current row only to a locking read. */
     private static @Nullable Completion addLock(Call call) {
+        IS_READING.remove();
         String sql = (String) call.argument(0);
         // PostgreSQL cannot lock an outer join or a union.
         if (!Members.get(call.target(), "getDbType").equals("postgresql")

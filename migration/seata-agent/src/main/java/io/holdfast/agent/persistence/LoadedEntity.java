@@ -8,6 +8,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.Collectors;
@@ -74,6 +76,13 @@ final class LoadedEntity {
         return key;
     }
 
+    Optional<Integer> versionProperty() {
+        return (Boolean) Members.get(persister, "isVersioned")
+                ? Optional.of(
+                        (Integer) Members.get(Members.get(persister, "getEntityMetamodel"), "getVersionPropertyIndex"))
+                : Optional.empty();
+    }
+
     void markUpdatedWhileStale() {
         UPDATED_WHILE_STALE.add(entry);
     }
@@ -112,9 +121,15 @@ final class LoadedEntity {
         boolean[] insertable = (boolean[]) Members.get(persister, "getPropertyInsertability");
         Object[] loaded = loadedState();
         return IntStream.range(0, names.length)
-                .filter(i -> updatable[i] || insertable[i] && !names[i].endsWith("Backref"))
+                .filter(i -> updatable[i] || (insertable[i] || hasColumns(i)) && !names[i].endsWith("Backref")
+                        && !names[i].equals("_identifierMapper"))
                 .boxed().flatMap(i -> LoadedValue.allOf(session, i, names[i], types[i], loaded[i]))
                 .collect(Collectors.toList());
+    }
+
+    private boolean hasColumns(int property) {
+        Object[] columns = (Object[]) Members.get(persister, "getPropertyColumnNames", property);
+        return columns.length > 0 && Stream.of(columns).allMatch(Objects::nonNull);
     }
 
     /** Hibernate keeps no copy for a read-only entity. */

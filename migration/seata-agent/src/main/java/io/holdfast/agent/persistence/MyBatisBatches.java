@@ -9,21 +9,22 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** A batched statement runs in the global transaction that has queued it, or not at all. Thread-safe. */
 final class MyBatisBatches {
 
-    private static final String NO_XID = "";
-    private static final String REASON = "a MyBatis batch is unflushed at the boundary of a global transaction."
+    private static final String REASON = "a MyBatis batch is unflushed at the boundary of a global transaction or @GlobalLock."
             + " Run it in a local transaction inside the global one, or call flushStatements()";
-    /** The xid of each executor that has queued statements. */
-    private static final Map<Object, String> PENDING = Collections.synchronizedMap(new WeakHashMap<>());
+    /** The context of each executor that has queued statements. */
+    private static final Map<Object, Owner> PENDING = Collections.synchronizedMap(new WeakHashMap<>());
 
     private MyBatisBatches() {
     }
@@ -37,25 +38,24 @@ final class MyBatisBatches {
     }
 
     private static @Nullable Completion queue(Call call) {
-        String xid = currentXid();
-        String owner = PENDING.putIfAbsent(call.target(), xid);
-        if (owner != null && !owner.equals(xid)) {
+        Owner owner = PENDING.putIfAbsent(call.target(), new Owner());
+        if (owner != null && !owner.isCurrent()) {
             throw new IllegalStateException(Veto.refuse(REASON));
         }
         return null;
     }
 
     private static @Nullable Completion flush(Call call) {
-        String owner = PENDING.remove(call.target());
+        Owner owner = PENDING.remove(call.target());
         boolean isRollback = (Boolean) call.argument(0);
-        if (owner == null || isRollback || owner.equals(currentXid())) {
+        if (owner == null || isRollback || owner.isCurrent()) {
             return null;
         }
         // As in a rollback, MyBatis closes the statements without running them.
         call.arguments()[0] = true;
         return () -> {
-            if (!owner.equals(NO_XID)) {
-                Veto.cast(owner, REASON);
+            if (owner.xid != null) {
+                Veto.cast(owner.xid, REASON);
             }
             throw new IllegalStateException(Veto.refuse(REASON));
         };
@@ -63,15 +63,20 @@ final class MyBatisBatches {
 
     private static @Nullable Completion commit(Call call) {
         String xid = (String) Members.call(call.target(), "getXid");
-        if (xid != null && PENDING.containsValue(xid)
+        if (xid != null && new ArrayList<>(PENDING.values()).stream().anyMatch(owner -> xid.equals(owner.xid))
                 && String.valueOf(Members.field(call.target(), "role")).equals("Launcher")) {
             Veto.cast(xid, REASON);
         }
         return null;
     }
 
-    private static String currentXid() {
-        String xid = Seata.xid();
-        return xid == null ? NO_XID : xid;
+    /** The context of the thread that has created it. */
+    private static final class Owner {
+        final @Nullable String xid = Seata.xid();
+        private final boolean checksLocks = CacheRules.locksAreGlobal();
+
+        boolean isCurrent() {
+            return Objects.equals(xid, Seata.xid()) && checksLocks == CacheRules.locksAreGlobal();
+        }
     }
 }

@@ -14,7 +14,8 @@ public final class PersistenceChecks {
     public static List<Hook> hooks() {
         return Stream
                 .of(BoundSessions.hooks(), MyBatisBatches.hooks(), MyBatisCaches.hooks(), MyBatisSessionCaches.hooks(),
-                        HibernateCaches.hooks(), StaleEntities.hooks(), CurrentRows.hooks(), EntityUpdates.hooks())
+                        HibernateCaches.hooks(), StaleEntities.hooks(), CurrentRows.hooks(), EntityUpdates.hooks(),
+                        UnchangedMerges.hooks())
                 .flatMap(List::stream).collect(Collectors.toList());
     }
 }

@@ -46,12 +46,8 @@ public final class StatementChecks {
         return hooks;
     }
 
-    private static boolean isAt() {
-        return Seata.mode() == Seata.Mode.AT || Seata.requiresGlobalLock();
-    }
-
     private static @Nullable Completion refuseTextBatch(Call call) throws SQLException {
-        if (isAt()) {
+        if (Seata.isAt()) {
             throw new SQLException(Veto.refuse(
                     "in AT mode, " + call.name() + " needs a PreparedStatement with parameters instead of SQL texts"));
         }
@@ -63,14 +59,14 @@ public final class StatementChecks {
         if (bindings == null) {
             return refuseTextBatch(call);
         }
-        if (!bindings.hasBatch() && isAt()) {
+        if (!bindings.hasBatch() && Seata.isAt()) {
             call.returnInstead(new int[0]);
         }
         return bindings.beginBatch();
     }
 
     private static @Nullable Completion beforeStatement(Call call) throws SQLException {
-        if (!isAt()) {
+        if (!Seata.isAt()) {
             return null;
         }
         Execution execution = new Execution(call.argument(1));

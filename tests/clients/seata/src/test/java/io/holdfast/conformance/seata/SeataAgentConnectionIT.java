@@ -252,6 +252,8 @@ class SeataAgentConnectionIT {
     void beginInsideASpringTransactionIsRefused() {
         assertThatThrownBy(() -> shop.scenario("", "Sessions.beginInLocalTransaction"))
                 .hasMessageContaining("inside a Spring transaction");
+        assertThatThrownBy(() -> shop.scenario("", "Sessions.beginInLocalTransaction", write))
+                .hasMessageContaining("@GlobalLock cannot begin inside");
     }
 
     @Test

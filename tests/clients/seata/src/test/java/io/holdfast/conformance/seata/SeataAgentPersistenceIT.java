@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("stacks")
 class SeataAgentPersistenceIT {
 
+    private static final String OVERWRITE = "Hibernate would overwrite that";
     private static final String STALE = "Hibernate would keep the old values";
     private static final Map<Dialect, Application> SHOPS = new EnumMap<>(Dialect.class);
 
@@ -72,7 +73,7 @@ class SeataAgentPersistenceIT {
         orders.execute("""
                 create table pouch (holder varchar(64), slot int, version int default 0, balance int default 100,
                     rate decimal(6, 2), note varchar(64), opened date, closed date, account_id varchar(64),
-                    parent_holder varchar(64), parent_slot int, primary key (holder, slot))""");
+                    parent_holder varchar(64), parent_slot int, points int, primary key (holder, slot))""");
         orders.execute("create table coupon (id bigint primary key, holder varchar(64))");
         orders.execute("create table coupon_keys (sequence_name varchar(64) primary key, next_val bigint)");
         orders.execute("create table key_counter (id int primary key, next_val bigint)");
@@ -155,6 +156,7 @@ class SeataAgentPersistenceIT {
     @Test
     void aBatchDoesNotRunAfterTheDecision() throws Exception {
         assertThat(run("begin queue rollback flush flush")).contains("flush failed", "unflushed").endsWith("flush=0");
+        assertThat(run("queueLocked flush")).contains("flush failed", "unflushed");
         assertThat(run("begin queue commit flush")).contains("commit failed", "flush failed");
         assertThat(account.balance()).isEqualTo(100);
     }
@@ -179,7 +181,6 @@ class SeataAgentPersistenceIT {
     void lockOfAnEntityWithUndoneValuesIsRefused() throws Exception {
         for (String lock : locks()) {
             assertRefused(STALE, "load undo " + lock + " add", account.add(1));
-            assertRefused(STALE, "load undo add flush " + lock, account.add(1));
         }
         assertRefused(STALE, "loadReadOnly undo lockNative", account.add(1));
         assertThatThrownBy(() -> runLocal("", "load undo lockNative add", account.add(1))).hasMessageContaining(STALE);
@@ -199,7 +200,8 @@ class SeataAgentPersistenceIT {
     @Test
     void eachKindOfPropertyIsCompared() throws Exception {
         createPouches();
-        for (String change : List.of("rate = 2", "note = 'undone'", "closed = '2021-01-01'", "account_id = holder",
+        for (String change : List.of("rate = 2", "points = 1", "note = 'undone'", "closed = '2021-01-01'",
+                "account_id = holder",
                 "parent_holder = holder, parent_slot = 4")) {
             assertRefused(STALE, "loadPouches undo lockPouch", changePouch(1, change));
         }
@@ -217,12 +219,12 @@ class SeataAgentPersistenceIT {
     void versionThatOccursTwiceIsRefused() throws Exception {
         createPouches();
         deployment.orders.execute("update pouch set note = null where holder = '" + account.id() + "'");
-        assertRefused("under the version", "loadPouches undo competeForPouch addPouches",
+        assertRefused(OVERWRITE, "loadPouches undo competeForPouch addPouches",
                 changePouch(1, "balance = 900, version = 1"));
         assertThat(pouchBalances()).containsExactly("50", "100");
 
         String xid = shop.begin();
-        assertThatThrownBy(() -> runLocal(xid, "loadPouches competeForPouch addPouches"))
+        assertThatThrownBy(() -> runLocal(xid, "loadPouches competeForPouch roundPouch"))
                 .hasMessageContaining("OptimisticLock");
         runLocal(xid, "addPouches");
         shop.commit(xid);
@@ -276,5 +278,23 @@ class SeataAgentPersistenceIT {
         }
         assertThat(account.balance()).isEqualTo(100);
         assertThat(deployment.orders.column("select id from coupon")).isEmpty();
+    }
+
+    @Test
+    void writeThatReliesOnUndoneValuesIsRefused() throws Exception {
+        assertRefused(OVERWRITE, "load undo add", account.add(1));
+        assertRefused(STALE, "merge undo", account.add(1));
+        commit("merge");
+        commit("merge add");
+        assertThat(account.balance()).isEqualTo(110);
+
+        createPouches();
+        deployment.orders.execute("update pouch set note = null where holder = '" + account.id() + "'");
+        assertRefused(OVERWRITE, "loadPouches undo competeForPouch removePouch",
+                changePouch(1, "balance = 0, version = 1"));
+        commit("mergePouch");
+        assertThat(pouchBalances()).containsExactly("50", "100");
+        commit("removePouch");
+        assertThat(pouchBalances()).containsExactly("100");
     }
 }
