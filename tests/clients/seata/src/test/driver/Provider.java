@@ -1,10 +1,14 @@
 package driver;
 
+import java.net.URL;
+import java.net.URLClassLoader;
 import org.springframework.context.ApplicationContext;
 import org.springframework.test.web.servlet.request.MockMvcRequestBuilders;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
+import org.springframework.util.ClassUtils;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.servlet.FrameworkServlet;
 
 /** A controller without Seata's interceptor. */
 @RestController
@@ -15,6 +19,14 @@ public record Provider(Databases databases, String steps) {
         return MockMvcBuilders.standaloneSetup(new Provider(beans.getBean(Databases.class), arguments[1])).build()
                 .perform(MockMvcRequestBuilders.post("/").header("TX_XID", arguments[0])).andReturn().getResponse()
                 .getContentAsString();
+    }
+
+    /** Probes for Spring MVC as Spring Boot does, in a class loader without the servlet API. */
+    static Object probe(ApplicationContext beans, String... none) throws Exception {
+        URL jar = FrameworkServlet.class.getProtectionDomain().getCodeSource().getLocation();
+        try (URLClassLoader loader = new URLClassLoader(new URL[]{jar}, null)) {
+            return ClassUtils.isPresent(FrameworkServlet.class.getName(), loader);
+        }
     }
 
     @PostMapping("/")

@@ -77,12 +77,12 @@ final class XaScripts {
             case "commit" -> connection.commit();
             case "rollback" -> connection.rollback();
             case "close" -> connection.close();
+            case "otherSchema" -> connection.unwrap(Connection.class).setSchema("information_schema");
             case "serializable" -> connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
             case "repeatableRead" -> connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             case "commitUnwrapped" -> connection.unwrap(Connection.class).commit();
             case "sqlCommitUnwrapped" -> connection.unwrap(Connection.class).createStatement().execute("commit");
             case "reclaim" -> ((ConnectionProxyXA) connection).getWrappedConnection().close();
-            case "error" -> throw new AssertionError("the business logic has failed");
             default -> {
                 try (Statement statement = connection.createStatement()) {
                     statement.execute(step);

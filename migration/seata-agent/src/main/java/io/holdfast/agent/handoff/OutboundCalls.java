@@ -6,8 +6,6 @@ import io.holdfast.agent.hook.Members;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import net.bytebuddy.description.type.TypeDescription;
-import net.bytebuddy.matcher.ElementMatcher;
 import net.bytebuddy.matcher.ElementMatchers;
 
 /** Checks calls where they would have received the xid. A call that already has one passes. */
@@ -32,10 +30,7 @@ final class OutboundCalls {
     }
 
     private static Hook propagator(String method, Consumer<Call> check, String... classNames) {
-        // These classes are also present without the library that they extend, and a scanner may try to load them.
-        ElementMatcher<TypeDescription> isLoadable = ElementMatchers
-                .failSafe(type -> type.getInterfaces().asErasures().stream().allMatch(TypeDescription::isInterface));
-        return Hook.on(ElementMatchers.namedOneOf(classNames).and(isLoadable), ElementMatchers.named(method), call -> {
+        return Hook.on(ElementMatchers.namedOneOf(classNames), ElementMatchers.named(method), call -> {
             if (LostXid.isPresent()) {
                 check.accept(call);
             }

@@ -9,6 +9,9 @@ import net.bytebuddy.matcher.ElementMatchers;
 /** Selects methods for an interceptor. Immutable. */
 public final class Hook {
 
+    /** A class can be present without the library that it extends, and Spring Boot then tries to load it. */
+    private static final ElementMatcher<TypeDescription> LOADABLE = ElementMatchers.failSafe(Hook::resolveSupertypes);
+
     final AgentBuilder.RawMatcher types;
     final ElementMatcher<MethodDescription> methods;
     final Interceptor interceptor;
@@ -42,11 +45,19 @@ public final class Hook {
     /** Selects methods of drivers, frameworks or the application. */
     public static Hook on(ElementMatcher<? super TypeDescription> types,
             ElementMatcher<? super MethodDescription> methods, Interceptor interceptor) {
-        return new Hook((type, loader, module, redefined, domain) -> types.matches(type), methods, interceptor, false);
+        return new Hook((type, loader, module, redefined, domain) -> types.matches(type) && LOADABLE.matches(type),
+                methods, interceptor, false);
     }
 
     /** For a method that only some client versions declare. */
     public Hook optional() {
         return new Hook(types, methods, interceptor, false);
+    }
+
+    /** Throws if the class file of one is missing. */
+    private static boolean resolveSupertypes(TypeDescription type) {
+        TypeDescription.Generic parent = type.getSuperClass();
+        return (parent == null || resolveSupertypes(parent.asErasure()))
+                && type.getInterfaces().asErasures().stream().allMatch(Hook::resolveSupertypes);
     }
 }

@@ -36,15 +36,13 @@ final class ConnectionHooks {
                 Hook.onSeata(PROXY, "init", call -> () -> open(call)),
                 replace("getAutoCommit", (session, call) -> call.returnInstead(session.isAutoCommit())),
                 replace("setAutoCommit", (session, call) -> session.setAutoCommit((Boolean) call.argument(0))),
-                replace("setCombine", (session, call) -> session.setCombined((Boolean) call.argument(0))).optional(),
                 replace("commit", (session, call) -> session.commit()),
                 replace("rollback", (session, call) -> session.rollback()),
                 replace("close", (session, call) -> session.close()),
                 Hook.onSeata(BASE, "setTransactionIsolation", call -> inSession(call.target(), call,
                         (session, same) -> session.checkIsolation((Integer) call.argument(0)))),
-                Hook.onSeata("rm.datasource.combine.CombineConnectionHolder", "clear", ConnectionHooks::closeCombined),
                 Hook.onSeata("integration.tx.api.interceptor.handler.CombineTransactionalInterceptorHandler",
-                        "doInvoke", call -> () -> vetoFailure(call)));
+                        "doInvoke", call -> refuseCombination()));
     }
 
     /** Does nothing for a connection outside a global transaction, as in phase 2. Returns no completion. */
@@ -75,23 +73,12 @@ final class ConnectionHooks {
         }
     }
 
-    /** After an {@link Error}, the client leaves these connections open. */
-    private static @Nullable Completion closeCombined(Call call) throws SQLException {
-        for (Object proxy : (Iterable<?>) Members.get(call.type(), "getDsConn")) {
-            inSession(proxy, call, (session, same) -> {
-                session.setCombined(false);
-                session.rollback();
-                session.close();
-            });
+    private static @Nullable Completion refuseCombination() {
+        if (Seata.mode() == Seata.Mode.XA) {
+            throw new IllegalStateException(
+                    Veto.refuse("@CombineTransactional makes local transactions share a snapshot, settings and"
+                            + " the target of a routing data source. Use @Transactional on that method instead"));
         }
         return null;
-    }
-
-    /** A nested method with the annotation may already have prepared part of the work. */
-    private static void vetoFailure(Call call) {
-        String xid = Seata.xid();
-        if (xid != null && call.failure() != null) {
-            Veto.cast(xid, "a @CombineTransactional method has failed");
-        }
     }
 }

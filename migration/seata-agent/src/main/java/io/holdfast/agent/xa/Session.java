@@ -25,9 +25,10 @@ final class Session {
     private volatile @Nullable Branch branch;
     private volatile @Nullable String failure;
     private boolean isAutoCommit = true;
-    /** Under {@code @CombineTransactional}, only the annotated method commits and closes. */
-    private boolean isCombined;
-    private boolean hasInnerTransaction;
+    /** Whether the running branch has statements that the application considers committed. */
+    private boolean hasAutoCommitWork;
+    /** Whether a statement that resets the session, such as its schema or a named lock, may have been refused or undone. */
+    private volatile boolean mayHaveLostReset;
     private boolean isClosed;
 
     Session(String xid, Lease lease) {
@@ -39,14 +40,8 @@ final class Session {
         return isAutoCommit;
     }
 
-    void setCombined(boolean value) {
-        isCombined = value;
-    }
-
     void setAutoCommit(boolean value) throws SQLException {
-        if (isCombined) {
-            hasInnerTransaction = !value;
-        } else if (value != isAutoCommit) {
+        if (value != isAutoCommit) {
             if (!value) {
                 enlist();
             } else if (running() != null) {
@@ -73,6 +68,7 @@ final class Session {
 
     void execute(Runnable statement) throws SQLException {
         enlist();
+        hasAutoCommitWork |= isAutoCommit;
         try {
             statement.run();
         } catch (Throwable e) {
@@ -88,13 +84,7 @@ final class Session {
             return;
         }
         requireNoFailure();
-        if (isCombined) {
-            hasInnerTransaction = false;
-        } else if (hasInnerTransaction) {
-            throw fail("a local transaction under @CombineTransactional was not committed");
-        } else {
-            prepare();
-        }
+        prepare();
     }
 
     void rollback() throws SQLException {
@@ -105,7 +95,7 @@ final class Session {
     }
 
     void close() throws SQLException {
-        if (isCombined || isClosed) {
+        if (isClosed) {
             return;
         }
         try {
@@ -113,7 +103,7 @@ final class Session {
         } finally {
             isClosed = true;
             if (branch == null) {
-                lease.release();
+                release();
             }
         }
     }
@@ -176,6 +166,7 @@ final class Session {
 
     /** Also fails the next statement or commit. Thread-safe. */
     SQLException veto(String reason) {
+        mayHaveLostReset = true;
         failure = reason;
         if (!xid.equals(Seata.xid())) {
             Veto.cast(xid, reason);
@@ -223,8 +214,9 @@ final class Session {
 
     private void requireReversible() throws SQLException {
         if (lease.rules.hasIrreversibleWrites()) {
-            throw fail("an XA branch has used a table without transactions, whose writes remain."
-                    + " Repair them, and convert the table to InnoDB");
+            throw fail(
+                    "an XA branch has created a temporary table, or used a table without transactions, whose writes remain."
+                            + " Repair them, and use only permanent InnoDB tables");
         }
     }
 
@@ -264,6 +256,9 @@ final class Session {
     }
 
     private void discard(String reason) {
+        if (hasAutoCommitWork) {
+            mayHaveLostReset = true;
+        }
         failure = reason;
         Veto.cast(xid, reason);
         endRunningBranch();
@@ -280,11 +275,19 @@ final class Session {
     }
 
     private void vacate() {
+        hasAutoCommitWork = false;
         branch = null;
         BusySessions.remove(this);
         if (isClosed) {
-            lease.release();
+            release();
         }
+    }
+
+    private void release() {
+        if (mayHaveLostReset) {
+            lease.abort();
+        }
+        lease.release();
     }
 
     private @Nullable Branch running() {

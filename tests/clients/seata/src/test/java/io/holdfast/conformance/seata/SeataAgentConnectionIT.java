@@ -308,4 +308,10 @@ class SeataAgentConnectionIT {
             assertThat(account.balance()).isEqualTo(101);
         }
     }
+
+    @Test
+    void classThatCannotLoadDoesNotDisableTheProcess() {
+        assertThat(shop.scenario("", "Provider.probe")).isEqualTo("false");
+        assertCommits(write);
+    }
 }

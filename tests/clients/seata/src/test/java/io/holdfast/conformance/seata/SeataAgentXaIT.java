@@ -312,31 +312,6 @@ class SeataAgentXaIT {
     }
 
     @Test
-    void combinedTransactionsShareABranch() throws Exception {
-        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
-        assertThat(
-                bank.scenario(xid, "XaScripts.combined", "open", "begin", add, "commit", "close", "open", add, "close"))
-                .isEmpty();
-        assertCommits(102);
-    }
-
-    @Test
-    void combinedRollbackVetoes() throws Exception {
-        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
-        assertThatThrownBy(() -> bank.scenario(xid, "XaScripts.combined", "open", add, "rollback", "close"))
-                .hasMessageContaining("was rolled back");
-        assertVetoed("was rolled back");
-    }
-
-    @Test
-    void combinedErrorReleasesTheConnection() throws Exception {
-        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
-        assertThatThrownBy(() -> bank.scenario(xid, "XaScripts.combined", "open", add, "error"))
-                .hasMessageContaining("the business logic has failed");
-        assertVetoed("was rolled back");
-    }
-
-    @Test
     void queryWithinAWriteNeedsAnExclusiveLock() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
         String conditional = add + " and exists (" + database.newAccount().select();
@@ -344,5 +319,23 @@ class SeataAgentXaIT {
         assertThat(run("open", conditional + " for update)")).isEmpty();
         run(conditional + ")", "close");
         assertVetoed("in each query block");
+    }
+
+    @Test
+    void combinedTransactionsAreRefused() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
+        assertThatThrownBy(() -> bank.scenario(xid, "XaScripts.combined", "open", add, "close"))
+                .hasMessageContaining("Use @Transactional");
+        assertVetoed("@CombineTransactional");
+    }
+
+    /** {@link #nextUserOfThePoolKeepsItsWrite} fails if the session stays in the other schema. */
+    @Test
+    void sessionThatHasLostItsResetIsNotReused() throws Exception {
+        String reset = dialect == Dialect.MARIADB ? "use " + database.name() : "set search_path = public";
+
+        run("open", dialect == Dialect.MARIADB ? "use information_schema" : "otherSchema", "select missing", reset,
+                "close");
+        assertVetoed("auto-commit statement has failed");
     }
 }
