@@ -82,9 +82,15 @@ final class XaScripts {
             case "repeatableRead" -> connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             case "commitUnwrapped" -> connection.unwrap(Connection.class).commit();
             case "sqlCommitUnwrapped" -> connection.unwrap(Connection.class).createStatement().execute("commit");
+            case "ping" -> {
+                try (Connection next = ((DataSourceProxyXA) source).getTargetDataSource().getConnection()) {
+                    next.createStatement().execute("select 1");
+                }
+            }
             case "reclaim" -> ((ConnectionProxyXA) connection).getWrappedConnection().close();
             default -> {
                 try (Statement statement = connection.createStatement()) {
+                    statement.setFetchSize(100);
                     statement.execute(step);
                 }
             }

@@ -6,6 +6,7 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collections;
@@ -68,7 +69,10 @@ final class ConnectionHooks {
 
     private static void open(Call call) throws SQLException {
         String xid = (String) Members.field(call.target(), "xid");
-        if (xid != null && call.failure() == null) {
+        if (call.failure() != null) {
+            // The client would leak it.
+            ((Connection) Members.get(call.target(), "getWrappedConnection")).close();
+        } else if (xid != null) {
             SESSIONS.put(call.target(), new Session(xid, new Lease(call.target())));
         }
     }

@@ -1,6 +1,7 @@
 package io.holdfast.agent.xa;
 
 import java.sql.SQLException;
+import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the work that one kind of database lets escape from an XA branch without an error. */
@@ -23,5 +24,9 @@ interface DatabaseRules {
 
     /** @throws SQLException if a prepare would succeed without the work or the locks of the branch */
     default void requireIntact() throws SQLException {
+    }
+
+    /** Makes a statement behave as in auto-commit mode, although its driver sees a transaction. */
+    default void prepareAutoCommit(Statement statement) throws SQLException {
     }
 }

@@ -3,6 +3,7 @@ package io.holdfast.agent.xa;
 import io.holdfast.agent.hook.Members;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Objects;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -49,9 +50,9 @@ final class Lease {
         } catch (SQLException | RuntimeException e) {
             log(Level.WARNING, "Cannot abort the connection of an XA branch", e);
         }
-        try {
-            // A pool evicts a connection once it has seen it fail.
-            pooled.prepareStatement("select 1").close();
+        // A pool evicts a connection once it has seen it fail.
+        try (Statement probe = pooled.createStatement()) {
+            probe.execute("select 1");
         } catch (SQLException expected) {
             log(Level.FINE, "The connection of an XA branch was aborted", expected);
         }

@@ -55,14 +55,17 @@ final class MysqlRules implements DatabaseRules {
             return null;
         }
         try (PreparedStatement query = connection.prepareStatement("select engine from information_schema.tables"
-                + " join information_schema.engines using (engine)"
-                + " where table_schema = ? and table_name = ? and xa <> 'YES'")) {
+                + " left join information_schema.engines using (engine)"
+                + " where table_schema = ? and table_name = ? and (xa <> 'YES' or table_type = 'VIEW')")) {
             query.setString(1, schema);
             query.setString(2, table);
             try (ResultSet engine = query.executeQuery()) {
                 if (engine.next()) {
-                    return "the table " + table + " has the engine " + engine.getString(1)
-                            + ", which cannot roll back an XA branch. Convert it to InnoDB";
+                    return engine.getString(1) == null
+                            ? "the view " + table
+                                    + " can hide shared locks, which end before the global commit. Write its table"
+                            : "the table " + table + " has the engine " + engine.getString(1)
+                                    + ", which cannot roll back an XA branch. Convert it to InnoDB";
                 }
             }
         }

@@ -34,4 +34,10 @@ final class PostgresRules implements DatabaseRules {
         return sql.is(0, "commit", "end", "abort") || sql.is(0, "prepare") && sql.is(1, "transaction")
                 || sql.is(0, "rollback") && !sql.contains("to");
     }
+
+    /** With a cursor, the rows that nobody fetches would not be evaluated. */
+    @Override
+    public void prepareAutoCommit(Statement statement) throws SQLException {
+        statement.setFetchSize(0);
+    }
 }

@@ -25,7 +25,8 @@ final class SharedLocks {
 
     private static boolean joinsTables(Tokens sql) {
         return sql.is(0, "update", "delete") && clause(sql, 0, "set", "where", "order", "returning")
-                .anyMatch(i -> sql.is(i, "join", "straight_join", ",", "("));
+                .anyMatch(i -> sql.is(i, "join", "straight_join", ",", "(")
+                        && !sql.is(i - 1, "index", "key", "partition"));
     }
 
     /** The indexes that follow a token at its level of parentheses, up to one of the keywords. */

@@ -38,6 +38,9 @@ final class StatementHooks {
     }
 
     private static void execute(Session session, Call call) throws SQLException {
+        if (session.isAutoCommit()) {
+            session.lease.rules.prepareAutoCommit((Statement) call.argument(2));
+        }
         session.execute(() -> call.returnInstead(
                 Members.call(call.argument(1), "execute", call.argument(2), call.arguments()[3])));
     }

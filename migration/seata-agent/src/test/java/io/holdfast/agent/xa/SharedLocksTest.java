@@ -20,6 +20,7 @@ class SharedLocksTest {
             false | insert into line select id from invoice join customer using (id) for update
             false | insert into line select extract(day from now()) from dual
             false | update line set a = 1, b = (select total from invoice for update)
+            false | update line force index (a, b) set amount = 1
             false | delete from line order by a, b limit 1
             false | select id from line where id in (select id from invoice)
             """)

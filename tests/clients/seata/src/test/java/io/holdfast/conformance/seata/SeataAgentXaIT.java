@@ -277,8 +277,9 @@ class SeataAgentXaIT {
         assumeTrue(dialect == Dialect.MARIADB);
         database.execute(
                 "create table xa_indirect (id int) engine = " + (database.name().equals("orders") ? "MyISAM" : "Aria"),
-                "create view xa_view as select id from xa_indirect");
-        run("open", add, "insert into xa_view values (1)", "close");
+                "create table xa_source (id int)",
+                "create trigger xa_copy after insert on xa_source for each row insert into xa_indirect values (1)");
+        run("open", add, "insert into xa_source values (1)", "close");
         assertVetoed("whose writes remain");
     }
 
@@ -336,6 +337,30 @@ class SeataAgentXaIT {
 
         run("open", dialect == Dialect.MARIADB ? "use information_schema" : "otherSchema", "select missing", reset,
                 "close");
+        assertVetoed("auto-commit statement has failed");
+    }
+
+    @Test
+    void writeToAViewIsRefused() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        database.execute("create view xa_view as select * from account");
+
+        run("open", add.replace("update account", "update xa_view"), "close");
+        assertVetoed("can hide shared locks");
+    }
+
+    @Test
+    void autoCommitQueryEvaluatesAllRows() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        database.execute("create function xa_add() returns void language sql as $$" + add + "$$");
+
+        assertThat(run("open", "select xa_add() from generate_series(1, 250)", "close")).isEmpty();
+        assertCommits(350);
+    }
+
+    @Test
+    void poolEvictsAnAbortedConnectionAtOnce() throws Exception {
+        assertThat(run("open", "select missing", "close", "ping")).doesNotContainIgnoringCase("closed");
         assertVetoed("auto-commit statement has failed");
     }
 }
