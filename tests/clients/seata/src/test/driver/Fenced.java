@@ -14,6 +14,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.ClassUtils;
 
@@ -55,6 +57,15 @@ public interface Fenced {
         JdbcTemplate database = new JdbcTemplate(
                 variant.equals("ownConnection") ? new DelegatingDataSource(source) : source);
         BooleanSupplier work = () -> {
+            if (variant.equals("listener")) {
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCompletion(int outcome) {
+                        new JdbcTemplate(new DelegatingDataSource(source)).update(arguments[1]);
+                        throw new IllegalStateException("the listener has failed after its write");
+                    }
+                });
+            }
             if (variant.equals("serializable")) {
                 own.setIsolationLevel(TransactionTemplate.ISOLATION_SERIALIZABLE);
             }

@@ -70,6 +70,10 @@ final class Sessions {
         });
     }
 
+    static Object lockedWithListener(ApplicationContext beans, String... sql) throws Exception {
+        return beans.getBean(Boundaries.class).locked(() -> withListener(beans, sql).toString());
+    }
+
     static Object rollbackOnly(ApplicationContext beans, String... none) {
         new TransactionTemplate(new DataSourceTransactionManager(beans.getBean(Databases.class).source("orders")))
                 .executeWithoutResult(status -> status.setRollbackOnly());

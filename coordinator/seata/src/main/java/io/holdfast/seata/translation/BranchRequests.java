@@ -14,6 +14,7 @@ import io.holdfast.core.lock.Row;
 import io.holdfast.core.lock.RowLocks;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.operations.Bounds;
+import io.holdfast.seata.codec.BranchStatus;
 import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.ExceptionCode;
 import io.holdfast.seata.codec.MessageType;
@@ -100,11 +101,14 @@ final class BranchRequests {
                 .addKeyValue("reason", reason.replaceAll("\\p{Cntrl}", " ")).log("the agent has vetoed a transaction");
         return forbidCommit(coordinator, invocation, veto.xid(), ResourceType.AT).thenCompose(reply -> {
             Transaction transaction = GlobalRequests.ownTransaction(reply);
-            return transaction != null && Statuses.isCommitted(transaction)
-                    ? incidents
-                            .record(Incident.REFUSED_BRANCH, veto.xid(), "refused", invocation.origin(), Payload.EMPTY)
-                            .thenApply(recorded -> Messages.branchReported())
-                    : CompletableFuture.completedFuture(Messages.branchReported());
+            // With another status, it comes from phase 2, where a rollback can lose work too.
+            return veto.status() != BranchStatus.PHASE_ONE_FAILED
+                    || transaction != null && Statuses.isCommitted(transaction)
+                            ? incidents
+                                    .record(Incident.REFUSED_BRANCH, veto.xid(), "refused", invocation.origin(),
+                                            Payload.EMPTY)
+                                    .thenApply(recorded -> Messages.branchReported())
+                            : CompletableFuture.completedFuture(Messages.branchReported());
         });
     }
 

@@ -28,18 +28,15 @@ public final class ConnectionChecks {
         return Arrays.asList(
                 Hook.onSeata("rm.datasource.xa.ExecuteTemplateXA", "execute", call -> Scope.XA_TEMPLATE.enter()),
                 Hook.onSeata("saga.engine.store.db.AbstractStore", "executeUpdate", call -> Scope.INTERNAL.enter()),
-                phaseTwo("rm.tcc.TCCResourceManager"),
-                phaseTwo("saga.rm.SagaAnnotationResourceManager"),
+                HiddenFailures.hook(),
+                PhaseTwo.hookOn("rm.tcc.TCCResourceManager"),
+                PhaseTwo.hookOn("saga.rm.SagaAnnotationResourceManager"),
                 pool("com.zaxxer.hikari.pool.PoolBase", "setupConnection", "isConnectionAlive", "isConnectionDead"),
                 pool("com.alibaba.druid.pool.DruidAbstractDataSource", "initPhysicalConnection", "validateConnection",
                         "testConnectionInternal"),
                 pool("org.apache.commons.dbcp2.PoolableConnectionFactory", "initializeConnection",
                         "validateConnection"),
                 pool("org.apache.tomcat.jdbc.pool.PooledConnection", "validate"));
-    }
-
-    private static Hook phaseTwo(String className) {
-        return Hook.onSeata(className, namedOneOf("branchCommit", "branchRollback"), call -> Scope.PHASE_TWO.enter());
     }
 
     private static Hook pool(String className, String... methods) {

@@ -10,15 +10,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the writes of a fenced TCC method on the connection of its fence row. Confined to its thread. */
 final class FencedWrites {
 
     private static final ThreadLocal<@Nullable FencedWrites> CURRENT = new ThreadLocal<>();
-    /** The action whose phase 2 is running. */
-    private static final ThreadLocal<String> COMPLETING = ThreadLocal.withInitial(() -> "");
 
     private final String action;
     /** That of the first write, which is the fence row. */
@@ -32,14 +29,10 @@ final class FencedWrites {
         List<Hook> hooks = new ArrayList<>();
         for (String handler : Seata.FENCE_HANDLERS) {
             hooks.add(Hook.onSeata(handler, "prepareFence", call -> enter((String) call.argument(2))));
-            hooks.add(Hook.onSeata(handler, ElementMatchers.namedOneOf("commitFence", "rollbackFence"),
-                    call -> enter(COMPLETING.get())));
+            // This excludes listeners after the commit, whose refusal would cause no retry.
+            hooks.add(Hook.onSeata(handler, "updateStatusAndInvokeTargetMethod",
+                    call -> PhaseTwo.current().map(phase -> enter(phase.action)).orElse(null)));
         }
-        hooks.add(Hook.onSeata("rm.tcc.TCCResourceManager",
-                ElementMatchers.namedOneOf("branchCommit", "branchRollback"), call -> {
-                    COMPLETING.set((String) call.argument(3));
-                    return COMPLETING::remove;
-                }));
         return hooks;
     }
 

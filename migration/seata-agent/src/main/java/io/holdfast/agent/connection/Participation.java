@@ -20,6 +20,6 @@ enum Participation {
         if (mode == Seata.Mode.AT || Seata.requiresGlobalLock()) {
             return AT;
         }
-        return mode != Seata.Mode.NONE || Scope.PHASE_TWO.isEntered() ? ACTION : NONE;
+        return mode != Seata.Mode.NONE || PhaseTwo.current().isPresent() ? ACTION : NONE;
     }
 }

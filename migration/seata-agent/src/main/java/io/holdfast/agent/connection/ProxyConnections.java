@@ -62,8 +62,14 @@ final class ProxyConnections {
     }
 
     private static Completion commit(Call call) {
-        String xid = new UndoBuffer(call.target()).pendingXid();
+        UndoBuffer buffer = new UndoBuffer(call.target());
+        String xid = buffer.pendingXid();
+        // Spring ignores a failure to restore auto-commit. After an explicit commit, a @GlobalLock method may retry.
+        boolean isImplicitUnderLock = xid == null && call.name().equals("setAutoCommit") && buffer.hasItems();
         return Scope.PROXY.enter(() -> {
+            if (isImplicitUnderLock && call.failure() != null) {
+                HiddenFailures.report(null, "the commit of pending writes has failed when auto-commit was restored");
+            }
             if (xid == null || call.failure() == null) {
                 return;
             }
@@ -82,11 +88,9 @@ final class ProxyConnections {
         if (!buffer.hasItems()) {
             return null;
         }
-        String xid = buffer.pendingXid();
-        if (xid != null) {
-            Veto.cast(xid, "a connection with uncommitted AT writes was closed. Call commit() or rollback() first,"
-                    + " and give a transaction listener its own local transaction");
-        }
+        HiddenFailures.report(buffer.pendingXid(),
+                "a connection with uncommitted AT writes was closed. Call commit() or rollback() first,"
+                        + " and give a transaction listener its own local transaction");
         try {
             // Some pools would pass the open transaction to their next user.
             ((Connection) call.target()).rollback();

@@ -13,8 +13,6 @@ enum Scope {
     PROXY,
     /** A driver, a pool or the Saga store runs its own statements. */
     INTERNAL,
-    /** The Confirm, Cancel or compensation of an action, for which the client binds no xid. */
-    PHASE_TWO,
     /** Seata unbinds the xid to resume it later, or because the transaction has ended. */
     SUSPENSION;
 

@@ -5,7 +5,6 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
-import io.holdfast.agent.protocol.Veto;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Vetoes a global transaction after a failure that Spring only logs, such as that of a transaction listener. */
+/** Reports a failure that Spring only logs, such as that of a transaction listener. */
 final class SpringCallbacks {
 
     private static final String SYNCHRONIZATION = "org.springframework.transaction.support.TransactionSynchronization";
@@ -43,19 +42,19 @@ final class SpringCallbacks {
 
     private static @Nullable List<?> observed(Call call, @Nullable List<?> callbacks) throws ClassNotFoundException {
         String xid = Seata.xid();
-        if (xid == null || callbacks == null) {
+        if (Participation.current() == Participation.NONE || callbacks == null) {
             return callbacks;
         }
         Class<?> type = Class.forName(SYNCHRONIZATION, false, call.type().getClassLoader());
         return callbacks.stream().map(callback -> observed(type, callback, xid)).collect(Collectors.toList());
     }
 
-    private static Object observed(Class<?> type, Object callback, String xid) {
+    private static Object observed(Class<?> type, Object callback, @Nullable String xid) {
         return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (proxy, method, arguments) -> {
             try {
                 return method.invoke(callback, arguments);
             } catch (InvocationTargetException e) {
-                Veto.cast(xid, "the transaction listener " + callback.getClass().getName() + " has thrown "
+                HiddenFailures.report(xid, "the transaction listener " + callback.getClass().getName() + " has thrown "
                         + e.getTargetException().getClass().getName()
                         + ", which Spring only logs. Catch the exception in the listener if its work is optional");
                 throw e.getTargetException();

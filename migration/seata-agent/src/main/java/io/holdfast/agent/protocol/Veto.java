@@ -35,13 +35,22 @@ public final class Veto {
 
     /** Returns once the server has stored the veto, or the request has failed. A commit from this process fails either way. */
     public static void cast(String xid, String reason) {
+        send(xid, reason, "PhaseOne_Failed");
+    }
+
+    /** The server raises an incident, whatever the decision was. */
+    public static void castInPhaseTwo(String xid, String reason) {
+        send(xid, reason, "PhaseTwo_RollbackFailed_Unretryable");
+    }
+
+    private static void send(String xid, String reason, String status) {
         String shortened = reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
         REASONS.add(xid, shortened);
         try {
             Object type = Members.field(Seata.type("core.model.BranchType"), "AT");
             Members.call(Members.get(Seata.type("rm.DefaultResourceManager"), "get"), "branchReport", type, xid,
                     BRANCH_ID,
-                    Members.field(Seata.type("core.model.BranchStatus"), "PhaseOne_Failed"), shortened);
+                    Members.field(Seata.type("core.model.BranchStatus"), status), shortened);
         } catch (Exception e) {
             Logger.getLogger(Veto.class.getName()).log(Level.SEVERE,
                     "Cannot deliver the veto of " + xid + ": " + reason, e);

@@ -11,6 +11,7 @@ import java.sql.Clob;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLXML;
+import java.sql.Statement;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -61,7 +62,7 @@ final class Execution {
         requireAgreement(effect instanceof Effect.LockingRead);
         Condition condition = ((Effect.LockingRead) Objects.requireNonNull(effect)).condition;
         Unverifiable.require(condition.isRepeatable(Outcome.keyOf(executor), parameterSets),
-                "the client could wait for other rows than it returns. Lock by primary key, or only by comparisons with AND and without LIMIT");
+                "the client could wait for other rows than it returns. Lock by primary key with bound parameters, or only by comparisons with AND and without LIMIT");
     }
 
     /** Runs once per attempt, before the client reads its before image. */
@@ -78,7 +79,7 @@ final class Execution {
         return () -> {
             Members.setField(executor, CALLBACK, callback);
             if (call.failure() == null) {
-                verify(write, attempt);
+                verify(write, attempt, call.result());
             } else if (attempt.mayHaveWritten()) {
                 Veto.refuse(describe("it has failed after a write, which has no undo log"));
                 AbortedTransactions.abort(connection);
@@ -102,11 +103,14 @@ final class Execution {
                 : new SQLException(Veto.refuse(describe("its verification has failed")), cause);
     }
 
-    private void verify(Effect.Write write, Outcome attempt) throws SQLException {
+    private void verify(Effect.Write write, Outcome attempt, @Nullable Object result) throws SQLException {
         try {
             Unverifiable.require(attempt.counts.length == parameterSets.size(),
                     "the client cannot repeat a batch after a lock conflict. Run it in a local transaction");
             write.verify(attempt);
+            Unverifiable.require(
+                    !(result instanceof Boolean) || ((Statement) statement).getUpdateCount() == attempt.counts[0],
+                    "the client has discarded its update count. Request the generated keys");
         } catch (Exception e) {
             SQLException refusal = refusal(e);
             AbortedTransactions.abort(connection);

@@ -3,9 +3,13 @@ package io.holdfast.agent.statement;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.sql.Tokens;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,6 +32,9 @@ public final class StatementChecks {
         List<Hook> hooks = new ArrayList<>(Bindings.hooks());
         hooks.addAll(AbortedTransactions.hooks());
         Collections.addAll(hooks, LastKeys.hook(),
+                Hook.onSeata("rm.datasource.AbstractConnectionProxy",
+                        ElementMatchers.named("prepareStatement").and(ElementMatchers.takesArguments(1)),
+                        StatementChecks::requestKeys),
                 Hook.onSeata("rm.datasource.StatementProxy", "addBatch", StatementChecks::refuseTextBatch),
                 Hook.onSeata("rm.datasource.StatementProxy", "executeBatch", StatementChecks::beforeBatch),
                 Hook.onSeata(EXECUTORS + "ExecuteTemplate",
@@ -44,6 +51,17 @@ public final class StatementChecks {
                 step("BaseTransactionalExecutor", "prepareUndoLog",
                         (execution, call) -> execution.recordImages(call.argument(0), call.argument(1))));
         return hooks;
+    }
+
+    /** The client needs the generated keys under {@code @GlobalLock} too, but requests them only in a global transaction. */
+    private static @Nullable Completion requestKeys(Call call) throws SQLException {
+        String sql = (String) call.argument(0);
+        if (Seata.requiresGlobalLock() && Seata.xid() == null
+                && Tokens.split(sql, Members.get(call.target(), "getDbType").equals("postgresql")).stream()
+                        .anyMatch(each -> each.is(0, "insert"))) {
+            call.returnInstead(((Connection) call.target()).prepareStatement(sql, Statement.RETURN_GENERATED_KEYS));
+        }
+        return null;
     }
 
     private static @Nullable Completion refuseTextBatch(Call call) throws SQLException {

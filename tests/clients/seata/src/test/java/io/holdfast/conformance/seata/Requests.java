@@ -89,6 +89,10 @@ final class Requests {
         return body(13, xid, branchId, (byte) 3, "", new LongText(""), AT);
     }
 
+    static byte[] vetoInPhaseTwo(String xid) {
+        return body(13, xid, Long.MIN_VALUE, (byte) 10, "", new LongText(""), AT);
+    }
+
     static byte[] readOnly(String xid, long branchId) {
         return body(13, xid, branchId, (byte) 13, "", new LongText(""), XA);
     }

@@ -314,4 +314,19 @@ class SeataAgentConnectionIT {
         assertThat(shop.scenario("", "Provider.probe")).isEqualTo("false");
         assertCommits(write);
     }
+
+    @Test
+    void globalLockMethodThrowsIfTheWriteOfAListenerIsLost() throws Exception {
+        String own = deployment.orders.newAccount().update(1);
+        shop.scenario("", "Sessions.lockedWithListener", own, write);
+        assertThatThrownBy(
+                () -> shop.scenario("", "Sessions.lockedWithListener", own, write.replace("balance + 1", "null")))
+                .hasMessageContaining("is incomplete");
+
+        String holder = shop.begin(account.add(5));
+        assertThatThrownBy(() -> shop.scenario("", "Sessions.lockedWithListener", own, write))
+                .hasMessageContaining("is incomplete");
+        shop.rollback(holder);
+        assertThat(account.balance()).isEqualTo(101);
+    }
 }

@@ -210,4 +210,15 @@ class SeataAgentDeclarationIT {
         assertThat(shop.scenario("", "Fenced.run", usage, account.update(5), "in the first Confirm")).contains(message);
         assertThat(account.balance()).isEqualTo(100);
     }
+
+    @Test
+    void listenerOfAConfirmMayWriteAndItsFailureIsAnIncident() throws Exception {
+        assumeTrue(HAS_FENCE);
+        int start = server.output().length();
+        shop.scenario("", "Fenced.run", "listener", account.update(5), "in the first Confirm");
+
+        eventually(
+                () -> assertThat(server.output().substring(start)).contains("which Spring only logs", ":late:refused"));
+        assertThat(account.balance()).isEqualTo(110);
+    }
 }

@@ -202,6 +202,13 @@ class SeataAgentStatementsIT {
         }
     }
 
+    @Test
+    void insertUnderAGlobalLockGeneratesItsKey() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB || ClientVersion.SELECTED.isAtLeast("1.7"));
+        assertThat(shop.scenario("", "Sessions.locked", "insert into purse (amount) values (1), (2)")).isEmpty();
+        assertThat(rows()).hasSize(5);
+    }
+
     private static List<String> rows() throws SQLException {
         return orders.column("select concat(id, ':', amount) from purse order by id");
     }

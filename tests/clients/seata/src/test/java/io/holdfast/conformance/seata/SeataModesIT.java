@@ -123,4 +123,17 @@ class SeataModesIT {
             assertThat(server.output()).doesNotContain(":late:");
         }
     }
+
+    @Test
+    void vetoFromACancelIsAnIncident() throws Exception {
+        try (Server server = Server.launch("seata.acceptedRisks: []").awaitReady();
+                RawClient client = RawClient.withAgent(server, "shop").offer("stock")) {
+            String xid = client.begin(Requests.TCC, "stock", "");
+            client.send(Requests.rollback(xid));
+            assertThat(client.nextCall().isCommit()).isFalse();
+
+            client.call(Requests.vetoInPhaseTwo(xid));
+            eventually(() -> assertThat(server.output()).contains(xid + ":late:refused"));
+        }
+    }
 }
