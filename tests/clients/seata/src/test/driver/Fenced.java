@@ -66,6 +66,13 @@ public interface Fenced {
                     }
                 });
             }
+            if (variant.equals("uncommitted")) {
+                own.setIsolationLevel(TransactionTemplate.ISOLATION_READ_UNCOMMITTED);
+            }
+            if (variant.equals("precheck")) {
+                database.queryForList("select count(*) from account");
+            }
+            own.execute(status -> database.queryForList("select id from account where id = '' for update"));
             if (variant.equals("serializable")) {
                 own.setIsolationLevel(TransactionTemplate.ISOLATION_SERIALIZABLE);
             }

@@ -126,6 +126,12 @@ final class Sessions {
             case "resume" -> GlobalTransactionContext.getCurrentOrCreate().resume(new SuspendedResourcesHolder(xid));
             case "globalCommit" -> GlobalTransactionContext.reload(xid).commit();
             case "mode" -> RootContext.bindBranchType(BranchType.valueOf(argument));
+            case "elsewhere" -> new JdbcTemplate(Databases.pool("orders")).update(argument);
+            case "exists" -> {
+                if (!connection.createStatement().executeQuery(argument).next()) {
+                    throw new SQLException("no row");
+                }
+            }
             case "plain" -> connection.createStatement().execute(argument);
             case "large" -> connection.unwrap(Connection.class).prepareStatement(argument).executeLargeUpdate();
             case "call" -> connection.prepareCall(argument).execute();

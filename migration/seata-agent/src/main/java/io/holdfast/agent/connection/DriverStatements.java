@@ -62,8 +62,8 @@ final class DriverStatements {
             check(connection, sql, effect, participation);
             if (participation == Participation.XA) {
                 XaVisibility.check(sql, effect);
-            } else if (effect == Effect.WRITE) {
-                FencedWrites.requireCovered(connection, sql);
+            } else {
+                FencedWork.check(connection, sql, effect, isPostgres);
             }
             if (participation == Participation.AT || participation == Participation.XA
                     && (effect == Effect.WRITE || !Scope.XA_TEMPLATE.isEntered())) {

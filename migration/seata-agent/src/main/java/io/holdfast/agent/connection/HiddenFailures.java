@@ -4,14 +4,15 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.protocol.Veto;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Surfaces a failure that Spring or a pool discards: as a veto, as an exception of the {@code @GlobalLock} method, or as an incident. */
 final class HiddenFailures {
 
-    private static final ThreadLocal<@Nullable AtomicReference<String>> UNDER_LOCK = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable List<String>> UNDER_LOCK = new ThreadLocal<>();
 
     private HiddenFailures() {
     }
@@ -22,13 +23,13 @@ final class HiddenFailures {
     }
 
     private static Completion enterLock(Call call) {
-        AtomicReference<String> reason = new AtomicReference<>();
-        UNDER_LOCK.set(reason);
+        List<String> reasons = new ArrayList<>();
+        UNDER_LOCK.set(reasons);
         return () -> {
             UNDER_LOCK.remove();
-            if (reason.get() != null && call.failure() == null) {
+            if (!reasons.isEmpty() && call.failure() == null) {
                 throw new IllegalStateException(Veto.refuse(
-                        "a @GlobalLock method is incomplete, and its other local commits remain: " + reason.get()));
+                        "a @GlobalLock method is incomplete, and its other local commits remain: " + reasons.get(0)));
             }
         };
     }
@@ -39,7 +40,7 @@ final class HiddenFailures {
             Veto.cast(xid, reason);
             return;
         }
-        Optional.ofNullable(UNDER_LOCK.get()).ifPresent(first -> first.compareAndSet(null, reason));
+        Optional.ofNullable(UNDER_LOCK.get()).filter(List::isEmpty).ifPresent(reasons -> reasons.add(reason));
         PhaseTwo.current().ifPresent(call -> Veto.castInPhaseTwo(call.xid, reason));
     }
 }

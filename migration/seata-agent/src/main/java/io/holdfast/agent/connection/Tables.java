@@ -25,6 +25,12 @@ final class Tables {
         return !tables.isEmpty() && tables.stream().allMatch(Waiver.UNMANAGED_TABLES::lists);
     }
 
+    /** Excludes the queries of drivers. */
+    static boolean isBusinessQuery(Tokens sql) {
+        return sql.is(0, "select", "with") && !of(sql).isEmpty() && !sql.contains("pg_catalog")
+                && !sql.contains("information_schema");
+    }
+
     /** The first mode that uses a table keeps it. An AT statement claims only its target. */
     static void claim(Connection connection, Tokens sql, Participation user) throws SQLException {
         List<String> tables = of(sql);

@@ -66,9 +66,9 @@ final class Fence {
         Object definition = begin.arguments()[0];
         if (fenced != null && definition != null) {
             int level = (Integer) Members.get(definition, "getIsolationLevel");
-            if (level > Connection.TRANSACTION_NONE && level > fenced.getTransactionIsolation()) {
+            if (level > Connection.TRANSACTION_NONE && level != fenced.getTransactionIsolation()) {
                 throw new IllegalStateException(Veto.refuse("the transaction " + Members.call(definition, "getName")
-                        + " would run at the lower isolation level of its fence. Lock its rows instead, or raise the level of the pool"));
+                        + " would run at the isolation level of its fence. Give the pool the declared level"));
             }
         }
         return fence == null ? null : () -> fence.afterBegin(begin);

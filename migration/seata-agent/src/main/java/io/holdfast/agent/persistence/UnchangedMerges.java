@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,7 +36,15 @@ final class UnchangedMerges {
                         ElementMatchers.named("merge").and(ElementMatchers.not(ElementMatchers.returns(void.class))),
                         call -> () -> note(call)),
                 Hook.on(ElementMatchers.named("org.hibernate.event.internal.DefaultFlushEventListener"),
-                        ElementMatchers.named("onFlush"), call -> () -> lockUnwritten(call)));
+                        ElementMatchers.named("onFlush"), call -> () -> {
+                            if (call.failure() == null) {
+                                lockUnwritten(Members.get(call.argument(0), "getSession"));
+                            }
+                        }),
+                Hook.on(ElementMatchers.named(SESSION), ElementMatchers.named("clear"), call -> {
+                    lockUnwritten(call.target());
+                    return null;
+                }));
     }
 
     private static void note(Call merge) {
@@ -45,10 +54,9 @@ final class UnchangedMerges {
         }
     }
 
-    private static void lockUnwritten(Call flush) {
-        Object session = Members.get(flush.argument(0), "getSession");
+    private static void lockUnwritten(Object session) {
         List<WeakReference<Object>> merged = MERGED_BY_SESSION.remove(session);
-        if (merged == null || flush.failure() != null) {
+        if (merged == null || !(Boolean) Members.get(session, "isTransactionInProgress")) {
             return;
         }
         Object context = Members.get(session, "getPersistenceContext");
@@ -56,8 +64,11 @@ final class UnchangedMerges {
             Object instance = implementationOf(reference.get());
             if (instance != null && Members.call(context, "getEntry", instance) != null) {
                 LoadedEntity entity = LoadedEntity.of(session, instance);
-                if (entity.canBeStale()) {
-                    CurrentRows.lock(session, entity.name(), instance, "1");
+                if (entity.canBeStale() && (entity.tables().count() > 1
+                        || CurrentRows.lock(session, entity.name(), instance, "1").isEmpty())) {
+                    throw new IllegalStateException(Veto.refuse("the merge of an entity " + entity.name()
+                            + " has written nothing, and its row is gone or"
+                            + " spans several tables, which cannot be locked. Repeat the transaction, or save only changed entities"));
                 }
             }
         }

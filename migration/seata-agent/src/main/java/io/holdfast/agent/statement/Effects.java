@@ -105,7 +105,8 @@ final class Effects {
         PlainSelect select = statement instanceof PlainSelect ? (PlainSelect) statement : null;
         if (select == null || select.getForMode() != ForMode.UPDATE || !(select.getFromItem() instanceof Table)
                 || !isEmpty(select.getJoins()) || !isEmpty(select.getWithItemsList())) {
-            throw new Unverifiable("only SELECT ... FOR UPDATE on one table waits for global locks");
+            throw new Unverifiable(
+                    "only SELECT ... FOR UPDATE on one table waits for global locks. With JPA, use a native query");
         }
         requireUnqualified((Table) select.getFromItem());
         return new Effect.LockingRead(new Condition(select.getWhere(),

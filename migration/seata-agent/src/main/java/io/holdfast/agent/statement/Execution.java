@@ -3,6 +3,7 @@ package io.holdfast.agent.statement;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import java.io.InputStream;
 import java.io.Reader;
@@ -34,6 +35,7 @@ final class Execution {
     private final List<Map<Integer, Object>> parameterSets;
     private @Nullable Effect effect;
     private @Nullable Outcome outcome;
+    private boolean keepsLocks;
 
     Execution(Object statementProxy) {
         statement = statementProxy;
@@ -60,9 +62,17 @@ final class Execution {
 
     void beforeLockingRead(Object executor) {
         requireAgreement(effect instanceof Effect.LockingRead);
+        keepsLocks = Seata.xid() != null && !(Boolean) Members.get(connection, "getAutoCommit");
         Condition condition = ((Effect.LockingRead) Objects.requireNonNull(effect)).condition;
         Unverifiable.require(condition.isRepeatable(Outcome.keyOf(executor), parameterSets),
                 "the client could wait for other rows than it returns. Lock by primary key with bound parameters, or only by comparisons with AND and without LIMIT");
+    }
+
+    /** Adds the rows of a locking read to the locks of its branch, because they may guard the rows that it writes, as a parent does. */
+    void afterLockCheck(@Nullable Object lockKeys) {
+        if (keepsLocks) {
+            Members.call(connection, "appendLockKey", lockKeys);
+        }
     }
 
     /** Runs once per attempt, before the client reads its before image. */

@@ -44,6 +44,12 @@ public final class StatementChecks {
                     Execution execution = CURRENT.get();
                     return execution == null ? null : () -> execution.recordKeys(call.result());
                 }),
+                Hook.onSeata("rm.datasource.ConnectionProxy", "checkLock", call -> () -> {
+                    Execution execution = CURRENT.get();
+                    if (execution != null && call.failure() == null) {
+                        execution.afterLockCheck(call.arguments()[0]);
+                    }
+                }),
                 step("PlainExecutor", "execute", (execution, call) -> execution.beforePlainRead()),
                 step("SelectForUpdateExecutor", "doExecute",
                         (execution, call) -> execution.beforeLockingRead(call.target())),

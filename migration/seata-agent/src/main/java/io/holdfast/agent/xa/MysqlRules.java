@@ -1,5 +1,7 @@
 package io.holdfast.agent.xa;
 
+import io.holdfast.agent.sql.Effect;
+import io.holdfast.agent.sql.RecentVerdicts;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -8,11 +10,16 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** MariaDB and MySQL refuse DDL and commits within a branch, but accept writes to engines without transactions. */
@@ -27,6 +34,7 @@ final class MysqlRules implements DatabaseRules {
     private static final int MAX_TABLES = 10_000;
     /** An outdated entry only defers the refusal to {@link #hasIrreversibleWrites}. */
     private static final Map<List<String>, Boolean> TRANSACTIONAL = new ConcurrentHashMap<>();
+    private static final RecentVerdicts<Set<String>> VIEWS = new RecentVerdicts<>();
     /** One entry for each data source. */
     private static final Map<String, Boolean> DETACHES = new ConcurrentHashMap<>();
 
@@ -40,9 +48,15 @@ final class MysqlRules implements DatabaseRules {
 
     @Override
     public @Nullable String objectionTo(String sql) throws SQLException {
-        if (Tokens.split(sql, false).stream().anyMatch(SharedLocks::areTakenBy)) {
+        List<Tokens> statements = Tokens.split(sql, false);
+        if (statements.stream().anyMatch(SharedLocks::areTakenBy)) {
             return "the shared locks of LOCK IN SHARE MODE, and of a join or query within a write, can end before the global commit."
                     + " Use FOR UPDATE in each query block";
+        }
+        for (Tokens statement : statements) {
+            if (statement.is(0, "call", "execute") || Effect.of(statement) != Effect.NONE && namesView(statement)) {
+                return "a view or procedure can hide shared locks, which end before the global commit. Lock and write base tables directly";
+            }
         }
         Matcher target = TARGET.matcher(sql);
         if (!target.lookingAt()) {
@@ -55,17 +69,14 @@ final class MysqlRules implements DatabaseRules {
             return null;
         }
         try (PreparedStatement query = connection.prepareStatement("select engine from information_schema.tables"
-                + " left join information_schema.engines using (engine)"
-                + " where table_schema = ? and table_name = ? and (xa <> 'YES' or table_type = 'VIEW')")) {
+                + " join information_schema.engines using (engine)"
+                + " where table_schema = ? and table_name = ? and xa <> 'YES'")) {
             query.setString(1, schema);
             query.setString(2, table);
             try (ResultSet engine = query.executeQuery()) {
                 if (engine.next()) {
-                    return engine.getString(1) == null
-                            ? "the view " + table
-                                    + " can hide shared locks, which end before the global commit. Write its table"
-                            : "the table " + table + " has the engine " + engine.getString(1)
-                                    + ", which cannot roll back an XA branch. Convert it to InnoDB";
+                    return "the table " + table + " has the engine " + engine.getString(1)
+                            + ", which cannot roll back an XA branch. Convert it to InnoDB";
                 }
             }
         }
@@ -74,6 +85,26 @@ final class MysqlRules implements DatabaseRules {
         }
         TRANSACTIONAL.put(key, true);
         return null;
+    }
+
+    private boolean namesView(Tokens sql) throws SQLException {
+        Set<String> views = VIEWS.get(Collections.singletonList(resourceId), this::readViews);
+        String schema = views.isEmpty() ? "" : String.valueOf(connection.getCatalog()).toLowerCase(Locale.ROOT);
+        return IntStream.range(1, sql.size()).anyMatch(i -> sql.isName(i)
+                && views.contains((i > 1 && sql.is(i - 1, ".") ? sql.name(i - 2) : schema) + "." + sql.name(i)));
+    }
+
+    private Set<String> readViews() throws SQLException {
+        Set<String> views = new HashSet<>();
+        try (Statement query = connection.createStatement();
+                ResultSet rows = query.executeQuery(
+                        "select lower(concat(table_schema, '.', table_name)) from information_schema.tables"
+                                + " where table_type = 'VIEW' and table_schema not in ('sys', 'mysql')")) {
+            while (rows.next()) {
+                views.add(rows.getString(1));
+            }
+        }
+        return views;
     }
 
     @Override

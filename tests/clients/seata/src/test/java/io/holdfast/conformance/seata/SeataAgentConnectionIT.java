@@ -329,4 +329,23 @@ class SeataAgentConnectionIT {
         shop.rollback(holder);
         assertThat(account.balance()).isEqualTo(101);
     }
+
+    @Test
+    void branchKeepsTheRowsOfItsLockingReadsLocked() throws Exception {
+        String holder = shop.begin();
+        assertThat(run(holder, "begin", lock, deployment.orders.newAccount().update(1), "commit")).isEmpty();
+        assertThat(run(shop.begin(), write)).isNotEmpty();
+
+        shop.rollback(holder);
+        assertCommits(write);
+        assertThat(account.balance()).isEqualTo(101);
+    }
+
+    @Test
+    void writesDoNotFixTheSnapshot() throws Exception {
+        String insert = "insert into account (id, balance) values ('" + Database.newId() + "', 1)";
+        assertCommits("begin", insert, deployment.orders.newAccount().update(1), "suspend", "elsewhere: " + write,
+                "resume",
+                "exists: " + account.select() + " and balance = 101", "commit");
+    }
 }

@@ -185,8 +185,9 @@ class SeataAgentDeclarationIT {
 
     @ParameterizedTest
     @CsvSource({"keyless, unique key", "routed, routing data source", "foreign, outside its local transaction",
-            "serializable, lower isolation level", "declined, has returned false", "uncovered, does not cover",
-            "aborted, has aborted", "ownConnection, on a connection that its fence"})
+            "serializable, isolation level of its fence", "declined, has returned false", "uncovered, does not cover",
+            "aborted, has aborted", "uncommitted, isolation level of its fence", "precheck, Lock before the first read",
+            "ownConnection, on a connection that its fence"})
     void ineffectiveFenceIsRefused(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE && (dialect == Dialect.POSTGRESQL || !usage.equals("aborted")));
         assertThatThrownBy(() -> shop.scenario("", "Fenced.run", usage, account.update(5)))
@@ -204,7 +205,7 @@ class SeataAgentDeclarationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"ownConnection, on a connection that its fence", "serializable, lower isolation level"})
+    @CsvSource({"ownConnection, on a connection that its fence", "serializable, isolation level of its fence"})
     void confirmOutsideItsFenceIsRefusedAndRetried(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE);
         assertThat(shop.scenario("", "Fenced.run", usage, account.update(5), "in the first Confirm")).contains(message);

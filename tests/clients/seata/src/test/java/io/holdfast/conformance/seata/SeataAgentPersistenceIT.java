@@ -297,4 +297,13 @@ class SeataAgentPersistenceIT {
         commit("removePouch");
         assertThat(pouchBalances()).containsExactly("100");
     }
+
+    @Test
+    void unchangedMergeIsCheckedAfterAClearAndWithoutItsRow() throws Exception {
+        assertRefused(STALE, "merge undo clear", account.add(1));
+
+        deployment.orders.execute("delete from account where id = '" + account.id() + "'");
+        assertRefused("its row is gone", "merge undo",
+                Step.at(deployment.orders, "insert into account (id, balance) values ('" + account.id() + "', 1)"));
+    }
 }

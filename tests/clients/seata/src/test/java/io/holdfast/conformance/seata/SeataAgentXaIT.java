@@ -16,8 +16,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** XA branches under the agent, with HikariCP for {@code orders} and Druid for {@code billing}. */
 @Tag("nightly")
@@ -39,6 +41,7 @@ class SeataAgentXaIT {
     SeataAgentXaIT(Dialect dialect, String name) throws Exception {
         this.dialect = dialect;
         database = dialect.database(name);
+        database.execute("create or replace view xa_view as select * from account");
         Application running = BANKS.get(dialect);
         bank = running == null
                 ? new Application(ClientVersion.SELECTED, "bank-" + dialect, dialect, List.of(server),
@@ -340,12 +343,13 @@ class SeataAgentXaIT {
         assertVetoed("auto-commit statement has failed");
     }
 
-    @Test
-    void writeToAViewIsRefused() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"update xa_view set balance = 0",
+            "insert into account select concat(id, 'x'), 1 from xa_view for update", "call xa_place()"})
+    void viewsAndProceduresAreRefused(String sql) throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
-        database.execute("create view xa_view as select * from account");
 
-        run("open", add.replace("update account", "update xa_view"), "close");
+        run("open", add, sql, "close");
         assertVetoed("can hide shared locks");
     }
 
