@@ -72,7 +72,7 @@ class SeataAgentHandoffIT {
 
     private void assertVetoed() throws Exception {
         // Older clients return a status instead of throwing.
-        catchThrowable(() -> shop.commit(xid));
+        var _ = catchThrowable(() -> shop.commit(xid));
         assertThat(shop.status(xid)).contains("Rollback");
         assertThat(account.balance()).isEqualTo(100);
     }
