@@ -24,6 +24,8 @@ import javax.persistence.OneToMany;
 import javax.persistence.TableGenerator;
 import javax.persistence.Version;
 import javax.sql.DataSource;
+import org.apache.ibatis.annotations.One;
+import org.apache.ibatis.annotations.Result;
 import org.apache.ibatis.annotations.Select;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.core.model.BranchType;
@@ -132,6 +134,10 @@ final class Entities {
 
         @Select("select balance from account where id = #{id} for update")
         int lock(String id);
+
+        @Select("select id from account where id = #{id} for update")
+        @Result(property = "balance", column = "id", one = @One(select = "read"))
+        Account lockWithNestedRead(String id);
     }
 
     private static final LockModeType LOCK = LockModeType.PESSIMISTIC_WRITE;
@@ -219,6 +225,7 @@ final class Entities {
             case "lockRefresh" -> done(() -> entities.refresh(entities.find(Account.class, id), LOCK));
             case "lockJdbc" -> jdbc.queryForList("select id from account where id = ? for update", id);
             case "lockMapper" -> balances.lock(id);
+            case "lockNested" -> balances.lockWithNestedRead(id).balance;
             case "readMapper" -> balances.read(id);
             case "addJdbc" -> jdbc.update("update account set balance = balance + 10 where id = ?", id);
             case "loadPouches" -> List.of(pouch(id, 1), pouch(id, 2));

@@ -343,7 +343,8 @@ class SeataAgentConnectionIT {
 
     @Test
     void writesDoNotFixTheSnapshot() throws Exception {
-        String insert = "insert into account (id, balance) values ('" + Database.newId() + "', 1)";
+        deployment.orders.execute("create table unused (id int primary key)", "insert into unused values (1)");
+        String insert = "insert into unused (id) values (2)";
         assertCommits("begin", insert, deployment.orders.newAccount().update(1), "suspend", "elsewhere: " + write,
                 "resume",
                 "exists: " + account.select() + " and balance = 101", "commit");

@@ -247,6 +247,7 @@ class SeataAgentPersistenceIT {
             assertThat(commit("readCommitted readMapper undo " + lock + " readMapper", account.add(1)))
                     .isEqualTo("100");
         }
+        assertThat(commit("readCommitted readMapper undo lockNested", account.add(1))).isEqualTo("100");
         assertThat(commit("lockMapper addJdbc lockMapper")).isEqualTo("110");
     }
 

@@ -1,0 +1,53 @@
+package io.holdfast.agent.connection;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import net.bytebuddy.matcher.ElementMatchers;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the client's reads of inserted rows and of metadata from fixing InnoDB's snapshot before the application has taken its locks. */
+final class ClientReads {
+
+    private static final ThreadLocal<Boolean> READS_IMAGE = ThreadLocal.withInitial(() -> false);
+    private static final ThreadLocal<Boolean> READS_METADATA = ThreadLocal.withInitial(() -> false);
+
+    private ClientReads() {
+    }
+
+    static List<Hook> hooks() {
+        return Arrays.asList(
+                Hook.onSeata("rm.datasource.exec.BaseTransactionalExecutor",
+                        ElementMatchers.named("buildTableRecords").and(ElementMatchers.takesArguments(Map.class)),
+                        call -> {
+                            READS_IMAGE.set(true);
+                            return READS_IMAGE::remove;
+                        }),
+                Hook.onSeata("rm.datasource.sql.struct.cache.AbstractTableMetaCache", "getTableMeta", call -> {
+                    READS_METADATA.set(true);
+                    return READS_METADATA::remove;
+                }),
+                Hook.on(Driver.statements(),
+                        ElementMatchers.named("executeQuery").and(ElementMatchers.takesArguments(String.class)),
+                        ClientReads::omitRow),
+                Hook.on(Driver.connections(), ElementMatchers.named("prepareStatement"), ClientReads::addLock));
+    }
+
+    private static @Nullable Completion addLock(Call call) {
+        if (READS_IMAGE.get() && Driver.of(call.type()) != Driver.POSTGRESQL) {
+            READS_IMAGE.remove();
+            call.arguments()[0] = call.argument(0) + " FOR UPDATE";
+        }
+        return null;
+    }
+
+    private static @Nullable Completion omitRow(Call call) {
+        if (READS_METADATA.get()) {
+            call.arguments()[0] = ((String) call.argument(0)).replaceFirst("^(SELECT \\* FROM .* LIMIT) 1$", "$1 0");
+        }
+        return null;
+    }
+}
