@@ -61,7 +61,7 @@ final class DriverStatements {
             Effect effect = Effect.of(sql);
             check(connection, sql, effect, participation);
             if (participation == Participation.XA) {
-                XaVisibility.check(sql, effect);
+                XaVisibility.check(connection, sql, effect);
             } else {
                 FencedWork.check(connection, sql, effect, isPostgres);
             }

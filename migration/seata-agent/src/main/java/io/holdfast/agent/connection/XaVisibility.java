@@ -6,17 +6,27 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.stream.Stream;
 
-/** Refuses a read past the XA proxy that would miss the writes of its own global transaction. Thread-safe. */
+/** Refuses the reads and locks that fail because the writes of each XA branch appear only with its own phase 2. Thread-safe. */
 final class XaVisibility {
 
     private static final Recent<Boolean> WRITTEN = new Recent<>();
+    /** Each xid with a locking read, alone and with the URL of that read. */
+    private static final Recent<Boolean> LOCKED = new Recent<>();
 
     private XaVisibility() {
     }
 
-    static void check(Tokens sql, Effect effect) throws SQLException {
+    static void check(Connection connection, Tokens sql, Effect effect) throws SQLException {
+        if (Stream.of("get_lock", "pg_advisory_lock", "pg_try_advisory_lock", "pg_advisory_lock_shared",
+                "pg_try_advisory_lock_shared").anyMatch(function -> sql.contains(function, "("))) {
+            throw new SQLException(Veto.refuse("a named lock would end before the writes of an XA branch are visible."
+                    + " Lock a row, or hold the lock around the global transaction"));
+        }
+        checkRowLocks(connection, sql, effect);
         if (Scope.XA_TEMPLATE.isEntered()) {
             if (effect == Effect.WRITE) {
                 Tables.of(sql).forEach(table -> WRITTEN.add(keyOf(table), true));
@@ -32,7 +42,19 @@ final class XaVisibility {
         }
     }
 
-    private static String keyOf(String table) {
-        return Seata.xid() + " " + table;
+    private static void checkRowLocks(Connection connection, Tokens sql, Effect effect) throws SQLException {
+        if (effect == Effect.LOCK) {
+            LOCKED.add(keyOf(""), true);
+            LOCKED.add(keyOf(connection.getMetaData().getURL()), true);
+        } else if (effect == Effect.NONE && LOCKED.get(keyOf("")) != null && Tables.isBusinessQuery(sql)
+                && !Tables.areUnmanaged(sql) && LOCKED.get(keyOf(connection.getMetaData().getURL())) == null) {
+            throw new SQLException(Veto.refuse(
+                    "a lock in another database does not protect this read, because XA branches commit one by one."
+                            + " Lock a row in this database first, or read before the lock"));
+        }
+    }
+
+    private static String keyOf(String name) {
+        return Seata.xid() + " " + name;
     }
 }

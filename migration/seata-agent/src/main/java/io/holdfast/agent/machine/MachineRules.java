@@ -86,6 +86,8 @@ public final class MachineRules {
         state.json().path("Output").forEach(output -> requireForm(MachineExpression.OUTPUT, output, state));
         state.json().path("Choices")
                 .forEach(choice -> requireForm(MachineExpression.CONDITION, choice.path("Expression"), state));
+        state.json().path("Choices").forEach(
+                choice -> require(!choice.path("Next").asText("").isEmpty(), state, "give each of its Choices a Next"));
         boolean writes = !state.compensation().isEmpty() || state.json().path("IsForUpdate").booleanValue()
                 || machine.isCompensation(state);
         for (Map.Entry<String, JsonNode> status : state.json().path("Status").properties()) {

@@ -72,6 +72,7 @@ class SeataMachinesCommandTest {
             /States/Refund | {"Status": {"#root == false": "SU"}}            | map false
             /States/Paid   | {"Choices": [{"Expression": "[paid] = true"}]}  | replace the expression
             /States/Paid   | {"Choices": [{"Expression": "${[a]} && ${[b]}"}]} | replace the expression
+            /States/Paid   | {"Choices": [{"Expression": "[paid] == true", "next": "Done"}]} | Choices a Next
             /States/Done   | {"Type": "ServiceTask", "CompensateState": "Refund"} | of its own
             /States/Refund | {"Status": {"#root instanceof T(String)": "SU", "#root == 'NO'": "UN"}} | move instanceof
             /States/Refund | {"Input": null}                                 | a missing one is null

@@ -367,4 +367,20 @@ class SeataAgentXaIT {
         assertThat(run("open", "select missing", "close", "ping")).doesNotContainIgnoringCase("closed");
         assertVetoed("auto-commit statement has failed");
     }
+
+    @Test
+    void namedLockIsRefused() throws Exception {
+        run("open", add, dialect == Dialect.MARIADB ? "select get_lock('a', 1)" : "select pg_advisory_lock(1)",
+                "close");
+        assertVetoed("a named lock");
+    }
+
+    @Test
+    void lockProtectsOnlyTheReadsOfItsDatabase() throws Exception {
+        assumeTrue(database.name().equals("billing"));
+        assertThat(run("open", account.select() + " for update", account.select(), "close")).isEmpty();
+
+        bank.scenario(xid, "Sessions.unproxied", account.select());
+        assertVetoed("a lock in another database");
+    }
 }
