@@ -116,6 +116,7 @@ final class Sessions {
         switch (name) {
             case "begin" -> connection.setAutoCommit(false);
             case "autoCommit" -> connection.setAutoCommit(true);
+            case "isolation" -> connection.setTransactionIsolation(Integer.parseInt(argument));
             case "commit" -> connection.commit();
             case "rollback" -> connection.rollback();
             case "unwrap" -> connection = connection.createStatement().getConnection();

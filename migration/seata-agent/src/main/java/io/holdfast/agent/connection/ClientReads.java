@@ -9,7 +9,7 @@ import java.util.Map;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the client's reads of inserted rows and of metadata from fixing InnoDB's snapshot before the application has taken its locks. */
+/** Keeps the client's reads of written rows and of metadata from fixing InnoDB's snapshot before the application has taken its locks. */
 final class ClientReads {
 
     private static final ThreadLocal<Boolean> READS_IMAGE = ThreadLocal.withInitial(() -> false);
@@ -22,10 +22,9 @@ final class ClientReads {
         return Arrays.asList(
                 Hook.onSeata("rm.datasource.exec.BaseTransactionalExecutor",
                         ElementMatchers.named("buildTableRecords").and(ElementMatchers.takesArguments(Map.class)),
-                        call -> {
-                            READS_IMAGE.set(true);
-                            return READS_IMAGE::remove;
-                        }),
+                        ClientReads::readImage),
+                // A plain read would also return a row that the update has left unchanged from an older snapshot.
+                Hook.onSeata("rm.datasource.exec.UpdateExecutor", "afterImage", ClientReads::readImage),
                 Hook.onSeata("rm.datasource.sql.struct.cache.AbstractTableMetaCache", "getTableMeta", call -> {
                     READS_METADATA.set(true);
                     return READS_METADATA::remove;
@@ -36,8 +35,17 @@ final class ClientReads {
                 Hook.on(Driver.connections(), ElementMatchers.named("prepareStatement"), ClientReads::addLock));
     }
 
+    private static Completion readImage(Call call) {
+        READS_IMAGE.set(true);
+        return READS_IMAGE::remove;
+    }
+
+    static boolean readsMetadata() {
+        return READS_METADATA.get();
+    }
+
     private static @Nullable Completion addLock(Call call) {
-        if (READS_IMAGE.get() && Driver.of(call.type()) != Driver.POSTGRESQL) {
+        if (READS_IMAGE.get() && !READS_METADATA.get() && Driver.of(call.type()) != Driver.POSTGRESQL) {
             READS_IMAGE.remove();
             call.arguments()[0] = call.argument(0) + " FOR UPDATE";
         }

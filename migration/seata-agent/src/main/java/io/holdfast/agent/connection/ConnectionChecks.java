@@ -27,7 +27,9 @@ public final class ConnectionChecks {
     private static List<Hook> scopes() {
         return Arrays.asList(
                 Hook.onSeata("rm.datasource.xa.ExecuteTemplateXA", "execute", call -> Scope.XA_TEMPLATE.enter()),
-                Hook.onSeata("saga.engine.store.db.AbstractStore", "executeUpdate", call -> Scope.INTERNAL.enter()),
+                Hook.onSeata("saga.engine.store.db.AbstractStore",
+                        namedOneOf("executeUpdate", "selectOne", "selectList"), call -> Scope.INTERNAL.enter()),
+                ApplicationStatement.hook(),
                 HiddenFailures.hook(),
                 PhaseTwo.hookOn("rm.tcc.TCCResourceManager"),
                 PhaseTwo.hookOn("saga.rm.SagaAnnotationResourceManager"),

@@ -41,6 +41,10 @@ final class DriverConnections {
         Connection connection = driver.identity((Connection) call.target());
         LocalTransaction transaction = LocalTransaction.on(connection);
         boolean isByClient = Scope.PROXY.isInnermost() || Scope.AT_TEMPLATE.isInnermost();
+        // The client returns to a savepoint only to release the row that it is waiting for.
+        if (!isPartial || !isByClient) {
+            HeldLocks.release(connection);
+        }
         if (transaction != null && !isByClient && transaction.hasUndoItems()) {
             if (commits || isPartial) {
                 throw transaction.refuseBypass(connection);

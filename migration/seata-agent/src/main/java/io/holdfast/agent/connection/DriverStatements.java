@@ -57,7 +57,8 @@ final class DriverStatements {
             return null;
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
-        for (Tokens sql : Tokens.split(sqlOf(call), isPostgres)) {
+        String text = sqlOf(call);
+        for (Tokens sql : Tokens.split(text, isPostgres)) {
             Effect effect = Effect.of(sql);
             check(connection, sql, effect, participation);
             if (participation == Participation.XA) {
@@ -78,11 +79,17 @@ final class DriverStatements {
                 requireNoWritingFunction(connection, sql, isPostgres);
             }
         }
+        Completion resultCheck = participation == Participation.NONE
+                ? null
+                : Isolation.check(call, connection, text, isPostgres);
         return Scope.INTERNAL.enter(() -> {
             Throwable failure = call.failure();
             if (failure instanceof SQLException && ABORTING_ERRORS.contains(((SQLException) failure).getErrorCode())
                     && !connection.getAutoCommit()) {
                 LocalTransaction.markAborted(connection);
+            }
+            if (resultCheck != null) {
+                resultCheck.run();
             }
         });
     }

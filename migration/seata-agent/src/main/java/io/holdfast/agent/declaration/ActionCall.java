@@ -80,6 +80,10 @@ final class ActionCall {
             throw new RefusedActionException(name,
                     "sets useFence, which does not cover compensations. Use a fence of your own");
         }
+        if (mode == Seata.Mode.TCC && !isFenced()) {
+            RefusedActionException.throwUnless(Waiver.NO_FENCE, name,
+                    "has no fence, so its phase 2 can run twice, or without its Try. Set useTCCFence");
+        }
         Optional<ActionResource> local = ActionResource.named(name);
         if (local.isPresent()) {
             local.get().requireOwnPhaseTwo();
@@ -96,6 +100,12 @@ final class ActionCall {
         }
         CURRENT.set(this);
         return this::exit;
+    }
+
+    private boolean isFenced() {
+        Object settings = call.argument(3);
+        String getter = settings instanceof Annotation ? "useTCCFence" : "getUseCommonFence";
+        return Members.has(settings, getter) && Boolean.TRUE.equals(Members.call(settings, getter));
     }
 
     private void requireOwnLocalTransaction() {

@@ -1,6 +1,8 @@
 package io.holdfast.agent.setting;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -9,6 +11,8 @@ public enum Waiver {
     TABLES("acceptedTables"),
     UNMANAGED_TABLES("unmanagedTables"),
     UNMANAGED_FUNCTIONS("unmanagedFunctions"),
+    UNLOCKED_TABLES("unlockedTables"),
+    OWNED_TABLES("ownedTables"),
     SHARED_TABLES("sharedTables"),
     HIDDEN_TRIGGERS("acceptHiddenTriggers"),
     NON_DURABLE_COMMITS("acceptNonDurableCommits"),
@@ -16,9 +20,11 @@ public enum Waiver {
     NO_BRANCH("actionsWithoutBranch"),
     LOCAL_TRANSACTION("actionsInLocalTransactions"),
     SHARED_METHODS("actionsWithSharedMethods"),
+    NO_FENCE("actionsWithoutFence"),
     PARTIAL_FENCE("actionsWithPartialFence"),
     MACHINES("acceptedMachines");
 
+    private static final String ALL = "*";
     private static final String PREFIX = "holdfast.agent.";
 
     private final String property;
@@ -27,14 +33,27 @@ public enum Waiver {
         property = PREFIX + name;
     }
 
-    /** @throws IllegalArgumentException if a system property of the agent is misspelled */
+    /** @throws IllegalArgumentException if a system property of the agent is misspelled or malformed */
     public static void validate() {
+        for (Waiver waiver : values()) {
+            waiver.entries().forEach(waiver::validate);
+        }
         List<String> known = Stream.of(values()).map(Waiver::property).collect(Collectors.toList());
         for (String name : System.getProperties().stringPropertyNames()) {
             if (name.startsWith(PREFIX) && !known.contains(name)) {
                 throw new IllegalArgumentException(
                         "unknown system property " + name + "; allowed: " + String.join(", ", known));
             }
+        }
+    }
+
+    private void validate(String entry) {
+        if (this == OWNED_TABLES && !entry.matches("[^:.*\\s]+:[^:.*\\s]+")) {
+            throw new IllegalArgumentException(
+                    property + " has the entry " + entry + "; allowed: TABLE:OWNER, without schemas");
+        }
+        if (entry.contains(ALL) && !(entry.equals(ALL) && (this == UNLOCKED_TABLES || this == NO_FENCE))) {
+            throw new IllegalArgumentException(property + " has the entry " + entry + "; allowed: complete names");
         }
     }
 
@@ -48,7 +67,21 @@ public enum Waiver {
 
     /** Ignores case. */
     public boolean lists(String name) {
-        return !name.isEmpty() && Stream.of(System.getProperty(property, "").split(",", -1)).map(String::trim)
-                .anyMatch(name::equalsIgnoreCase);
+        return entries().anyMatch(entry -> entry.equals(ALL) || entry.equalsIgnoreCase(name));
+    }
+
+    public boolean listsAll() {
+        return lists(ALL);
+    }
+
+    /** The table whose row locks protect a table, in lower case. */
+    public static Optional<String> ownerOf(String table) {
+        return OWNED_TABLES.entries().map(entry -> entry.toLowerCase(Locale.ROOT).split(":", -1))
+                .filter(pair -> pair[0].equals(table)).map(pair -> pair[1]).findFirst();
+    }
+
+    private Stream<String> entries() {
+        return Stream.of(System.getProperty(property, "").split(",", -1)).map(String::trim)
+                .filter(entry -> !entry.isEmpty());
     }
 }

@@ -1,13 +1,18 @@
 package io.holdfast.agent.sql;
 
+import io.holdfast.agent.cache.SqlCache;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** One SQL statement as lowercase words and symbols. A parser would reject valid SQL of some dialects. Immutable. */
 public final class Tokens {
+
+    private static final SqlCache<List<Tokens>> CACHE = new SqlCache<>(Tokens::scan);
 
     private final List<String> tokens;
 
@@ -17,6 +22,10 @@ public final class Tokens {
 
     /** Drops comments, leading parentheses and the content of strings. */
     public static List<Tokens> split(String sql, boolean isPostgres) {
+        return CACHE.get(sql, isPostgres);
+    }
+
+    private static List<Tokens> scan(String sql, boolean isPostgres) {
         List<Tokens> statements = new ArrayList<>();
         List<String> tokens = new ArrayList<>();
         for (Lexer lexer = new Lexer(sql, isPostgres); lexer.next();) {
@@ -34,7 +43,7 @@ public final class Tokens {
         }
         statements.add(new Tokens(tokens));
         statements.removeIf(statement -> statement.size() == 0);
-        return statements;
+        return Collections.unmodifiableList(statements);
     }
 
     public int size() {
@@ -53,6 +62,16 @@ public final class Tokens {
     public boolean isName(int index) {
         return index < size()
                 && (tokens.get(index).startsWith("`") || Character.isJavaIdentifierStart(tokens.get(index).charAt(0)));
+    }
+
+    /** The distinct words before a parenthesis, including keywords. */
+    List<String> calls() {
+        return IntStream.range(0, size()).filter(this::isCall).mapToObj(this::name).distinct().sorted()
+                .collect(Collectors.toList());
+    }
+
+    boolean isCall(int index) {
+        return isName(index) && is(index + 1, "(") && !is(index - 1, "into");
     }
 
     public String name(int index) {

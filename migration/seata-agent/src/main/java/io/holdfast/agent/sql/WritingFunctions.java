@@ -4,7 +4,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
@@ -52,14 +52,14 @@ public final class WritingFunctions {
             // This includes the statements with which a driver initializes its connection.
             return null;
         }
-        return KNOWN.get(Collections.singletonList(connection.getMetaData().getURL()),
+        return KNOWN.get(Arrays.asList(connection.getMetaData().getURL(), sql.calls().toString()),
                 () -> new WritingFunctions(connection, isPostgres)).firstIn(sql);
     }
 
     private @Nullable String firstIn(Tokens sql) {
         for (int i = 0; i < sql.size(); i++) {
             if (sql.isName(i)
-                    && (sql.is(i + 1, "(") && !sql.is(i - 1, "into") ? functions : views).contains(sql.name(i))) {
+                    && (sql.isCall(i) ? functions : views).contains(sql.name(i))) {
                 return sql.name(i);
             }
         }

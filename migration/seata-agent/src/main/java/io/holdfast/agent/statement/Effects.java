@@ -1,11 +1,9 @@
 package io.holdfast.agent.statement;
 
+import io.holdfast.agent.cache.SqlCache;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,26 +36,13 @@ final class Effects {
     private static final String SUPPORTED = "AT supports SELECT, and INSERT ... VALUES, UPDATE and DELETE on one table, without WITH, IGNORE or an upsert";
     /** Beyond it, the time of the complete grammar is exponential. */
     private static final int MAX_COMPLEX_DEPTH = 6;
-    private static final int MAX_CACHED = 2_000;
-    private static final int MAX_CACHED_CHARS = 4_096;
-    private static final Map<List<Object>, Effect> CACHE = new ConcurrentHashMap<>();
+    private static final SqlCache<Effect> CACHE = new SqlCache<>((sql, isPostgres) -> of(new SqlText(sql, isPostgres)));
 
     private Effects() {
     }
 
     static Effect of(String sql, boolean isPostgres) {
-        List<Object> key = Arrays.asList(sql, isPostgres);
-        Effect effect = CACHE.get(key);
-        if (effect == null) {
-            effect = of(new SqlText(sql, isPostgres));
-            if (CACHE.size() >= MAX_CACHED) {
-                CACHE.clear();
-            }
-            if (sql.length() <= MAX_CACHED_CHARS) {
-                CACHE.put(key, effect);
-            }
-        }
-        return effect;
+        return CACHE.get(sql, isPostgres);
     }
 
     private static Effect of(SqlText text) {
@@ -86,7 +71,7 @@ final class Effects {
                 statement == null ? "it cannot be parsed. Quote names that are SQL keywords. " + SUPPORTED : SUPPORTED);
     }
 
-    private static @Nullable Statement parse(SqlText text) {
+    static @Nullable Statement parse(SqlText text) {
         Statement statement = parse(text.standard, false);
         return statement == null && CCJSqlParserUtil.getNestingDepth(text.keywords) <= MAX_COMPLEX_DEPTH
                 ? parse(text.standard, true)

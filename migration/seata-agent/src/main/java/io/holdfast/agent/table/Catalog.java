@@ -1,9 +1,15 @@
 package io.holdfast.agent.table;
 
+import io.holdfast.agent.sql.Queries;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Reads the system tables of PostgreSQL, MariaDB or MySQL. Confined to the thread of its connection. */
 public final class Catalog {
@@ -32,6 +38,10 @@ public final class Catalog {
     public Catalog(boolean isPostgres, Reader reader) {
         this.isPostgres = isPostgres;
         this.reader = reader;
+    }
+
+    public static Catalog of(Connection connection, boolean isPostgres) {
+        return new Catalog(isPostgres, (query, parameters) -> Queries.column(connection, query, parameters));
     }
 
     boolean isPostgres() {
@@ -74,10 +84,15 @@ public final class Catalog {
 
     /** Whether an undo log or fence has the unique key that stops a branch which its rollback has overtaken. */
     public boolean hasBranchKey(String tableInSql) throws SQLException {
+        List<List<String>> keys = uniqueKeys(tableInSql);
+        return keys.contains(Arrays.asList("branch_id", "xid"))
+                || keys.contains(Collections.singletonList("branch_id"));
+    }
+
+    /** The sorted columns of each primary or unique key, in lower case. */
+    public List<List<String>> uniqueKeys(String tableInSql) throws SQLException {
         Table table = Table.resolve(this, tableInSql);
-        List<String> keys = isPostgres
-                ? column(POSTGRES_KEYS, table.sql)
-                : column(MYSQL_KEYS, table.schema, table.name);
-        return keys.contains("branch_id,xid") || keys.contains("branch_id");
+        return (isPostgres ? column(POSTGRES_KEYS, table.sql) : column(MYSQL_KEYS, table.schema, table.name)).stream()
+                .map(key -> Arrays.asList(key.toLowerCase(Locale.ROOT).split(",", -1))).collect(Collectors.toList());
     }
 }

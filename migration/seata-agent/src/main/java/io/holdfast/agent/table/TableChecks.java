@@ -22,8 +22,6 @@ public final class TableChecks {
                         .optional(),
                 Hook.onSeata("rm.datasource.exec.mysql.MySQLInsertOnDuplicateUpdateExecutor", EXECUTE,
                         Write::onExecution),
-                Hook.onSeata("rm.datasource.exec.UpdateExecutor", "buildAfterImageSQL", Write::onAfterImageQuery),
-                Hook.onSeata("rm.datasource.exec.MultiUpdateExecutor", "buildAfterImageSQL", Write::onAfterImageQuery),
                 Hook.onSeata("rm.datasource.sql.struct.TableRecords", "buildRecords", Write::onImage),
                 Hook.onSeata(ClientClasses.UNDO_LOGS, "flushUndoLogs", TimeZones::onFlush),
                 Hook.onSeata(ClientClasses.UNDO_LOGS, "buildContext", TimeZones::onNewContext),

@@ -78,20 +78,6 @@ final class Write {
         };
     }
 
-    /**
-     * If an update leaves a row unchanged, InnoDB's plain read returns that row from an older snapshot. With such an after image, a rollback
-     * would report a foreign write.
-     */
-    static @Nullable Completion onAfterImageQuery(Call call) {
-        Write write = CURRENT.get();
-        return write == null || write.session.catalog.isPostgres() ? null : () -> {
-            String query = (String) call.result();
-            if (query != null) {
-                call.returnInstead(query + " FOR UPDATE");
-            }
-        };
-    }
-
     private void verify(Image image) throws SQLException, ReflectiveOperationException {
         if (image.rows().isEmpty()) {
             return;

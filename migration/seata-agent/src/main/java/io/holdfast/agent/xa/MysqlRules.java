@@ -1,6 +1,7 @@
 package io.holdfast.agent.xa;
 
 import io.holdfast.agent.sql.Effect;
+import io.holdfast.agent.sql.Queries;
 import io.holdfast.agent.sql.RecentVerdicts;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
@@ -95,16 +96,9 @@ final class MysqlRules implements DatabaseRules {
     }
 
     private Set<String> readViews() throws SQLException {
-        Set<String> views = new HashSet<>();
-        try (Statement query = connection.createStatement();
-                ResultSet rows = query.executeQuery(
-                        "select lower(concat(table_schema, '.', table_name)) from information_schema.tables"
-                                + " where table_type = 'VIEW' and table_schema not in ('sys', 'mysql')")) {
-            while (rows.next()) {
-                views.add(rows.getString(1));
-            }
-        }
-        return views;
+        return new HashSet<>(Queries.column(connection,
+                "select lower(concat(table_schema, '.', table_name)) from information_schema.tables"
+                        + " where table_type = 'VIEW' and table_schema not in ('sys', 'mysql')"));
     }
 
     @Override

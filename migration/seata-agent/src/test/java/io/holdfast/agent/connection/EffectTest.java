@@ -24,6 +24,13 @@ class EffectTest {
             POSTGRESQL | select * into u from t                                         | WRITE | u t
             POSTGRESQL | copy t to stdout                                               | NONE  | t
             MYSQL      | insert ignore t values (1) on duplicate key update a = 1       | WRITE | t
+            POSTGRESQL | select extract(year from d), x.from from (t join u on a), v    | NONE  | t u v
+            POSTGRESQL | select 1 from unnest(?) n, lateral (table t) x order by a, b   | NONE  | t
+            POSTGRESQL | with t as (select * from t), c as (select 1) select from c, t  | NONE  | t
+            POSTGRESQL | update t set a = 1, b = 2 from u, v where a is distinct from b | WRITE | t u v
+            POSTGRESQL | select * from t a, u b for update of a, b                      | LOCK  | t u
+            MYSQL      | (select 1 from dual) union select 1 from t straight_join u     | NONE  | t u
+            MYSQL      | insert into t (a, b) values (1, 2), ((select a from u), 3)     | WRITE | t u
             MYSQL      | {call p(?)}                                                    | WRITE | ~~
             MYSQL      | set @@autocommit = 1                                           | END   | ~~
             """)

@@ -1,0 +1,117 @@
+package io.holdfast.agent.sql;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds each table that a statement names, at any level of nesting. */
+public final class TableReferences {
+
+    private static final String[] AFTER_TABLES = {"where", "group", "order", "having", "limit", "window", "union",
+            "intersect", "except", "set", "returning", "values"};
+    private static final String[] MODIFIERS = {"into", "table", "only", "lateral", "ignore", "low_priority",
+            "high_priority", "delayed"};
+
+    /** The state within one pair of parentheses. */
+    private static final class Block {
+        /** Otherwise, {@code FROM} belongs to a function such as {@code EXTRACT}. */
+        boolean isStatement;
+        boolean listsTables;
+        boolean expectsTable;
+        /** A column list can follow the target of an insert. Any other name before a parenthesis is a function. */
+        boolean expectsTarget;
+        final Set<String> withNames = new HashSet<>();
+        /** The {@code WITH} query being defined, which does not hide a table yet. */
+        @Nullable
+        String definedName;
+    }
+
+    private final Tokens sql;
+    private final List<String> tables = new ArrayList<>();
+    private final Deque<Block> enclosing = new ArrayDeque<>();
+    private Block block = new Block();
+
+    private TableReferences(Tokens sql) {
+        this.sql = sql;
+    }
+
+    /** The names in their order, without schemas, and once per reference. */
+    public static List<String> in(Tokens sql) {
+        TableReferences scan = new TableReferences(sql);
+        for (int i = 0; i < sql.size(); i++) {
+            scan.visit(i);
+        }
+        return scan.tables;
+    }
+
+    private void visit(int i) {
+        if (sql.is(i, "(")) {
+            open(i);
+        } else if (sql.is(i, ")")) {
+            close();
+        } else if (sql.is(i - 1, ".") && !block.expectsTable || block.expectsTable && sql.is(i, MODIFIERS)) {
+            return;
+        } else if (sql.is(i, "select", "delete") || sql.is(i, "with") && block.expectsTable
+                || sql.is(i, AFTER_TABLES) && !sql.is(i - 1, ".", "for")) {
+            block.isStatement = true;
+            block.listsTables = false;
+            block.expectsTable = false;
+        } else if (sql.is(i, "into") || i == 0 && sql.is(0, "insert", "replace", "copy")) {
+            block.expectsTable = true;
+            block.expectsTarget = true;
+        } else if (introducesTable(i)) {
+            block.listsTables = true;
+            block.expectsTable = true;
+            block.expectsTarget = false;
+        } else if (block.expectsTable && !sql.is(i, ".") && !sql.is(i + 1, ".")) {
+            block.expectsTable = false;
+            addTable(i);
+        } else if (sql.is(i, "update", "share") && sql.is(i - 1, "for", "key")) {
+            block.listsTables = false;
+        }
+    }
+
+    private boolean introducesTable(int i) {
+        return sql.is(i, "join", "table") || i == 0 && sql.is(0, "truncate")
+                || sql.is(i, "from") && block.isStatement && !sql.is(i - 1, "distinct")
+                || sql.is(i, ",", "straight_join") && block.listsTables
+                || sql.is(i, "using") && !sql.is(i + 1, "(") && (block.listsTables || block.expectsTarget)
+                || sql.is(i, "update") && !sql.is(i - 1, "for", "key", "do", "then");
+    }
+
+    private void open(int i) {
+        if (sql.is(i - 1, "as") && sql.is(i - 3, "with", "recursive", ",")) {
+            block.definedName = sql.name(i - 2);
+            if (sql.is(i - 3, "recursive")) {
+                block.withNames.add(sql.name(i - 2));
+            }
+        }
+        Block inner = new Block();
+        inner.expectsTable = block.expectsTable;
+        inner.listsTables = block.expectsTable;
+        inner.withNames.addAll(block.withNames);
+        block.expectsTable = false;
+        enclosing.push(block);
+        block = inner;
+    }
+
+    private void close() {
+        // The tokens omit leading parentheses.
+        block = enclosing.isEmpty() ? new Block() : enclosing.pop();
+        if (block.definedName != null) {
+            block.withNames.add(block.definedName);
+        }
+    }
+
+    private void addTable(int i) {
+        if (sql.isName(i) && !sql.is(i, "dual") && (block.expectsTarget || !sql.is(i + 1, "("))
+                && (sql.is(i - 1, ".", "into", "update") || sql.is(i - 2, "delete")
+                        || !block.withNames.contains(sql.name(i)))) {
+            tables.add(sql.name(i));
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.holdfast.agent.statement;
+
+import io.holdfast.agent.cache.SqlCache;
+import java.util.List;
+import java.util.Optional;
+import net.sf.jsqlparser.expression.Expression;
+import net.sf.jsqlparser.schema.Table;
+import net.sf.jsqlparser.statement.Statement;
+import net.sf.jsqlparser.statement.delete.Delete;
+import net.sf.jsqlparser.statement.select.PlainSelect;
+import net.sf.jsqlparser.statement.update.Update;
+import org.jspecify.annotations.Nullable;
+
+/** The rows that an update, deletion or locking read selects from its one table. Immutable. */
+public final class RowSelection {
+
+    private static final SqlCache<Optional<RowSelection>> CACHE = new SqlCache<>(
+            (sql, isPostgres) -> Optional.ofNullable(of(Effects.parse(new SqlText(sql, isPostgres)))));
+
+    /** As the statement spells it. */
+    public final String table;
+    private final Condition condition;
+
+    private RowSelection(Table table, @Nullable Expression where) {
+        this.table = table.getFullyQualifiedName();
+        condition = new Condition(where, false);
+    }
+
+    /** Empty for other statements. */
+    public static Optional<RowSelection> of(String sql, boolean isPostgres) {
+        return CACHE.get(sql, isPostgres);
+    }
+
+    public boolean determines(List<String> key) {
+        return condition.determines(key);
+    }
+
+    private static @Nullable RowSelection of(@Nullable Statement statement) {
+        if (statement instanceof Update) {
+            return new RowSelection(((Update) statement).getTable(), ((Update) statement).getWhere());
+        }
+        if (statement instanceof Delete) {
+            return new RowSelection(((Delete) statement).getTable(), ((Delete) statement).getWhere());
+        }
+        PlainSelect select = statement instanceof PlainSelect ? (PlainSelect) statement : null;
+        // A function may be an aggregate, which returns a row even if none has matched.
+        return select != null && select.getForMode() != null && select.getFromItem() instanceof Table
+                && !select.getSelectItems().toString().contains("(")
+                        ? new RowSelection((Table) select.getFromItem(), select.getWhere())
+                        : null;
+    }
+}

@@ -1,0 +1,163 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.sql.Connection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** By default, the agent lets no commit depend on a row that it has not locked. */
+@Tag("nightly")
+@ParameterizedClass
+@MethodSource(Dialect.SELECTED)
+class SeataAgentIsolationIT {
+
+    private static final Map<List<Object>, Application> SHOPS = new HashMap<>();
+    private static final String READ_COMMITTED = "isolation: " + Connection.TRANSACTION_READ_COMMITTED;
+    private static final String UNLOCKED = "is read without a lock";
+
+    private final Dialect dialect;
+    private final Deployment deployment;
+    private final Account account;
+    private final String lock;
+    private final String write;
+    private Application shop;
+
+    SeataAgentIsolationIT(Dialect dialect) throws Exception {
+        this.dialect = dialect;
+        deployment = Deployment.on(dialect);
+        account = deployment.orders.newAccount();
+        lock = account.select() + " for update";
+        write = account.update(1);
+    }
+
+    private void start(String mode) throws Exception {
+        List<Object> key = List.of(dialect, mode);
+        if (!SHOPS.containsKey(key)) {
+            deployment.orders.execute("create table if not exists tariff (id int primary key)",
+                    "create table if not exists entry (id varchar(64) primary key, owner varchar(64))",
+                    "create table if not exists receipt (id varchar(64) primary key, code varchar(64) unique)");
+            SHOPS.put(key,
+                    deployment.start("isolated-" + mode, Application.WITH_AGENT, "driver.mode=" + mode,
+                            "driver.actions=Scripted",
+                            "holdfast.agent.unlockedTables=tariff", "holdfast.agent.ownedTables=Entry:Account",
+                            "holdfast.agent.actionsWithoutFence="));
+        }
+        shop = SHOPS.get(key);
+    }
+
+    @AfterAll
+    static void stopShops() {
+        SHOPS.values().forEach(Application::close);
+    }
+
+    private void assertCommits(String... steps) {
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Sessions.proxied", steps)).isEmpty();
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+    }
+
+    private void assertRefused(String reason, String... steps) {
+        String xid = shop.begin();
+        shop.scenario(xid, "Sessions.proxied", steps);
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining(reason);
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    private String withId(String sql) {
+        return sql.replace("ID", "'" + account.id() + "'");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"at", "xa"})
+    void keyedStatementsAndListedTablesCommit(String mode) throws Exception {
+        start(mode);
+        assertCommits("begin", "select count(*) from tariff", "delete from tariff where id > 0", "exists: " + lock,
+                write + " and balance >= 0",
+                withId("insert into receipt (id, code) values (ID, ID)"),
+                withId("delete from receipt where (code = ID)"), "commit");
+        assertCommits("select 1", lock, write);
+        assertThat(shop.scenario("", "Sessions.proxied", account.select())).isEmpty();
+        assertThat(account.balance()).isEqualTo(102);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"at", "xa"})
+    void unlockedReadsAndSearchesAreRefused(String mode) throws Exception {
+        start(mode);
+        deployment.orders.execute("create or replace function total() returns bigint "
+                + (dialect == Dialect.POSTGRESQL ? "stable" : "reads sql data")
+                + " return (select sum(balance) from account)");
+        for (String read : List.of(account.select(), "select total()",
+                "select * from (select * from tariff) t, account")) {
+            assertRefused(UNLOCKED, "begin", write, read, "commit");
+        }
+        assertRefused("is searched", "begin", write, "select id from receipt where code > '' for update", "commit");
+        assertRefused("is searched", write + " or id = ''");
+        assertRefused("no confirmed match", write, write + " and balance < 0");
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Sessions.unproxied", account.select())).contains(UNLOCKED);
+        shop.rollback(xid);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"at", "xa"})
+    void ownedTableNeedsTheLockOfItsOwnerAndCurrentReads(String mode) throws Exception {
+        start(mode);
+        String read = withId("select count(*) from entry where owner = ID");
+        String insert = withId("insert into entry (id, owner) values (ID, ID)");
+        assertRefused("First lock the row of account", READ_COMMITTED, "begin", read, lock, write, "commit");
+        assertRefused("without the lock of its owner", insert);
+        assertRefused("Use READ COMMITTED", "isolation: " + Connection.TRANSACTION_REPEATABLE_READ, "begin", lock, read,
+                write, "commit");
+        if (mode.equals("at")) {
+            assertRefused(UNLOCKED, READ_COMMITTED, "begin", lock, "commit", read, "commit");
+        }
+        assertCommits(READ_COMMITTED, "begin", lock, read, withId("delete from entry where owner = ID"), insert,
+                "commit");
+        assertThat(deployment.orders.column(read)).containsExactly("1");
+    }
+
+    @Test
+    void undecidedRowsProveNeitherAbsenceNorPresence() throws Exception {
+        start("at");
+        Account closed = deployment.orders.newAccount();
+        String insert = withId("insert into receipt (id, code) values (ID, ID)");
+        String undecided = shop.begin(Step.at(deployment.orders, insert),
+                Step.at(deployment.orders, "delete from account where id = '" + closed.id() + "'"));
+        assertRefused("no confirmed match", "begin", closed.select() + " for update", write, "commit");
+        assertRefused("has rejected a write", insert);
+        assertThat(shop.scenario("", "Sessions.locked", closed.update(1))).contains("no confirmed match");
+        shop.rollback(undecided);
+        assertThat(closed.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void expiredOrDeniedLockProtectsNothing() throws Exception {
+        start("at");
+        assertRefused(UNLOCKED, READ_COMMITTED, lock, "select * from entry");
+        Account busy = deployment.orders.newAccount();
+        String holder = shop.begin(busy.add(1));
+        assertRefused(UNLOCKED, READ_COMMITTED, "begin", busy.select() + " for update", "select * from entry",
+                "commit");
+        shop.rollback(holder);
+    }
+
+    @Test
+    void actionsNeedAFenceAndCannotReadAtTables() throws Exception {
+        start("at");
+        assertThatThrownBy(() -> shop.transactional(account.add(1), new Step("action", "scripted", Database.newId())))
+                .hasMessageContaining("has no fence");
+        assertRefused("both in AT mode and", "mode: TCC", account.select());
+    }
+}
