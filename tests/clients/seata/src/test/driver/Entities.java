@@ -21,6 +21,7 @@ import javax.persistence.JoinColumn;
 import javax.persistence.LockModeType;
 import javax.persistence.ManyToOne;
 import javax.persistence.OneToMany;
+import javax.persistence.Table;
 import javax.persistence.TableGenerator;
 import javax.persistence.Version;
 import javax.sql.DataSource;
@@ -31,6 +32,7 @@ import org.apache.seata.core.context.RootContext;
 import org.apache.seata.core.model.BranchType;
 import org.apache.seata.tm.TransactionManagerHolder;
 import org.hibernate.SessionFactory;
+import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Formula;
 import org.hibernate.cfg.Configuration;
 import org.mybatis.spring.SqlSessionFactoryBean;
@@ -77,6 +79,17 @@ final class Entities {
         Integer points;
         @Formula("balance * 2")
         int doubled;
+    }
+
+    /** Hibernate writes only its changed columns. */
+    @Entity(name = "dynamicPouch")
+    @Table(name = "pouch")
+    @DynamicUpdate
+    public static class DynamicPouch {
+        @EmbeddedId
+        Key id;
+        int balance;
+        Integer points;
     }
 
     @Embeddable
@@ -151,7 +164,7 @@ final class Entities {
 
     private Entities(DataSource source) throws Exception {
         Configuration configuration = new Configuration().addAnnotatedClass(Account.class)
-                .addAnnotatedClass(Pouch.class).addAnnotatedClass(Coupon.class)
+                .addAnnotatedClass(Pouch.class).addAnnotatedClass(Coupon.class).addAnnotatedClass(DynamicPouch.class)
                 .setProperty("hibernate.cache.use_second_level_cache", "false")
                 .setProperty("hibernate.jdbc.batch_size", "10");
         if (System.getProperty("driver.url").startsWith("jdbc:mysql")) {
@@ -232,6 +245,7 @@ final class Entities {
             case "lockPouch" ->
                 jdbc.queryForList("select slot from pouch where holder = ? and slot = 1 for update", id);
             case "addPouches" -> (pouch(id, 1).balance += 10) + (pouch(id, 2).balance += 10);
+            case "addPoints" -> entities.find(DynamicPouch.class, key(id, 1)).points = 1;
             case "roundPouch" -> pouch(id, 1).rate = new BigDecimal("0.12345");
             case "competeForPouch" -> compete(id);
             case "create" -> {
@@ -247,10 +261,14 @@ final class Entities {
     }
 
     private Pouch pouch(String holder, long slot) {
+        return entities.find(Pouch.class, key(holder, slot));
+    }
+
+    private static Key key(String holder, long slot) {
         Key key = new Key();
         key.holder = holder;
         key.slot = slot;
-        return entities.find(Pouch.class, key);
+        return key;
     }
 
     private int compete(String holder) {

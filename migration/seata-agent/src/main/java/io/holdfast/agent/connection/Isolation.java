@@ -12,11 +12,14 @@ import io.holdfast.agent.sql.TableReferences;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.statement.RowSelection;
 import io.holdfast.agent.table.Catalog;
+import io.holdfast.agent.table.ImplicitRoutines;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +72,7 @@ final class Isolation {
             HeldLocks.release(connection);
             return null;
         }
-        if (Tables.readsCatalog(sql) || sql.is(0, "set") && !sql.contains("select")) {
+        if (sql.is(0, "show") || sql.is(0, "set") && !sql.contains("(")) {
             return null;
         }
         List<String> tables = TableReferences.in(sql);
@@ -81,10 +84,14 @@ final class Isolation {
             }
             return null;
         }
-        String target = effect == Effect.NONE || tables.isEmpty() ? null : tables.remove(0);
+        List<String> triggered = effect == Effect.WRITE ? triggeredBy(tables) : Collections.emptyList();
+        String target = locksFirstOf(tables) ? tables.remove(0) : null;
         tables.addAll(ReadingRoutines.in(sql, connection, isPostgres));
         for (String table : tables) {
-            requireReadable(table);
+            requireReadable(table, "is read without a lock", "Read it by a unique key with FOR UPDATE");
+        }
+        for (String routine : triggered) {
+            requireReadable(routine, "runs with this write and may read without a lock", "Remove it");
         }
         if (target == null) {
             return null;
@@ -93,14 +100,32 @@ final class Isolation {
         return () -> after(call, target);
     }
 
-    private void requireReadable(String table) throws SQLException {
+    /** A shared lock does not exclude another reader that is about to write. */
+    private boolean locksFirstOf(List<String> tables) {
+        return effect == Effect.LOCK
+                ? tables.size() == 1 && (sql.contains("for", "update") || sql.contains("key", "update"))
+                : !tables.isEmpty() && (isInsertion() || sql.is(0, "update", "delete"));
+    }
+
+    private List<String> triggeredBy(List<String> tables) throws SQLException {
+        List<String> routines = new ArrayList<>();
+        for (String table : tables) {
+            routines.addAll(ImplicitRoutines.of(table, connection, isPostgres));
+        }
+        return routines;
+    }
+
+    private void requireReadable(String table, String problem, String remedy) throws SQLException {
         if (isWaived(table)) {
             return;
         }
         if (!isOwnerLocked(table)) {
-            throw new SQLException(
-                    Veto.refuse(describe(table, "is read without a lock", "Read it by a unique key with FOR UPDATE")));
+            throw new SQLException(Veto.refuse(describe(table, problem, remedy)));
         }
+        requireNoSnapshot(table);
+    }
+
+    private void requireNoSnapshot(String table) throws SQLException {
         if (connection.getTransactionIsolation() != Connection.TRANSACTION_READ_COMMITTED) {
             throw new SQLException(Veto.refuse("a read of " + table
                     + " can return a snapshot from before the lock of its owner. Use READ COMMITTED"));
@@ -114,7 +139,7 @@ final class Isolation {
         if (isOwnerLocked(table)) {
             if (isPostgres) {
                 // Unlike those of InnoDB, its writes and locking reads search the snapshot.
-                requireReadable(table);
+                requireNoSnapshot(table);
             }
         } else if (effect == Effect.WRITE && Waiver.ownerOf(table).filter(owner -> !owner.equals(table)).isPresent()) {
             throw new SQLException(Veto.refuse(describe(table, "is written without the lock of its owner", "")));

@@ -6,7 +6,6 @@ import io.holdfast.agent.sql.TableReferences;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,13 +27,7 @@ final class Tables {
 
     /** Excludes the queries of drivers. */
     static boolean isBusinessQuery(Tokens sql) {
-        return sql.is(0, "select", "with") && !of(sql).isEmpty() && !readsCatalog(sql);
-    }
-
-    static boolean readsCatalog(Tokens sql) {
-        return sql.is(0, "show") || sql.contains("pg_catalog") || sql.contains("information_schema")
-                || of(sql).stream().anyMatch(Arrays.asList("pg_class", "pg_namespace", "pg_type", "pg_proc",
-                        "pg_settings", "pg_prepared_xacts")::contains);
+        return sql.is(0, "select", "with") && !of(sql).isEmpty();
     }
 
     /** The first mode that uses a table keeps it. An AT statement claims only its target. */

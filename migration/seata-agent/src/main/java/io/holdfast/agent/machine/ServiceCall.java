@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Spring;
+import io.holdfast.agent.value.DeclaredTypes;
 import io.holdfast.agent.value.Equivalence;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -79,6 +80,8 @@ final class ServiceCall {
             Object received = widened(arguments[i], types[i]);
             step.require(Equivalence.CONVERTED.holds(inputs.get(i), received),
                     "the conversion to " + types[i].getName() + " changes its Input " + (i + 1) + ". Pass that type");
+            step.require(DeclaredTypes.admit(bean, method, i, received),
+                    "its Input " + (i + 1) + " contains other types than its parameter declares. Pass those types");
         }
     }
 

@@ -8,13 +8,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds each table that a statement names, at any level of nesting. */
+/** Finds each business table that a statement names, at any level of nesting. */
 public final class TableReferences {
 
     private static final String[] AFTER_TABLES = {"where", "group", "order", "having", "limit", "window", "union",
             "intersect", "except", "set", "returning", "values"};
     private static final String[] MODIFIERS = {"into", "table", "only", "lateral", "ignore", "low_priority",
             "high_priority", "delayed"};
+
+    private static final String[] CATALOG_SCHEMAS = {"pg_catalog", "information_schema", "performance_schema", "mysql"};
+    /** Those that drivers and frameworks name without their schema. */
+    private static final String[] CATALOG_TABLES = {"dual", "pg_class", "pg_namespace", "pg_type", "pg_proc",
+            "pg_attribute", "pg_index", "pg_constraint", "pg_description", "pg_settings", "pg_prepared_xacts"};
 
     /** The state within one pair of parentheses. */
     private static final class Block {
@@ -108,10 +113,14 @@ public final class TableReferences {
     }
 
     private void addTable(int i) {
-        if (sql.isName(i) && !sql.is(i, "dual") && (block.expectsTarget || !sql.is(i + 1, "("))
+        if (sql.isName(i) && !isOfCatalog(i) && (block.expectsTarget || !sql.is(i + 1, "("))
                 && (sql.is(i - 1, ".", "into", "update") || sql.is(i - 2, "delete")
                         || !block.withNames.contains(sql.name(i)))) {
             tables.add(sql.name(i));
         }
+    }
+
+    private boolean isOfCatalog(int i) {
+        return sql.is(i - 1, ".") ? sql.is(i - 2, CATALOG_SCHEMAS) : sql.is(i, CATALOG_TABLES);
     }
 }

@@ -86,7 +86,11 @@ final class TableAdmission {
                         + "; change it, or test its rollbacks and add it to " + Waiver.TABLES.property());
             }
         }
-        if (!Waiver.HIDDEN_TRIGGERS.isSet() && !catalog.showsTriggers(table.schema)) {
+        requireVisibleTriggers(catalog, table.schema, table.toString());
+    }
+
+    static void requireVisibleTriggers(Catalog catalog, String schema, String table) throws SQLException {
+        if (!Waiver.HIDDEN_TRIGGERS.isSet() && !catalog.showsTriggers(schema)) {
             throw new Refusal(
                     "the triggers and foreign keys of " + table + " may be hidden from this user; grant TRIGGER on the"
                             + " database, or run 'holdfast seata schema' and set " + Waiver.HIDDEN_TRIGGERS.property()

@@ -32,7 +32,9 @@ public enum Equivalence {
     /** Only the implementation of a collection may differ. */
     EXACT,
     /** The copy may have another type, such as a bean for a map, if it holds the same data. */
-    CONVERTED;
+    CONVERTED,
+    /** Like {@link #CONVERTED}, but a scalar keeps its class, because no declaration has asked for another. */
+    UNTYPED;
 
     private static final int MAX_DEPTH = 64;
 
@@ -65,7 +67,8 @@ public enum Equivalence {
             return false;
         }
         if (isSequence(value) && isSequence(copy)) {
-            return holdsForElements(elements(value), elements(copy), copy instanceof Set && !isOrdered(value),
+            return (copy instanceof Collection ? untyped() : this).holdsForElements(elements(value), elements(copy),
+                    copy instanceof Set && !isOrdered(value),
                     depth + 1);
         }
         if (hasProperties(value) && hasProperties(copy)) {
@@ -75,11 +78,26 @@ public enum Equivalence {
                     && !elements(((Map<?, ?>) value).keySet()).equals(elements(((Map<?, ?>) copy).keySet()))) {
                 return false;
             }
-            return !expected.containsKey("@type") && (this == CONVERTED || expected.size() == actual.size())
+            return !expected.containsKey("@type") && (this != EXACT || expected.size() == actual.size())
                     && expected.entrySet().stream()
-                            .allMatch(entry -> holds(entry.getValue(), actual.get(entry.getKey()), depth + 1));
+                            .allMatch(entry -> forProperty(copy, entry.getKey()).holds(entry.getValue(),
+                                    actual.get(entry.getKey()), depth + 1));
         }
         return value.equals(copy) || this == CONVERTED && text(value).equals(text(copy));
+    }
+
+    private Equivalence untyped() {
+        return this == EXACT ? EXACT : UNTYPED;
+    }
+
+    private Equivalence forProperty(Object owner, @Nullable Object name) {
+        return this != EXACT && !(owner instanceof Map)
+                && fields(owner.getClass()).anyMatch(field -> field.getName().equals(name)
+                        && (field.getType().isPrimitive() || field.getType().isArray() || field.getType().isEnum()
+                                || field.getType() != Object.class
+                                        && !Modifier.isAbstract(field.getType().getModifiers())))
+                                                ? CONVERTED
+                                                : untyped();
     }
 
     /** JSON omits transient fields, a comparator, and the fields that a subclass adds to a collection. */
@@ -148,11 +166,11 @@ public enum Equivalence {
                 || value instanceof LinkedHashSet || value instanceof SortedSet || value instanceof EnumSet;
     }
 
-    private static boolean isSequence(Object value) {
+    static boolean isSequence(Object value) {
         return value instanceof Collection || value.getClass().isArray();
     }
 
-    private static List<?> elements(Object sequence) {
+    static List<?> elements(Object sequence) {
         return sequence instanceof Collection
                 ? new ArrayList<>((Collection<?>) sequence)
                 : Arrays.asList(
@@ -160,7 +178,7 @@ public enum Equivalence {
     }
 
     /** The fields of the JDK's classes are inaccessible, so those classes and their subclasses are compared as a whole. */
-    private static boolean hasProperties(Object value) {
+    static boolean hasProperties(Object value) {
         return value instanceof Map || !isSequence(value) && !isOfJdk(value.getClass())
                 && fields(value.getClass()).noneMatch(field -> isOfJdk(field.getDeclaringClass()));
     }
@@ -169,7 +187,7 @@ public enum Equivalence {
         return type.getClassLoader() == null || type.getName().startsWith("java.");
     }
 
-    private static Stream<Field> fields(@Nullable Class<?> type) {
+    static Stream<Field> fields(@Nullable Class<?> type) {
         return type == null
                 ? Stream.empty()
                 : Stream.concat(Stream.of(type.getDeclaredFields()), fields(type.getSuperclass()))

@@ -39,7 +39,7 @@ final class SeataSchemaCommand implements Callable<Integer> {
         Status worst = Finding.worst(findings);
         commandLine.getOut().println(switch (worst) {
             case OK, NOTE ->
-                "No unsafe tables. Statements and drivers need their own review; see docs/reference/seata-at.md.";
+                "No unsafe tables. Statements and drivers need their own review; see docs/reference/seata.md.";
             case BLOCKED -> "Some tables or settings are unsafe.";
             case ERROR -> "Unknown: the check is incomplete.";
         });

@@ -3,6 +3,7 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.sql.Connection;
 import java.util.HashMap;
@@ -126,6 +127,33 @@ class SeataAgentIsolationIT {
         assertCommits(READ_COMMITTED, "begin", lock, read, withId("delete from entry where owner = ID"), insert,
                 "commit");
         assertThat(deployment.orders.column(read)).containsExactly("1");
+    }
+
+    @Test
+    void triggersAndDefaultsNeedADeclaration() throws Exception {
+        start("xa");
+        deployment.orders.execute("create table room (id int primary key)");
+        if (dialect == Dialect.POSTGRESQL) {
+            deployment.orders.execute("create function highest() returns int stable return (select max(id) from room)",
+                    "create table invoice (id int default highest())",
+                    "create function admit() returns trigger language plpgsql as 'begin return new; end'",
+                    "create trigger capacity before insert on room for each row execute function admit()");
+            assertRefused("highest runs with this write", "insert into invoice default values");
+        } else {
+            deployment.orders.execute(
+                    "create trigger capacity before insert on room for each row set @n = (select count(*) from room)");
+        }
+        assertRefused("capacity runs with this write", "insert into room values (1)");
+    }
+
+    @Test
+    void sharedLocksAndCatalogNamesExemptNoRead() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        start("xa");
+        for (String suffix : List.of(" for share", " for key share", " and pg_catalog.abs(balance) > 0")) {
+            assertRefused(UNLOCKED, account.select() + suffix, write);
+        }
+        assertCommits("select count(*) from pg_catalog.pg_class", account.select() + " for no key update", write);
     }
 
     @Test

@@ -198,6 +198,29 @@ class SeataAgentPersistenceIT {
     }
 
     @Test
+    void dynamicUpdateDoesNotHideAnUndoneValueFromALock() throws Exception {
+        createPouches();
+        assertRefused(STALE, "addPoints undo flush lockPouch", changePouch(1, "balance = 0"));
+        commit("addPoints undo", changePouch(1, "balance = 0"));
+        assertThat(pouchBalances()).containsExactly("100", "100");
+    }
+
+    @Test
+    void undeclaredEntityIsLoadedOnlyWithALock() throws Exception {
+        try (Application strict = deployment.start("mappings-strict", Application.WITH_AGENT,
+                hibernate.classPathOption(),
+                "driver.mode=at", "holdfast.agent.unlockedTables=")) {
+            assertThatThrownBy(() -> strict.scenario("", "Entities.run", account.id(), "add", ""))
+                    .hasMessageContaining("is read without a lock");
+            String xid = strict.begin();
+            strict.scenario(xid, "Entities.run", account.id(),
+                    (needsNativeLocks() ? "lockNative" : "lockFind") + " add merge create", "");
+            strict.commit(xid);
+        }
+        assertThat(account.balance()).isEqualTo(110);
+    }
+
+    @Test
     void eachKindOfPropertyIsCompared() throws Exception {
         createPouches();
         for (String change : List.of("rate = 2", "points = 1", "note = 'undone'", "closed = '2021-01-01'",
