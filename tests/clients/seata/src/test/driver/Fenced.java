@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.apache.seata.rm.tcc.api.BusinessActionContext;
+import org.apache.seata.rm.tcc.api.BusinessActionContextUtil;
 import org.apache.seata.rm.tcc.api.LocalTCC;
 import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
 import org.springframework.context.ApplicationContext;
@@ -24,12 +25,14 @@ import org.springframework.util.ClassUtils;
 public interface Fenced {
 
     AtomicReference<Runnable> NEXT_CONFIRM = new AtomicReference<>();
+    CompletableFuture<Object> LATE_ADDITION = new CompletableFuture<>();
 
     @TwoPhaseBusinessAction(name = "fenced", useTCCFence = true)
     boolean reserve(BooleanSupplier body);
 
     default void commit(BusinessActionContext context) {
         Optional.ofNullable(NEXT_CONFIRM.getAndSet(null)).ifPresent(Runnable::run);
+        Optional.ofNullable(context.getActionContext("sql")).ifPresent(LATE_ADDITION::complete);
     }
 
     default void rollback(BusinessActionContext context) {
@@ -69,6 +72,17 @@ public interface Fenced {
             if (variant.equals("uncommitted")) {
                 own.setIsolationLevel(TransactionTemplate.ISOLATION_READ_UNCOMMITTED);
             }
+            if (variant.equals("task")) {
+                CompletableFuture.runAsync(() -> database.update(arguments[1])).join();
+            }
+            if (variant.equals("latePut")) {
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean isReadOnly) {
+                        BusinessActionContextUtil.getContext().getActionContext().put("sql", arguments[1]);
+                    }
+                });
+            }
             if (variant.equals("precheck")) {
                 database.queryForList("select count(*) from account");
             }
@@ -84,7 +98,7 @@ public interface Fenced {
         };
         if (arguments.length == 2) {
             beans.getBean(Declarations.Bean.class).required(() -> beans.getBean(Fenced.class).reserve(work));
-            return "";
+            return variant.equals("latePut") ? LATE_ADDITION.join() : "";
         }
         CompletableFuture<Void> confirm = new CompletableFuture<>();
         CompletableFuture<Void> outcome = confirm.thenRun(work::getAsBoolean);

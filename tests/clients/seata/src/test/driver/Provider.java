@@ -2,12 +2,15 @@ package driver;
 
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.util.concurrent.CompletableFuture;
+import org.apache.seata.core.context.RootContext;
 import org.springframework.context.ApplicationContext;
 import org.springframework.test.web.servlet.request.MockMvcRequestBuilders;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.filter.CharacterEncodingFilter;
 import org.springframework.web.servlet.FrameworkServlet;
 
 /** A controller without Seata's interceptor. */
@@ -21,6 +24,27 @@ public record Provider(Databases databases, String steps) {
                 .getContentAsString();
     }
 
+    /** Like {@link #call}, with the steps in a filter. Returns their errors. */
+    static Object filter(ApplicationContext beans, String... arguments) throws Exception {
+        Provider provider = new Provider(beans.getBean(Databases.class), arguments[1]);
+        return MockMvcBuilders.standaloneSetup(provider)
+                .addFilters(new CharacterEncodingFilter("UTF-8"), (request, response, chain) -> {
+                    try {
+                        response.getWriter().write(provider.handle());
+                    } catch (Exception e) {
+                        throw new IllegalStateException(e);
+                    }
+                }).build().perform(MockMvcRequestBuilders.post("/").header("TX_XID", arguments[0])).andReturn()
+                .getResponse().getContentAsString();
+    }
+
+    /** Like {@link #call}, with an asynchronous controller. Returns whether the thread still has an xid. */
+    static Object callDeferred(ApplicationContext beans, String... arguments) throws Exception {
+        MockMvcBuilders.standaloneSetup(new Provider(beans.getBean(Databases.class), arguments[1])).build()
+                .perform(MockMvcRequestBuilders.post("/deferred").header("TX_XID", arguments[0]));
+        return RootContext.inGlobalTransaction();
+    }
+
     /** Probes for Spring MVC as Spring Boot does, in a class loader without the servlet API. */
     static Object probe(ApplicationContext beans, String... none) throws Exception {
         URL jar = FrameworkServlet.class.getProtectionDomain().getCodeSource().getLocation();
@@ -32,5 +56,11 @@ public record Provider(Databases databases, String steps) {
     @PostMapping("/")
     public String handle() throws Exception {
         return Sessions.run(databases.source("orders"), steps.split("\n"));
+    }
+
+    @PostMapping("/deferred")
+    public CompletableFuture<String> defer() throws Exception {
+        handle();
+        return new CompletableFuture<>();
     }
 }

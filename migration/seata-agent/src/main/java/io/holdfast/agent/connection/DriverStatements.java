@@ -130,7 +130,9 @@ final class DriverStatements {
             }
             return;
         }
-        ForwardedXid.requireBound(SQLException::new);
+        if (ForwardedXid.isIgnored() && !Tables.areUnmanaged(sql)) {
+            ForwardedXid.requireBound(SQLException::new);
+        }
         if (effect == Effect.WRITE && LostXid.isPresent() && !Tables.areUnmanaged(sql)) {
             LostXid.refuse("a write" + Tables.of(sql).stream().findFirst().map(table -> " of " + table).orElse(""),
                     SQLException::new);

@@ -1,5 +1,6 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.handoff.LostXid;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -37,10 +38,11 @@ final class FencedWork {
     static List<Hook> hooks() {
         List<Hook> hooks = new ArrayList<>();
         for (String handler : Seata.FENCE_HANDLERS) {
-            hooks.add(Hook.onSeata(handler, "prepareFence", call -> enter((String) call.argument(2))));
+            hooks.add(Hook.onSeata(handler, "prepareFence",
+                    call -> enter((String) call.argument(0), (String) call.argument(2), false)));
             // This excludes listeners after the commit, whose refusal would cause no retry.
             hooks.add(Hook.onSeata(handler, "updateStatusAndInvokeTargetMethod",
-                    call -> PhaseTwo.current().map(phase -> enter(phase.action)).orElse(null)));
+                    call -> PhaseTwo.current().map(phase -> enter(phase.xid, phase.action, true)).orElse(null)));
         }
         hooks.add(Hook.on(
                 ElementMatchers.named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
@@ -51,10 +53,16 @@ final class FencedWork {
         return hooks;
     }
 
-    private static Completion enter(String action) {
+    private static Completion enter(String xid, String action, boolean isPhaseTwo) {
         FencedWork outer = CURRENT.get();
         CURRENT.set(new FencedWork(action));
-        return () -> CURRENT.set(outer);
+        Runnable leave = Waiver.PARTIAL_FENCE.lists(action) ? null : LostXid.followFence(xid, isPhaseTwo);
+        return () -> {
+            CURRENT.set(outer);
+            if (leave != null) {
+                leave.run();
+            }
+        };
     }
 
     private void follow(Call call) {

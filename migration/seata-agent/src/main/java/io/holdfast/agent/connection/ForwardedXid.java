@@ -1,24 +1,27 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.handoff.LostXid;
+import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
-/** The xid of a Spring MVC request that nothing has bound, as when {@code WebMvcConfigurationSupport} disables Seata's interceptor. */
+/** The xid in the header of a servlet request, which Seata's interceptor may bind late, never, or for too long. Confined to its thread. */
 final class ForwardedXid {
 
-    private static final ThreadLocal<@Nullable ForwardedXid> UNBOUND = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable ForwardedXid> CURRENT = new ThreadLocal<>();
 
     private final String xid;
-    /** Earlier interceptors may write before Seata's has run. */
-    private boolean hasReachedHandler;
+    private boolean wasBound;
 
     private ForwardedXid(String xid) {
         this.xid = xid;
@@ -26,33 +29,60 @@ final class ForwardedXid {
 
     static List<Hook> hooks() {
         return Arrays.asList(
+                Hook.on(ElementMatchers.namedOneOf("org.apache.catalina.core.ApplicationFilterChain",
+                        "org.springframework.web.filter.OncePerRequestFilter"),
+                        ElementMatchers.named("doFilter"), call -> enter(call.argument(0))),
                 Hook.on(ElementMatchers.named("org.springframework.web.servlet.FrameworkServlet"),
-                        ElementMatchers.named("processRequest"), call -> {
-                            String xid = (String) Members.call(call.argument(0), "getHeader", "TX_XID");
-                            if (xid != null && !xid.isEmpty() && Seata.xid() == null) {
-                                UNBOUND.set(new ForwardedXid(xid));
-                            }
-                            return UNBOUND::remove;
-                        }),
-                Hook.on(ElementMatchers.named("org.springframework.web.servlet.HandlerExecutionChain"),
-                        ElementMatchers.named("applyPreHandle"), call -> () -> {
-                            ForwardedXid unbound = UNBOUND.get();
-                            if (unbound != null) {
-                                unbound.hasReachedHandler = true;
-                            }
-                        }),
-                Hook.onSeata("core.context.RootContext", "bind", call -> UNBOUND::remove));
+                        ElementMatchers.named("processRequest"), call -> dispatch(call.argument(0))),
+                Hook.onSeata("core.context.RootContext", "bind", call -> {
+                    Optional.ofNullable(CURRENT.get()).ifPresent(request -> request.wasBound = true);
+                    return null;
+                }));
+    }
+
+    private static @Nullable Completion enter(Object request) {
+        String xid = CURRENT.get() == null && Members.has(request, "getHeader")
+                ? (String) Members.call(request, "getHeader", "TX_XID")
+                : null;
+        if (xid == null || xid.isEmpty() || Seata.xid() != null) {
+            return null;
+        }
+        CURRENT.set(new ForwardedXid(xid));
+        return () -> {
+            CURRENT.remove();
+            if (xid.equals(Seata.xid())) {
+                // The next request of this thread would join that transaction instead of its own.
+                Members.call(Seata.context(), "unbind");
+            }
+        };
+    }
+
+    private static Completion dispatch(Object request) {
+        Completion leave = enter(request);
+        return () -> {
+            try {
+                if (CURRENT.get() != null && (Boolean) Members.get(request, "isAsyncStarted")) {
+                    LostXid.vetoPendingTasks(
+                            "an asynchronous controller would continue without its xid. Return a finished result, or do not send TX_XID");
+                }
+            } finally {
+                if (leave != null) {
+                    leave.run();
+                }
+            }
+        };
     }
 
     static boolean isIgnored() {
-        ForwardedXid unbound = UNBOUND.get();
-        return unbound != null && unbound.hasReachedHandler;
+        ForwardedXid request = CURRENT.get();
+        return request != null && !request.wasBound;
     }
 
     static <E extends Exception> void requireBound(Function<String, E> refusal) throws E {
         if (isIgnored()) {
-            String reason = "this request has a TX_XID that nothing has bound. Add Seata's interceptor, which WebMvcConfigurationSupport disables, or do not send the header";
-            Veto.cast(Objects.requireNonNull(UNBOUND.get()).xid, reason);
+            String reason = "this request has a TX_XID that nothing has bound yet. Write only after Seata's interceptor, which WebMvcConfigurationSupport disables,"
+                    + " or list the table in " + Waiver.UNMANAGED_TABLES.property();
+            Veto.cast(Objects.requireNonNull(CURRENT.get()).xid, reason);
             throw refusal.apply(Veto.refuse(reason));
         }
     }

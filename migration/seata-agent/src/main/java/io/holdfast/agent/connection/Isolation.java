@@ -172,7 +172,11 @@ final class Isolation {
             if (mode == Participation.XA
                     ? Scope.XA_TEMPLATE.isEntered()
                     : Scope.AT_TEMPLATE.isEntered() && !connection.getAutoCommit()) {
-                HeldLocks.add(connection, table);
+                HeldLocks.add(connection, table, HeldLocks.Extent.ROW);
+                // An AT write requests its global lock only at the local commit. Until then, an earlier holder can undo owned rows.
+                if (mode == Participation.XA || effect == Effect.LOCK || isInsertion()) {
+                    HeldLocks.add(connection, table, HeldLocks.Extent.OWNED_ROWS);
+                }
             }
         } else if (!isProtected && !isInsertion()) {
             String reason = describe(table, "had no confirmed match for a statement, which has thus locked nothing",
@@ -207,7 +211,8 @@ final class Isolation {
     }
 
     private boolean isOwnerLocked(String table) {
-        return Waiver.ownerOf(table).filter(owner -> HeldLocks.include(connection, owner)).isPresent();
+        return Waiver.ownerOf(table).filter(owner -> HeldLocks.include(connection, owner,
+                owner.equals(table) ? HeldLocks.Extent.ROW : HeldLocks.Extent.OWNED_ROWS)).isPresent();
     }
 
     private static boolean isWaived(String name) {
@@ -218,7 +223,8 @@ final class Isolation {
     private String describe(String table, String problem, String remedy) {
         return table + " " + problem + ", so the result can "
                 + (mode == Participation.AT ? "depend on undecided" : "miss prepared") + " writes. "
-                + Waiver.ownerOf(table).map(owner -> "First lock the row of " + owner + " in this local transaction")
+                + Waiver.ownerOf(table)
+                        .map(owner -> "First lock the row of " + owner + " with FOR UPDATE in this local transaction")
                         .orElse(remedy + ", or list it in " + Waiver.OWNED_TABLES.property() + " or "
                                 + Waiver.UNLOCKED_TABLES.property());
     }

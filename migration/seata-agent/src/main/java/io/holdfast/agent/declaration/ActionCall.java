@@ -131,6 +131,15 @@ final class ActionCall {
 
     private void exit() throws InterruptedException {
         CURRENT.set(outer);
+        if (context != null && call.failure() == null) {
+            // A callback of the local commit runs after the body.
+            try {
+                context.reportChanges();
+            } catch (Exception e) {
+                TransactionScope.fail(xid, "the action " + name + " could not report its context");
+                throw e;
+            }
+        }
         Object result = call.result();
         // 1.4.2 returns the result together with the arguments.
         boolean isWrapped = call.descriptor().endsWith("Map;");

@@ -13,6 +13,19 @@ public final class LostXid {
         return ThreadOrigins.current().lost() != null;
     }
 
+    /** Vetoes the AT or XA transaction of this thread, and keeps refusing the work of its tasks after the thread has left it. */
+    public static void vetoPendingTasks(String reason) {
+        Origin origin = ThreadOrigins.current().forNewTask();
+        if (origin != null) {
+            origin.veto(reason);
+        }
+    }
+
+    /** Follows the tasks of a fenced TCC method, until the returned code has run. */
+    public static Runnable followFence(String xid, boolean isPhaseTwo) {
+        return ThreadOrigins.current().enterFence(new Origin(xid, isPhaseTwo));
+    }
+
     /** Throws only in such a task, after a veto of its transaction. */
     public static <E extends Exception> void refuse(String work, Function<String, E> refusal) throws E {
         Origin origin = ThreadOrigins.current().lost();

@@ -12,7 +12,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** A global transaction as the origin of tasks. It lasts until its launcher decides, or the last thread of a service releases it. Thread-safe. */
+/**
+ * A global transaction as the origin of tasks. It lasts until its launcher decides, or the last thread of a service releases it. A fenced
+ * method has one of its own. Thread-safe.
+ */
 final class Origin {
 
     /** The first refusal usually ends the transaction while other tasks are still about to write. */
@@ -26,6 +29,7 @@ final class Origin {
     });
 
     private final String xid;
+    private final boolean isPhaseTwo;
     /** Guarded by {@code HELD}. */
     private int holders;
     /** Makes the end, and thus the commit, wait for a veto that is under way. */
@@ -35,13 +39,14 @@ final class Origin {
     private volatile boolean isVetoed;
     private volatile long vetoNanos;
 
-    private Origin(String xid) {
+    Origin(String xid, boolean isPhaseTwo) {
+        this.isPhaseTwo = isPhaseTwo;
         this.xid = xid;
     }
 
     static Origin hold(String xid) {
         synchronized (HELD) {
-            Origin origin = HELD.computeIfAbsent(xid, Origin::new);
+            Origin origin = HELD.computeIfAbsent(xid, key -> new Origin(key, false));
             origin.holders++;
             return origin;
         }
@@ -68,7 +73,7 @@ final class Origin {
         end();
     }
 
-    private void end() {
+    void end() {
         vetoing.lock();
         hasEnded = true;
         vetoing.unlock();
@@ -96,6 +101,10 @@ final class Origin {
         // A cancelled task could not wait for the server.
         boolean isInterrupted = Thread.interrupted();
         try {
+            if (isPhaseTwo) {
+                Veto.castInPhaseTwo(xid, reason);
+                return true;
+            }
             if (isLaunchedHere) {
                 Veto.cast(xid, reason);
                 return true;

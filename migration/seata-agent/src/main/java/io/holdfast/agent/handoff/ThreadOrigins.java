@@ -11,6 +11,7 @@ final class ThreadOrigins {
 
     private @Nullable Origin bound;
     private @Nullable Origin inherited = STARTED.get(Thread.currentThread());
+    private @Nullable Origin fence;
     private int withholdings;
     private final Runnable stopWithholding = () -> withholdings--;
     private final Runnable forget = () -> inherited = null;
@@ -51,6 +52,9 @@ final class ThreadOrigins {
         if (withholdings > 0) {
             return null;
         }
+        if (fence != null) {
+            return fence;
+        }
         if (bound == null) {
             return lost();
         }
@@ -68,6 +72,16 @@ final class ThreadOrigins {
         Origin outer = inherited;
         inherited = origin;
         return outer == null ? forget : () -> inherited = outer;
+    }
+
+    /** Returns the code that ends the origin. */
+    Runnable enterFence(Origin origin) {
+        Origin outer = fence;
+        fence = origin;
+        return () -> {
+            fence = outer;
+            origin.end();
+        };
     }
 
     /** New tasks have no origin until the returned code has run. */

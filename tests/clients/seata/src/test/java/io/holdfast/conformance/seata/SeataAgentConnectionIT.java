@@ -283,6 +283,21 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void filterWritesOnlyUnmanagedTablesBeforeTheXidIsBound() {
+        String xid = shop.begin();
+        assertThat(shop.scenario("", "Provider.filter", xid, "delete from unmanaged where id = 0")).isEmpty();
+        assertThat(shop.scenario("", "Provider.filter", xid, write)).contains("nothing has bound");
+        assertVetoed(xid, "nothing has bound");
+    }
+
+    @Test
+    void asynchronousControllerIsVetoedAndLeavesNoXid() {
+        String xid = shop.begin();
+        assertThat(shop.scenario("", "Provider.callDeferred", xid, "bind: " + xid + "\n" + write)).isEqualTo("false");
+        assertVetoed(xid, "asynchronous controller");
+    }
+
+    @Test
     void localRollbackPreventsTheCommit() throws Exception {
         assertRefused("AT writes was rolled back", write, "begin", write, "rollback");
 

@@ -187,7 +187,7 @@ class SeataAgentDeclarationIT {
     @CsvSource({"keyless, unique key", "routed, routing data source", "foreign, outside its local transaction",
             "serializable, isolation level of its fence", "declined, has returned false", "uncovered, does not cover",
             "aborted, has aborted", "uncommitted, isolation level of its fence", "precheck, Lock before the first read",
-            "ownConnection, on a connection that its fence"})
+            "task, has handed it to the thread", "ownConnection, on a connection that its fence"})
     void ineffectiveFenceIsRefused(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE && (dialect == Dialect.POSTGRESQL || !usage.equals("aborted")));
         assertThatThrownBy(() -> shop.scenario("", "Fenced.run", usage, account.update(5)))
@@ -205,11 +205,18 @@ class SeataAgentDeclarationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"ownConnection, on a connection that its fence", "serializable, isolation level of its fence"})
+    @CsvSource({"task, has handed it to the thread", "ownConnection, on a connection that its fence",
+            "serializable, isolation level of its fence"})
     void confirmOutsideItsFenceIsRefusedAndRetried(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE);
         assertThat(shop.scenario("", "Fenced.run", usage, account.update(5), "in the first Confirm")).contains(message);
         assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void additionInACommitCallbackReachesTheConfirm() {
+        assumeTrue(HAS_FENCE);
+        assertThat(shop.scenario("", "Fenced.run", "latePut", account.update(5))).isEqualTo(account.update(5));
     }
 
     @Test

@@ -171,9 +171,10 @@ class SeataAgentIsolationIT {
     }
 
     @Test
-    void expiredOrDeniedLockProtectsNothing() throws Exception {
+    void expiredPendingOrDeniedLockProtectsNothing() throws Exception {
         start("at");
         assertRefused(UNLOCKED, READ_COMMITTED, lock, "select * from entry");
+        assertRefused(UNLOCKED, READ_COMMITTED, "begin", write, "select * from entry", "commit");
         Account busy = deployment.orders.newAccount();
         String holder = shop.begin(busy.add(1));
         assertRefused(UNLOCKED, READ_COMMITTED, "begin", busy.select() + " for update", "select * from entry",
