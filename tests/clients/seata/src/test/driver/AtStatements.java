@@ -4,6 +4,7 @@ import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Types;
 import org.springframework.context.ApplicationContext;
 
 /** Runs a statement in a local transaction, and commits even after its failure. */
@@ -13,7 +14,7 @@ final class AtStatements {
     }
 
     /**
-     * The arguments are the SQL and a script of words: {@code INDEX=VALUE}, {@code INDEX<STREAM}, {@code add}, {@code clear}, {@code batch} or {@code run}. A third
+     * The arguments are the SQL and a script of words: {@code INDEX=VALUE}, {@code INDEX<STREAM}, {@code INDEX~ROUNDED}, {@code add}, {@code clear}, {@code batch} or {@code run}. A third
      * selects auto-commit. Returns the messages of the failures.
      */
     static String run(ApplicationContext beans, String... arguments) {
@@ -40,6 +41,10 @@ final class AtStatements {
     private static void apply(PreparedStatement statement, String word) throws SQLException {
         if (word.charAt(1) == '<') {
             statement.setCharacterStream(word.charAt(0) - '0', new StringReader(word.substring(2)), word.length() - 2);
+            return;
+        }
+        if (word.charAt(1) == '~') {
+            statement.setObject(word.charAt(0) - '0', Double.valueOf(word.substring(2)), Types.BIGINT);
             return;
         }
         switch (word) {

@@ -21,6 +21,7 @@ import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks statements where they reach the driver, so that no pool, wrapper or JDBC method can avoid the check. */
@@ -66,9 +67,8 @@ final class DriverStatements {
             } else {
                 FencedWork.check(connection, sql, effect, isPostgres);
             }
-            if (participation == Participation.AT || participation == Participation.XA
-                    && (effect == Effect.WRITE || !Scope.XA_TEMPLATE.isEntered())) {
-                refuseRowCounts(sql);
+            if (participation == Participation.AT || participation == Participation.XA) {
+                refuseDiagnostics(sql);
             }
             if (effect == Effect.LOCK && !isPostgres) {
                 // A streamed result would report its deadlock after this call.
@@ -151,11 +151,14 @@ final class DriverStatements {
         }
     }
 
-    private static void refuseRowCounts(Tokens sql) throws SQLException {
-        if (sql.contains("row_count", "(") || sql.contains("found_rows", "(")) {
+    private static void refuseDiagnostics(Tokens sql) throws SQLException {
+        if (sql.contains("row_count", "(") || sql.contains("found_rows", "(")
+                || Stream.of("warning_count", "error_count")
+                        .anyMatch(name -> sql.contains("@", "@", name) || sql.contains("@", "session", ".", name))) {
             throw new SQLException(
-                    Veto.refuse("ROW_COUNT() and FOUND_ROWS() can describe a query of the client or the agent."
-                            + " Use the update count of JDBC, or COUNT(*)"));
+                    Veto.refuse(
+                            "ROW_COUNT(), FOUND_ROWS() and @@warning_count can describe a query of the client or the agent."
+                                    + " Use the update count of JDBC, or COUNT(*)"));
         }
     }
 

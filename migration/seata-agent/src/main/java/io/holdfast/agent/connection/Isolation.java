@@ -84,6 +84,10 @@ final class Isolation {
             }
             return null;
         }
+        if (sql.is(0, "do", "execute", "begin", "handler", "refresh")) {
+            throw new SQLException(Veto
+                    .refuse("a block or an EXECUTE hides the tables that it reads. Send its statements separately"));
+        }
         List<String> triggered = effect == Effect.WRITE ? triggeredBy(tables) : Collections.emptyList();
         String target = locksFirstOf(tables) ? tables.remove(0) : null;
         tables.addAll(ReadingRoutines.in(sql, connection, isPostgres));

@@ -1,5 +1,6 @@
 package io.holdfast.agent.statement;
 
+import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
@@ -9,9 +10,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,8 @@ final class Bindings extends HashMap<Integer, ArrayList<Object>> {
 
     private final Map<Integer, Object> current = new HashMap<>();
     private final List<Map<Integer, Object>> batch = new ArrayList<>();
+    /** The parameters with a target type that can change their value. The client binds them again without it. */
+    private final Set<Object> converted = new HashSet<>();
     private boolean isBatchRunning;
 
     static List<Hook> hooks() {
@@ -40,12 +45,15 @@ final class Bindings extends HashMap<Integer, ArrayList<Object>> {
                     return null;
                 }),
                 Hook.onSeata(PROXY, "setParamByIndex", call -> {
+                    Objects.requireNonNull(of(call.target())).converted.remove(call.argument(0));
                     Object value = call.arguments()[1];
                     Objects.requireNonNull(of(call.target())).current.put((Integer) call.argument(0),
                             value == null ? Members.get(nullType(), "get") : value);
                     call.returnInstead(null);
                     return null;
                 }),
+                Hook.onSeata(PROXY, "setObject",
+                        call -> () -> Objects.requireNonNull(of(call.target())).noteTargetType(call)),
                 Hook.onSeata(PROXY, "addBatch", call -> () -> {
                     Bindings bindings = Objects.requireNonNull(of(call.target()));
                     if (call.failure() == null) {
@@ -75,6 +83,18 @@ final class Bindings extends HashMap<Integer, ArrayList<Object>> {
 
     private static Class<?> nullType() {
         return Seata.type("sqlparser.struct.Null");
+    }
+
+    private void noteTargetType(Call setter) {
+        int count = setter.arguments().length;
+        Object value = setter.arguments()[1];
+        if (value != null && (count > 3 || count == 3 && !TargetTypes.keeps((Integer) setter.argument(2), value))) {
+            converted.add(setter.argument(0));
+        }
+    }
+
+    boolean hasConversions() {
+        return !converted.isEmpty();
     }
 
     boolean hasBatch() {

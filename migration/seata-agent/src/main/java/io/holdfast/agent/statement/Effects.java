@@ -91,7 +91,7 @@ final class Effects {
         if (select == null || select.getForMode() != ForMode.UPDATE || !(select.getFromItem() instanceof Table)
                 || !isEmpty(select.getJoins()) || !isEmpty(select.getWithItemsList())) {
             throw new Unverifiable(
-                    "only SELECT ... FOR UPDATE on one table waits for global locks. With JPA, use a native query");
+                    "only SELECT ... FOR UPDATE on one table, in standard SQL, waits for global locks. With JPA, use a native query");
         }
         requireUnqualified((Table) select.getFromItem());
         return new Effect.LockingRead(new Condition(select.getWhere(),

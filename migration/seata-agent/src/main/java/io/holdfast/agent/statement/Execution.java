@@ -10,6 +10,7 @@ import java.io.Reader;
 import java.sql.Blob;
 import java.sql.Clob;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLXML;
 import java.sql.Statement;
@@ -35,6 +36,7 @@ final class Execution {
     private final List<Map<Integer, Object>> parameterSets;
     private @Nullable Effect effect;
     private @Nullable Outcome outcome;
+    private boolean hasCheckedLocks;
     private boolean keepsLocks;
 
     Execution(Object statementProxy) {
@@ -60,16 +62,31 @@ final class Execution {
         requireAgreement(Effect.READ.equals(effect));
     }
 
-    void beforeLockingRead(Object executor) {
+    Completion beforeLockingRead(Call call) {
+        Bindings bindings = Bindings.of(statement);
+        Unverifiable.require(bindings == null || !bindings.hasConversions(),
+                "the client drops the target type and scale of a parameter, and could wait for other rows. Bind a value of the column's type");
         requireAgreement(effect instanceof Effect.LockingRead);
         keepsLocks = Seata.xid() != null && !(Boolean) Members.get(connection, "getAutoCommit");
         Condition condition = ((Effect.LockingRead) Objects.requireNonNull(effect)).condition;
-        Unverifiable.require(condition.isRepeatable(Outcome.keyOf(executor), parameterSets),
+        Unverifiable.require(condition.isRepeatable(Outcome.keyOf(call.target()), parameterSets),
                 "the client could wait for other rows than it returns. Lock by primary key with bound parameters, or only by comparisons with AND and without LIMIT");
+        return () -> {
+            if (call.failure() == null && !hasCheckedLocks && returnsRows(call.result())) {
+                throw refusal(new Unverifiable(
+                        "the client has not found the rows that it returns, and so has checked no lock. Simplify its condition"));
+            }
+        };
+    }
+
+    private boolean returnsRows(@Nullable Object result) throws SQLException {
+        ResultSet rows = result instanceof ResultSet ? (ResultSet) result : ((Statement) statement).getResultSet();
+        return rows != null && rows.isBeforeFirst() && RowSelection.of(sql, isPostgres).isPresent();
     }
 
     /** Adds the rows of a locking read to the locks of its branch, because they may guard the rows that it writes, as a parent does. */
     void afterLockCheck(@Nullable Object lockKeys) {
+        hasCheckedLocks = true;
         if (keepsLocks) {
             Members.call(connection, "appendLockKey", lockKeys);
         }

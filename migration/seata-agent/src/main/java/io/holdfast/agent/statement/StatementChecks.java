@@ -6,6 +6,7 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.sql.Lexer;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -51,12 +52,25 @@ public final class StatementChecks {
                     }
                 }),
                 step("PlainExecutor", "execute", (execution, call) -> execution.beforePlainRead()),
-                step("SelectForUpdateExecutor", "doExecute",
-                        (execution, call) -> execution.beforeLockingRead(call.target())),
+                around("SelectForUpdateExecutor", "doExecute", Execution::beforeLockingRead),
+                Hook.onSeata("rm.datasource.sql.SQLVisitorFactory", "get", StatementChecks::removeComments),
                 around("AbstractDMLBaseExecutor", "executeAutoCommitFalse", Execution::beforeWrite),
                 step("BaseTransactionalExecutor", "prepareUndoLog",
                         (execution, call) -> execution.recordImages(call.argument(0), call.argument(1))));
         return hooks;
+    }
+
+    /** The client prints some comments without their delimiters, as part of its own queries. */
+    private static @Nullable Completion removeComments(Call parsing) {
+        String sql = (String) parsing.arguments()[0];
+        if (sql != null && (sql.contains("/*") || sql.contains("--") || sql.contains("#"))) {
+            StringBuilder code = new StringBuilder();
+            for (Lexer lexer = new Lexer(sql, "postgresql".equals(parsing.arguments()[1])); lexer.next();) {
+                code.append(lexer.kind() == Lexer.Kind.COMMENT ? " " : lexer.text());
+            }
+            parsing.arguments()[0] = code.toString();
+        }
+        return null;
     }
 
     /** The client needs the generated keys under {@code @GlobalLock} too, but requests them only in a global transaction. */

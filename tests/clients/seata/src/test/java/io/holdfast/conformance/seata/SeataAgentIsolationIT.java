@@ -45,13 +45,13 @@ class SeataAgentIsolationIT {
     private void start(String mode) throws Exception {
         List<Object> key = List.of(dialect, mode);
         if (!SHOPS.containsKey(key)) {
-            deployment.orders.execute("create table if not exists tariff (id int primary key)",
+            deployment.orders.execute("create table if not exists region (id int primary key)",
                     "create table if not exists entry (id varchar(64) primary key, owner varchar(64))",
                     "create table if not exists receipt (id varchar(64) primary key, code varchar(64) unique)");
             SHOPS.put(key,
                     deployment.start("isolated-" + mode, Application.WITH_AGENT, "driver.mode=" + mode,
                             "driver.actions=Scripted",
-                            "holdfast.agent.unlockedTables=tariff", "holdfast.agent.ownedTables=Entry:Account",
+                            "holdfast.agent.unlockedTables=region", "holdfast.agent.ownedTables=Entry:Account",
                             "holdfast.agent.actionsWithoutFence="));
         }
         shop = SHOPS.get(key);
@@ -83,7 +83,7 @@ class SeataAgentIsolationIT {
     @ValueSource(strings = {"at", "xa"})
     void keyedStatementsAndListedTablesCommit(String mode) throws Exception {
         start(mode);
-        assertCommits("begin", "select count(*) from tariff", "delete from tariff where id > 0", "exists: " + lock,
+        assertCommits("begin", "select count(*) from region", "delete from region where id > 0", "exists: " + lock,
                 write + " and balance >= 0",
                 withId("insert into receipt (id, code) values (ID, ID)"),
                 withId("delete from receipt where (code = ID)"), "commit");
@@ -100,11 +100,16 @@ class SeataAgentIsolationIT {
                 + (dialect == Dialect.POSTGRESQL ? "stable" : "reads sql data")
                 + " return (select sum(balance) from account)");
         for (String read : List.of(account.select(), "select total()",
-                "select * from (select * from tariff) t, account")) {
+                "select * from (select * from region) t, account")) {
             assertRefused(UNLOCKED, "begin", write, read, "commit");
         }
         assertRefused("is searched", "begin", write, "select id from receipt where code > '' for update", "commit");
         assertRefused("is searched", write + " or id = ''");
+        if (dialect != Dialect.POSTGRESQL) {
+            for (String diagnostic : List.of("row_count()", "found_rows()", "if(@@warning_count > 0, 1, 0)")) {
+                assertRefused("can describe a query", "begin", write, "select " + diagnostic, "commit");
+            }
+        }
         assertRefused("no confirmed match", write, write + " and balance < 0");
         String xid = shop.begin();
         assertThat(shop.scenario(xid, "Sessions.unproxied", account.select())).contains(UNLOCKED);
@@ -135,10 +140,10 @@ class SeataAgentIsolationIT {
         deployment.orders.execute("create table room (id int primary key)");
         if (dialect == Dialect.POSTGRESQL) {
             deployment.orders.execute("create function highest() returns int stable return (select max(id) from room)",
-                    "create table invoice (id int default highest())",
+                    "create table voucher (id int default highest())",
                     "create function admit() returns trigger language plpgsql as 'begin return new; end'",
                     "create trigger capacity before insert on room for each row execute function admit()");
-            assertRefused("highest runs with this write", "insert into invoice default values");
+            assertRefused("highest runs with this write", "insert into voucher default values");
         } else {
             deployment.orders.execute(
                     "create trigger capacity before insert on room for each row set @n = (select count(*) from room)");
@@ -153,6 +158,7 @@ class SeataAgentIsolationIT {
         for (String suffix : List.of(" for share", " for key share", " and pg_catalog.abs(balance) > 0")) {
             assertRefused(UNLOCKED, account.select() + suffix, write);
         }
+        assertRefused("hides the tables", "do $$ begin " + write + "; end $$");
         assertCommits("select count(*) from pg_catalog.pg_class", account.select() + " for no key update", write);
     }
 

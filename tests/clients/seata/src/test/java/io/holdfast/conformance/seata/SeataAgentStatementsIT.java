@@ -75,6 +75,7 @@ class SeataAgentStatementsIT {
             update purse set id = ?, amount = 0 where (id = ?) | 1=901 2=901 run | 50
             update purse set amount = amount + ? where id = ? | 1=1 2=901 add add 2=902 add batch clear add batch | 64
             update purse set amount = length(?) where id = ? | 1<abc 2=901 run | 53
+            update purse set amount = 0 where id = ? /* by key? */ and amount > 0 | 1=901 run | 50
             update purse set amount = ? | batch | 60
             delete from purse where id = ? | 1=903 1=901 run 1=902 run | 30
             delete from purse where abs(amount) < 25 | run | 30
@@ -108,6 +109,7 @@ class SeataAgentStatementsIT {
             select amount from purse where amount > 0 and (id = 901 or id = 902) for update | run | other rows
             /*M! delete from purse where id = ( */ select 901 /*M! ) */ | run | comments
             update purse set amount = 0; update purse set amount = 1 | run | one statement
+            select amount from purse where id = ? for update | 1~901.2 run | drops the target type
             select row_count() | run | ROW_COUNT()
             select found_rows() | run | FOUND_ROWS()
             update purse set amount = ? where id = 901 and concat(amount) = ? | 1=0 2<10 run | instead of a stream
@@ -120,6 +122,15 @@ class SeataAgentStatementsIT {
 
         assertThat(rows()).isEqualTo(ORIGINAL);
         assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("cannot commit");
+    }
+
+    @Test
+    void commentDoesNotHideARowFromItsLockCheck() {
+        String holder = shop.begin(Step.at(orders, "update purse set amount = 999 where id = 901"));
+        assertThat(shop.scenario(shop.begin(), "AtStatements.run",
+                "select amount from purse where id = ? /* and amount = 0 */ and amount > 0 for update", "1=901 run"))
+                .containsIgnoringCase("lock").doesNotContain("Holdfast agent");
+        assertThat(shop.rollback(holder)).isEqualTo("Rollbacked");
     }
 
     @Test

@@ -1,0 +1,27 @@
+package io.holdfast.agent.statement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RowSelectionTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            update t set a = 1 where (t.id = ? and a > 0)                  | true
+            update t set a = 1 where s in (1, 2) and id = ? returning a    | true
+            update t set a = 1 where id = ? and (a = 1 or b = 2)           | true
+            select a from t x where x.id = ? for no key update of x nowait | true
+            delete from t where id = ? and s in (1, 2) or a = 1            | false
+            delete from t where id = ? and s like ? or a = 1               | false
+            delete from t where not id = ?                                 | false
+            delete from t where id = a                                     | false
+            select count(*) from t where id = ? for update                 | false
+            """)
+    void recognizesASelectionByKey(String sql, boolean isByKey) {
+        assertThat(RowSelection.of(sql, true).filter(rows -> rows.determines(List.of("id"))).isPresent())
+                .as(sql).isEqualTo(isByKey);
+    }
+}
