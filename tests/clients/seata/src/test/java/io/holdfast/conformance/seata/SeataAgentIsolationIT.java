@@ -140,10 +140,10 @@ class SeataAgentIsolationIT {
         deployment.orders.execute("create table room (id int primary key)");
         if (dialect == Dialect.POSTGRESQL) {
             deployment.orders.execute("create function highest() returns int stable return (select max(id) from room)",
-                    "create table voucher (id int default highest())",
+                    "create table numbered (id int default highest())",
                     "create function admit() returns trigger language plpgsql as 'begin return new; end'",
                     "create trigger capacity before insert on room for each row execute function admit()");
-            assertRefused("highest runs with this write", "insert into voucher default values");
+            assertRefused("highest runs with this write", "insert into numbered default values");
         } else {
             deployment.orders.execute(
                     "create trigger capacity before insert on room for each row set @n = (select count(*) from room)");
