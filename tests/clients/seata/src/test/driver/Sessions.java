@@ -125,6 +125,7 @@ final class Sessions {
             case "unbind" -> RootContext.unbind();
             case "suspend" -> GlobalTransactionContext.getCurrentOrCreate().suspend();
             case "resume" -> GlobalTransactionContext.getCurrentOrCreate().resume(new SuspendedResourcesHolder(xid));
+            case "globalBegin" -> GlobalTransactionContext.createNew().begin();
             case "globalCommit" -> GlobalTransactionContext.reload(xid).commit();
             case "mode" -> RootContext.bindBranchType(BranchType.valueOf(argument));
             case "elsewhere" -> new JdbcTemplate(Databases.pool("orders")).update(argument);

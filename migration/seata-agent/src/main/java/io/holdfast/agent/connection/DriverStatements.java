@@ -79,7 +79,7 @@ final class DriverStatements {
                 requireNoWritingFunction(connection, sql, isPostgres);
             }
         }
-        Completion resultCheck = participation == Participation.NONE
+        Completion resultCheck = participation == Participation.NONE && !LostXid.isPresent()
                 ? null
                 : Isolation.check(call, connection, text, isPostgres);
         return Scope.INTERNAL.enter(() -> {

@@ -1,6 +1,7 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.handoff.LostXid;
+import io.holdfast.agent.handoff.Submitter;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -39,10 +40,11 @@ final class FencedWork {
         List<Hook> hooks = new ArrayList<>();
         for (String handler : Seata.FENCE_HANDLERS) {
             hooks.add(Hook.onSeata(handler, "prepareFence",
-                    call -> enter((String) call.argument(0), (String) call.argument(2), false)));
+                    call -> enter((String) call.argument(0), (String) call.argument(2), Submitter.FENCED_TRY)));
             // This excludes listeners after the commit, whose refusal would cause no retry.
             hooks.add(Hook.onSeata(handler, "updateStatusAndInvokeTargetMethod",
-                    call -> PhaseTwo.current().map(phase -> enter(phase.xid, phase.action, true)).orElse(null)));
+                    call -> PhaseTwo.current().map(phase -> enter(phase.xid, phase.action, Submitter.FENCED_PHASE_TWO))
+                            .orElse(null)));
         }
         hooks.add(Hook.on(
                 ElementMatchers.named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
@@ -53,10 +55,10 @@ final class FencedWork {
         return hooks;
     }
 
-    private static Completion enter(String xid, String action, boolean isPhaseTwo) {
+    private static Completion enter(String xid, String action, Submitter submitter) {
         FencedWork outer = CURRENT.get();
         CURRENT.set(new FencedWork(action));
-        Runnable leave = Waiver.PARTIAL_FENCE.lists(action) ? null : LostXid.followFence(xid, isPhaseTwo);
+        Runnable leave = Waiver.PARTIAL_FENCE.lists(action) ? null : LostXid.followFence(xid, submitter);
         return () -> {
             CURRENT.set(outer);
             if (leave != null) {

@@ -7,10 +7,12 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +52,13 @@ public final class GlobalBoundaries {
         if (Spring.isInTransaction()) {
             throw new IllegalStateException(Veto.refuse("a global transaction cannot begin inside a Spring transaction."
                     + " Call it outside, or suspend that with the propagation NOT_SUPPORTED"));
+        }
+        Object inherited = ((Map<?, ?>) Members.get(Seata.context(), "entries")).get("TX_BRANCH_TYPE");
+        if (inherited != null
+                && !EnumSet.of(Seata.Mode.AT, Seata.Mode.XA).contains(Seata.Mode.valueOf(inherited.toString()))) {
+            throw new IllegalStateException(
+                    Veto.refuse("a global transaction that begins within an action or a state inherits its mode,"
+                            + " so a rollback would leave its writes. Begin it outside"));
         }
         return () -> {
             if (call.result() != null) {

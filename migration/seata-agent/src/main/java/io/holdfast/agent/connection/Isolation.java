@@ -1,5 +1,6 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.handoff.LostXid;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Seata;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,12 +78,8 @@ final class Isolation {
             return null;
         }
         List<String> tables = TableReferences.in(sql);
-        if (mode == Participation.ACTION) {
-            for (String table : tables) {
-                if (!isWaived(table)) {
-                    Tables.claim(connection, table, mode);
-                }
-            }
+        if (mode == Participation.ACTION || mode == Participation.NONE) {
+            checkWithoutLocks(tables);
             return null;
         }
         if (sql.is(0, "do", "execute", "begin", "handler", "refresh")) {
@@ -102,6 +100,20 @@ final class Isolation {
         }
         requireWritable(target, text);
         return () -> after(call, target);
+    }
+
+    /** For an action, and for a task without the xid of its transaction. */
+    private void checkWithoutLocks(List<String> tables) throws SQLException {
+        tables.removeIf(Isolation::isWaived);
+        for (String table : tables) {
+            if (mode == Participation.ACTION) {
+                Tables.claim(connection, table, mode);
+            } else {
+                LostXid.refuseRead(table
+                        + " is read without a lock by a task of a global transaction. Lock it on the thread of the transaction,"
+                        + " or list it in " + Waiver.UNLOCKED_TABLES.property());
+            }
+        }
     }
 
     /** A shared lock does not exclude another reader that is about to write. */
@@ -147,6 +159,10 @@ final class Isolation {
             }
         } else if (effect == Effect.WRITE && Waiver.ownerOf(table).filter(owner -> !owner.equals(table)).isPresent()) {
             throw new SQLException(Veto.refuse(describe(table, "is written without the lock of its owner", "")));
+        } else if (skipsDuplicates()
+                && (text == null || !isInsertion() || sql.contains("select") || sql.contains(")", ",", "("))) {
+            throw new SQLException(Veto.refuse(describe(table,
+                    "may have duplicates that a statement skips without a lock", "Insert one row at a time")));
         } else if (!isInsertion() && (text == null || !selectsByKey(text))) {
             throw new SQLException(Veto.refuse(describe(table, "is searched, which locks only the rows that match",
                     "Select one row by a unique key, without a function")));
@@ -164,13 +180,9 @@ final class Isolation {
         boolean isProtected = isWaived(table) || isOwnerLocked(table);
         Throwable failure = call.failure();
         if (failure != null) {
-            if (!isProtected && mode == Participation.AT && failure instanceof SQLException
+            if (!isProtected && failure instanceof SQLException
                     && String.valueOf(((SQLException) failure).getSQLState()).startsWith(CONSTRAINT_VIOLATION)) {
-                // Without a cause, no framework presents this as a duplicate, which callers take for earlier success.
-                SQLException refusal = new SQLException(Veto.refuse(
-                        describe(table, "has a constraint that has rejected a write", "Do not rely on the violation")));
-                refusal.addSuppressed(failure);
-                throw refusal;
+                afterViolation(table, failure);
             }
         } else if (hasMatched(call)) {
             if (mode == Participation.XA
@@ -182,7 +194,7 @@ final class Isolation {
                     HeldLocks.add(connection, table, HeldLocks.Extent.OWNED_ROWS);
                 }
             }
-        } else if (!isProtected && !isInsertion()) {
+        } else if (!isProtected && (!isInsertion() || skipsDuplicates())) {
             String reason = describe(table, "had no confirmed match for a statement, which has thus locked nothing",
                     "Roll back in that case");
             String xid = Seata.xid();
@@ -192,6 +204,19 @@ final class Isolation {
             // The application can still throw its own exception, such as for insufficient funds.
             GlobalBoundaries.preventCommit(xid, reason);
         }
+    }
+
+    private void afterViolation(String table, Throwable violation) throws SQLException {
+        String reason = describe(table, "has a constraint that has rejected a write", "Do not rely on the violation");
+        if (mode == Participation.XA) {
+            // The conflicting row is committed, but does not stay locked.
+            GlobalBoundaries.preventCommit(Objects.requireNonNull(Seata.xid()), reason);
+            return;
+        }
+        // Without a cause, no framework presents this as a duplicate, which callers take for earlier success.
+        SQLException refusal = new SQLException(Veto.refuse(reason));
+        refusal.addSuppressed(violation);
+        throw refusal;
     }
 
     private boolean hasMatched(Call call) throws SQLException {
@@ -205,9 +230,14 @@ final class Isolation {
         }
         if (result instanceof int[]) {
             return IntStream.of((int[]) result)
-                    .allMatch(count -> count > 0 || count == Statement.SUCCESS_NO_INFO && isInsertion());
+                    .allMatch(count -> count > 0
+                            || count == Statement.SUCCESS_NO_INFO && isInsertion() && !skipsDuplicates());
         }
         return result instanceof Number && ((Number) result).longValue() > 0;
+    }
+
+    private boolean skipsDuplicates() {
+        return sql.is(1, "ignore") || sql.is(2, "ignore") || sql.contains("do", "nothing");
     }
 
     private boolean isInsertion() {

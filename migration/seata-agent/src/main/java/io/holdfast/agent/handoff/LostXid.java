@@ -1,6 +1,7 @@
 package io.holdfast.agent.handoff;
 
 import io.holdfast.agent.protocol.Veto;
+import java.sql.SQLException;
 import java.util.function.Function;
 
 /** The state of a task that lacks the xid of the transaction that submitted it. */
@@ -22,8 +23,16 @@ public final class LostXid {
     }
 
     /** Follows the tasks of a fenced TCC method, until the returned code has run. */
-    public static Runnable followFence(String xid, boolean isPhaseTwo) {
-        return ThreadOrigins.current().enterFence(new Origin(xid, isPhaseTwo));
+    public static Runnable followFence(String xid, Submitter submitter) {
+        return ThreadOrigins.current().enterFence(new Origin(xid, submitter));
+    }
+
+    /** Throws only in the task of an AT or XA transaction, after its veto. */
+    public static void refuseRead(String reason) throws SQLException {
+        Origin origin = ThreadOrigins.current().lost();
+        if (origin != null && origin.submitter == Submitter.TRANSACTION && origin.veto(reason)) {
+            throw new SQLException(Veto.refuse(reason));
+        }
     }
 
     /** Throws only in such a task, after a veto of its transaction. */

@@ -29,7 +29,7 @@ final class Origin {
     });
 
     private final String xid;
-    private final boolean isPhaseTwo;
+    final Submitter submitter;
     /** Guarded by {@code HELD}. */
     private int holders;
     /** Makes the end, and thus the commit, wait for a veto that is under way. */
@@ -39,14 +39,14 @@ final class Origin {
     private volatile boolean isVetoed;
     private volatile long vetoNanos;
 
-    Origin(String xid, boolean isPhaseTwo) {
-        this.isPhaseTwo = isPhaseTwo;
+    Origin(String xid, Submitter submitter) {
+        this.submitter = submitter;
         this.xid = xid;
     }
 
     static Origin hold(String xid) {
         synchronized (HELD) {
-            Origin origin = HELD.computeIfAbsent(xid, key -> new Origin(key, false));
+            Origin origin = HELD.computeIfAbsent(xid, key -> new Origin(key, Submitter.TRANSACTION));
             origin.holders++;
             return origin;
         }
@@ -101,7 +101,7 @@ final class Origin {
         // A cancelled task could not wait for the server.
         boolean isInterrupted = Thread.interrupted();
         try {
-            if (isPhaseTwo) {
+            if (submitter == Submitter.FENCED_PHASE_TWO) {
                 Veto.castInPhaseTwo(xid, reason);
                 return true;
             }

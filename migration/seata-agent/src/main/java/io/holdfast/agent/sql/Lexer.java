@@ -15,12 +15,12 @@ public final class Lexer {
         /** A name. In MariaDB and MySQL, one in double quotes can be a string instead. */
         QUOTED,
         SPACE,
-        /** A word or a single symbol. */
+        /** A word, a number or a single symbol. */
         CODE
     }
 
     private static final String ESCAPED = "'(?:[^'\\\\]++|\\\\.|'')*+'";
-    private static final String REST = "|(\\s++)|([\\p{L}\\w$]++|.)";
+    private static final String REST = "|(\\s++)|(\\d++\\.\\d*+|[\\w$\\P{ASCII}]++|.)";
     /** Each has one group per kind, in their order. */
     private static final Pattern MYSQL = Pattern
             .compile("(/\\*(?!M?!).*?\\*/|(?:#|--(?=\\s|$))[^\\n]*+)|(/\\*M?!\\d*+)|(" + ESCAPED

@@ -8,13 +8,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds each business table that a statement names, at any level of nesting. */
+/** Finds each business table that a statement names, at any level of nesting. An unknown token in the place of a table counts as one. */
 public final class TableReferences {
 
-    private static final String[] AFTER_TABLES = {"where", "group", "order", "having", "limit", "window", "union",
+    private static final String[] AFTER_TABLES = {"where", "group", "order", "having", "limit", "union",
             "intersect", "except", "set", "returning", "values"};
-    private static final String[] MODIFIERS = {"into", "table", "only", "lateral", "ignore", "low_priority",
-            "high_priority", "delayed"};
+    private static final String[] MYSQL_MODIFIERS = {"ignore", "low_priority", "high_priority", "delayed"};
 
     private static final String[] CATALOG_SCHEMAS = {"pg_catalog", "information_schema", "performance_schema", "mysql"};
     /** Those that drivers and frameworks name without their schema. */
@@ -39,6 +38,7 @@ public final class TableReferences {
     private final List<String> tables = new ArrayList<>();
     private final Deque<Block> enclosing = new ArrayDeque<>();
     private Block block = new Block();
+    private int lastOpening;
 
     private TableReferences(Tokens sql) {
         this.sql = sql;
@@ -58,10 +58,9 @@ public final class TableReferences {
             open(i);
         } else if (sql.is(i, ")")) {
             close();
-        } else if (sql.is(i - 1, ".") && !block.expectsTable || block.expectsTable && sql.is(i, MODIFIERS)) {
+        } else if (sql.is(i - 1, ".") && !block.expectsTable || block.expectsTable && isModifier(i)) {
             return;
-        } else if (sql.is(i, "select", "delete") || sql.is(i, "with") && block.expectsTable
-                || sql.is(i, AFTER_TABLES) && !sql.is(i - 1, ".", "for")) {
+        } else if (beginsClause(i)) {
             block.isStatement = true;
             block.listsTables = false;
             block.expectsTable = false;
@@ -80,6 +79,21 @@ public final class TableReferences {
         }
     }
 
+    private boolean isModifier(int i) {
+        return sql.is(i, "into", "table", "{") || sql.is(i, "oj") && sql.is(i - 1, "{")
+                || sql.is(i, "lateral") && (sql.isPostgres || sql.is(i + 1, "("))
+                || (sql.isPostgres ? sql.is(i, "only") : sql.is(i, MYSQL_MODIFIERS));
+    }
+
+    /** Few keywords are reserved in all dialects, so most count as a name where a table is due. */
+    private boolean beginsClause(int i) {
+        if (block.expectsTable) {
+            return sql.is(i - 1, "(") && sql.is(i, "select", "with", "values");
+        }
+        return sql.is(i, "select", "delete") || sql.is(i, AFTER_TABLES) && !sql.is(i - 1, "for", "as")
+                || sql.is(i, "window") && sql.is(i + 2, "as");
+    }
+
     private boolean introducesTable(int i) {
         return sql.is(i, "join", "table") || i == 0 && sql.is(0, "truncate")
                 || sql.is(i, "from") && block.isStatement && !sql.is(i - 1, "distinct")
@@ -89,12 +103,17 @@ public final class TableReferences {
     }
 
     private void open(int i) {
-        if (sql.is(i - 1, "as") && sql.is(i - 3, "with", "recursive", ",")) {
-            block.definedName = sql.name(i - 2);
-            if (sql.is(i - 3, "recursive")) {
-                block.withNames.add(sql.name(i - 2));
+        int name = i - (sql.is(i - 1, "materialized") ? 3 : 2);
+        if (sql.is(name + 1, "as")) {
+            name = sql.is(name, ")") ? lastOpening - 1 : name;
+            if (sql.is(name - 1, "with", "recursive", ",") && !block.isStatement) {
+                block.definedName = sql.name(name);
+            }
+            if (sql.is(name - 1, "recursive")) {
+                block.withNames.add(sql.name(name));
             }
         }
+        lastOpening = i;
         Block inner = new Block();
         inner.expectsTable = block.expectsTable;
         inner.listsTables = block.expectsTable;
@@ -113,7 +132,7 @@ public final class TableReferences {
     }
 
     private void addTable(int i) {
-        if (sql.isName(i) && !isOfCatalog(i) && (block.expectsTarget || !sql.is(i + 1, "("))
+        if (!sql.is(i, "@") && !isOfCatalog(i) && (block.expectsTarget || !sql.is(i + 1, "("))
                 && (sql.is(i - 1, ".", "into", "update") || sql.is(i - 2, "delete")
                         || !block.withNames.contains(sql.name(i)))) {
             tables.add(sql.name(i));

@@ -14,9 +14,11 @@ public final class Tokens {
 
     private static final SqlCache<List<Tokens>> CACHE = new SqlCache<>(Tokens::scan);
 
+    final boolean isPostgres;
     private final List<String> tokens;
 
-    private Tokens(List<String> tokens) {
+    private Tokens(List<String> tokens, boolean isPostgres) {
+        this.isPostgres = isPostgres;
         this.tokens = tokens;
     }
 
@@ -31,7 +33,7 @@ public final class Tokens {
         for (Lexer lexer = new Lexer(sql, isPostgres); lexer.next();) {
             String text = lexer.text().toLowerCase(Locale.ROOT);
             if (text.equals(";")) {
-                statements.add(new Tokens(tokens));
+                statements.add(new Tokens(tokens, isPostgres));
                 tokens = new ArrayList<>();
             } else if (lexer.kind() == Lexer.Kind.STRING) {
                 tokens.add("'");
@@ -41,7 +43,7 @@ public final class Tokens {
                 tokens.add(text);
             }
         }
-        statements.add(new Tokens(tokens));
+        statements.add(new Tokens(tokens, isPostgres));
         statements.removeIf(statement -> statement.size() == 0);
         return Collections.unmodifiableList(statements);
     }
@@ -60,8 +62,8 @@ public final class Tokens {
     }
 
     public boolean isName(int index) {
-        return index < size()
-                && (tokens.get(index).startsWith("`") || Character.isJavaIdentifierStart(tokens.get(index).charAt(0)));
+        return index < size() && (tokens.get(index).startsWith("`") || tokens.get(index).chars()
+                .anyMatch(each -> Character.isJavaIdentifierStart(each) || each > Byte.MAX_VALUE));
     }
 
     /** The distinct words before a parenthesis, including keywords. */

@@ -21,10 +21,14 @@ public final class WritingFunctions {
             + " where provolatile = 'v' and (proname ~ '^(dblink|lowrite|lo_(?!get))'"
             + " or lanname not in ('c', 'internal') and pronamespace <> 'pg_catalog'::regnamespace)";
 
+    /** Selects the functions that PostgreSQL can also call like a column, as {@code t.name}. */
+    static final String TAKES_ROW = "proargtypes[0] in (select oid from pg_type where typtype in ('c', 'p'))";
+
     private static final String POSTGRES = "with recursive w(id) as (" + POSTGRES_IDS + " union select ev_class from w"
             + " join pg_depend on refobjid = id and classid = 'pg_rewrite'::regclass join pg_rewrite r on r.oid = objid"
             + " join pg_class c on c.oid = ev_class and relkind = 'v')"
             + " select proname, false from w join pg_proc p on p.oid = id"
+            + " union select proname, true from w join pg_proc p on p.oid = id where " + TAKES_ROW
             + " union select relname, true from w join pg_class c on c.oid = id";
     private static final String MYSQL_FUNCTIONS = "select routine_name, false from information_schema.routines where routine_type = 'FUNCTION'"
             + " and routine_schema <> 'sys' and sql_data_access not in ('NO SQL', 'READS SQL DATA')";
@@ -32,6 +36,7 @@ public final class WritingFunctions {
     private static final RecentVerdicts<WritingFunctions> KNOWN = new RecentVerdicts<>();
 
     private final Set<String> functions = new HashSet<>();
+    /** Includes the functions that need no parentheses. */
     private final Set<String> views = new HashSet<>();
 
     private WritingFunctions(Connection connection, boolean isPostgres) throws SQLException {

@@ -31,6 +31,10 @@ class EffectTest {
             POSTGRESQL | select * from t a, u b for update of a, b                      | LOCK  | t u
             MYSQL      | (select 1 from dual) union select 1 from t straight_join u     | NONE  | t u
             MYSQL      | insert into t (a, b) values (1, 2), ((select a from u), 3)     | WRITE | t u
+            MYSQL      | select a / 100. from 2027_t, window, only, lateral             | NONE  | 2027_t window only lateral
+            POSTGRESQL | select a from delayed, set window w as (), x as ()             | NONE  | delayed set
+            MYSQL      | select a into @a from {oj t left join u on a}                  | NONE  | t u
+            POSTGRESQL | with recursive c(a, b) as (select from c, t) select from c     | NONE  | t
             MYSQL      | {call p(?)}                                                    | WRITE | ~~
             MYSQL      | set @@autocommit = 1                                           | END   | ~~
             """)

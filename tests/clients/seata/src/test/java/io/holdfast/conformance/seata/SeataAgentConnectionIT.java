@@ -298,6 +298,15 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void transactionDoesNotInheritTheModeOfAnAction() throws Exception {
+        for (String mode : List.of("TCC", "SAGA")) {
+            assertThatThrownBy(() -> run(shop.begin(), "mode: " + mode, "suspend", "globalBegin", write))
+                    .hasMessageContaining("inherits its mode");
+        }
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
     void localRollbackPreventsTheCommit() throws Exception {
         assertRefused("AT writes was rolled back", write, "begin", write, "rollback");
 

@@ -163,6 +163,39 @@ class SeataAgentIsolationIT {
     }
 
     @Test
+    void duplicateThatXaLeavesUnlockedPreventsTheCommit() throws Exception {
+        start("xa");
+        String skipping = dialect == Dialect.POSTGRESQL
+                ? "insert into receipt (id) values %s on conflict do nothing"
+                : "insert ignore into receipt (id) values %s";
+        assertCommits(withId(skipping.formatted("(ID)")));
+        assertRefused("no confirmed match", withId(skipping.formatted("(ID)")), write);
+        assertRefused("one row at a time", withId(skipping.formatted("(ID), ('other')")), write);
+        assertRefused("cannot commit", "begin", withId("insert into receipt (id) values (ID)"), write, "commit");
+    }
+
+    @Test
+    void functionIsRecognizedWithoutParentheses() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        start("at");
+        deployment.orders.execute(
+                "create function funds(region) returns bigint stable return (select sum(balance) from account)",
+                "create function erase(region) returns int language sql as 'delete from receipt returning 1'");
+        eventually(() -> assertRefused("funds " + UNLOCKED, "select r.funds from region r"));
+        eventually(() -> assertRefused("function erase", "select r.erase from region r"));
+    }
+
+    @Test
+    void taskReadsOnlyListedTables() throws Exception {
+        start("at");
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Handoffs.run", "pool read", "select count(*) from region"))
+                .doesNotContain("Holdfast agent");
+        assertThat(shop.scenario(xid, "Handoffs.run", "pool read", account.select())).contains(UNLOCKED);
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining(UNLOCKED);
+    }
+
+    @Test
     void undecidedRowsProveNeitherAbsenceNorPresence() throws Exception {
         start("at");
         Account closed = deployment.orders.newAccount();
