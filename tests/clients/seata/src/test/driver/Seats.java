@@ -1,5 +1,6 @@
 package driver;
 
+import java.io.File;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,6 +45,7 @@ public final class Seats {
                     new Details(List.of(Long.MAX_VALUE, item.price, Map.of("day", "Monday"))), context -> true);
             case "bean" -> seat.reserve(null, order, new Details(item), context -> true);
             case "enum" -> seat.reserve(null, order, new Details(Propagation.NEVER), context -> true);
+            case "quoted" -> seat.reserve(null, order, new Details(new File("'name'")), context -> true);
             case "long" -> seat.reserve(null, order, new Details(1L), context -> true);
             case "enumKeys" -> seat.reserve(null, order, new Details(Map.of(Propagation.NEVER, 1)), context -> true);
             case "smallLongs" -> seat.reserve(null, order, new Details(List.of(1L)), context -> true);

@@ -157,7 +157,7 @@ final class Isolation {
                 // Unlike those of InnoDB, its writes and locking reads search the snapshot.
                 requireNoSnapshot(table);
             }
-        } else if (effect == Effect.WRITE && Waiver.ownerOf(table).filter(owner -> !owner.equals(table)).isPresent()) {
+        } else if (effect == Effect.WRITE && Waiver.ownerOf(table).isPresent()) {
             throw new SQLException(Veto.refuse(describe(table, "is written without the lock of its owner", "")));
         } else if (skipsDuplicates()
                 && (text == null || !isInsertion() || sql.contains("select") || sql.contains(")", ",", "("))) {
@@ -165,7 +165,9 @@ final class Isolation {
                     "may have duplicates that a statement skips without a lock", "Insert one row at a time")));
         } else if (!isInsertion() && (text == null || !selectsByKey(text))) {
             throw new SQLException(Veto.refuse(describe(table, "is searched, which locks only the rows that match",
-                    "Select one row by a unique key, without a function")));
+                    text == null
+                            ? "Send one statement at a time, or batch a PreparedStatement"
+                            : "Select one row by a unique key, without a function")));
         }
     }
 
@@ -185,14 +187,8 @@ final class Isolation {
                 afterViolation(table, failure);
             }
         } else if (hasMatched(call)) {
-            if (mode == Participation.XA
-                    ? Scope.XA_TEMPLATE.isEntered()
-                    : Scope.AT_TEMPLATE.isEntered() && !connection.getAutoCommit()) {
-                HeldLocks.add(connection, table, HeldLocks.Extent.ROW);
-                // An AT write requests its global lock only at the local commit. Until then, an earlier holder can undo owned rows.
-                if (mode == Participation.XA || effect == Effect.LOCK || isInsertion()) {
-                    HeldLocks.add(connection, table, HeldLocks.Extent.OWNED_ROWS);
-                }
+            if (keepsGlobalLock()) {
+                HeldLocks.add(connection, table);
             }
         } else if (!isProtected && (!isInsertion() || skipsDuplicates())) {
             String reason = describe(table, "had no confirmed match for a statement, which has thus locked nothing",
@@ -204,6 +200,14 @@ final class Isolation {
             // The application can still throw its own exception, such as for insufficient funds.
             GlobalBoundaries.preventCommit(xid, reason);
         }
+    }
+
+    /** An AT update requests its global lock only at the local commit. Until then, an earlier holder can undo owned rows. */
+    private boolean keepsGlobalLock() throws SQLException {
+        return mode == Participation.XA
+                ? Scope.XA_TEMPLATE.isEntered()
+                : Scope.AT_TEMPLATE.isEntered() && !connection.getAutoCommit()
+                        && (effect == Effect.LOCK || isInsertion());
     }
 
     private void afterViolation(String table, Throwable violation) throws SQLException {
@@ -245,8 +249,7 @@ final class Isolation {
     }
 
     private boolean isOwnerLocked(String table) {
-        return Waiver.ownerOf(table).filter(owner -> HeldLocks.include(connection, owner,
-                owner.equals(table) ? HeldLocks.Extent.ROW : HeldLocks.Extent.OWNED_ROWS)).isPresent();
+        return Waiver.ownerOf(table).filter(owner -> HeldLocks.include(connection, owner)).isPresent();
     }
 
     private static boolean isWaived(String name) {

@@ -63,7 +63,7 @@ final class ContextConversions {
         String type = value.getClass().getName();
         if (json instanceof String && !json.equals(value) && !type.startsWith(CLIENT_VALUES)
                 && (((String) json).startsWith("\"")
-                        || !RoundTrip.preserves(value, RoundTrip.read((String) json, Object.class)))) {
+                        || !RoundTrip.preserves(value, json))) {
             throw new IllegalStateException(Veto.refuse(
                     "an action has added a " + type + " to its context that phase 2 cannot read back. Add a string"));
         }

@@ -17,6 +17,13 @@ final class RoundTrip {
             .map(Types::find).filter(Optional::isPresent).findFirst().flatMap(found -> found)
             .orElseThrow(() -> new IllegalStateException("Holdfast agent: the client has no known JSON library"));
 
+    /** Empty for 1.4.2, whose applications convert values themselves. */
+    private static final Optional<Class<?>> CONVERTER = Stream
+            .of("org.apache.seata.integration.tx.api", "io.seata.integration.tx.api", "io.seata.rm.tcc")
+            .map(module -> Types.find(module + ".interceptor.ActionContextUtil")).filter(Optional::isPresent)
+            .findFirst().flatMap(found -> found)
+            .filter(type -> Members.has(type, "convertActionContext"));
+
     private RoundTrip() {
     }
 
@@ -35,10 +42,16 @@ final class RoundTrip {
         }
         try {
             Class<?> type = value instanceof Enum ? ((Enum<?>) value).getDeclaringClass() : Equivalence.kind(value);
-            return Equivalence.EXACT.holds(value, type.isInstance(read) ? read : read(write(read), type));
+            return Equivalence.EXACT.holds(value, type.isInstance(read) ? read : convert(read, type));
         } catch (RuntimeException e) {
             // The library cannot convert it back.
             return false;
         }
+    }
+
+    private static @Nullable Object convert(Object stored, Class<?> type) {
+        return CONVERTER.isPresent()
+                ? Members.call(CONVERTER.get(), "convertActionContext", "", stored, type)
+                : read(write(stored), type);
     }
 }

@@ -52,6 +52,12 @@ public enum Waiver {
             throw new IllegalArgumentException(
                     property + " has the entry " + entry + "; allowed: TABLE:OWNER, without schemas");
         }
+        // Locks are tracked by table, so one locked owner would exempt the locks of all others.
+        if (this == OWNED_TABLES
+                && entries().anyMatch(other -> other.split(":", -1)[0].equalsIgnoreCase(entry.split(":", -1)[1]))) {
+            throw new IllegalArgumentException(
+                    property + " has the entry " + entry + "; allowed: an owner that has no owner itself");
+        }
         if (entry.contains(ALL) && !(entry.equals(ALL) && (this == UNLOCKED_TABLES || this == NO_FENCE))) {
             throw new IllegalArgumentException(property + " has the entry " + entry + "; allowed: complete names");
         }

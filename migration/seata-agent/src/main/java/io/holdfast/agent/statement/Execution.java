@@ -70,7 +70,7 @@ final class Execution {
         keepsLocks = Seata.xid() != null && !(Boolean) Members.get(connection, "getAutoCommit");
         Condition condition = ((Effect.LockingRead) Objects.requireNonNull(effect)).condition;
         Unverifiable.require(condition.isRepeatable(Outcome.keyOf(call.target()), parameterSets),
-                "the client could wait for other rows than it returns. Lock by primary key with bound parameters, or only by comparisons with AND and without LIMIT");
+                "the client could wait for other rows than it returns. Lock by primary key alone, with bound parameters, or only by comparisons with AND and without LIMIT");
         return () -> {
             if (call.failure() == null && !hasCheckedLocks && returnsRows(call.result())) {
                 throw refusal(new Unverifiable(

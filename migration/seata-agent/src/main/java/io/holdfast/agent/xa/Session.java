@@ -187,7 +187,9 @@ final class Session {
             branch = registered;
             registered.start();
         } catch (Exception e) {
-            throw fail("an XA branch could not be registered or started", e);
+            throw fail(
+                    "an XA branch could not be registered or started. The guard xa-visibility allows one local transaction per database",
+                    e);
         }
     }
 

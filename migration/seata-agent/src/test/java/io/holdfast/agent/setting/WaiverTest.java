@@ -8,7 +8,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WaiverTest {
 
     @ParameterizedTest
-    @CsvSource({"OWNED_TABLES, entry", "OWNED_TABLES, shop.entry:account", "UNMANAGED_TABLES, *",
+    @CsvSource({"OWNED_TABLES, entry", "OWNED_TABLES, account:Account", "OWNED_TABLES, shop.entry:account",
+            "UNMANAGED_TABLES, *",
             "UNLOCKED_TABLES, log_*"})
     void malformedEntryIsNamed(Waiver waiver, String entry) {
         System.setProperty(waiver.property(), entry);

@@ -167,6 +167,8 @@ class SeataAgentDeclarationIT {
         assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5"));
         shop.scenario("", "Seats.run", "typed", order.id());
         shop.scenario("", "Seats.run", "addedObject", order.id());
+        assertThatThrownBy(() -> shop.scenario("", "Seats.run", "quoted", order.id()))
+                .hasMessageContaining("another value of 'extra'");
         assertThatThrownBy(() -> shop.scenario("", "Seats.run", "lossyAddition", order.id()))
                 .hasMessageContaining("cannot read back");
 
