@@ -3,8 +3,10 @@ package driver;
 import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.Calendar;
 import org.springframework.context.ApplicationContext;
 
 /** Runs a statement in a local transaction, and commits even after its failure. */
@@ -36,6 +38,17 @@ final class AtStatements {
             failures.append(e);
         }
         return failures.toString();
+    }
+
+    /** Runs an insert, and returns its generated column {@code id} or {@code due}. */
+    static Object generated(ApplicationContext beans, String... arguments) throws SQLException {
+        try (Connection connection = beans.getBean(Databases.class).source("orders").getConnection();
+                PreparedStatement insert = connection.prepareStatement(arguments[0], new String[]{"id", "due"})) {
+            insert.executeUpdate();
+            ResultSet keys = insert.getGeneratedKeys();
+            keys.next();
+            return arguments[1].equals("id") ? keys.getLong(1) : keys.getTimestamp(2, Calendar.getInstance()).getTime();
+        }
     }
 
     private static void apply(PreparedStatement statement, String word) throws SQLException {

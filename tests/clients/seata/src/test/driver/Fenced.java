@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.apache.seata.rm.tcc.api.BusinessActionContext;
+import org.apache.seata.rm.tcc.api.BusinessActionContextParameter;
 import org.apache.seata.rm.tcc.api.BusinessActionContextUtil;
 import org.apache.seata.rm.tcc.api.LocalTCC;
 import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
@@ -15,6 +16,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
+import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -36,6 +38,19 @@ public interface Fenced {
     }
 
     default void rollback(BusinessActionContext context) {
+    }
+
+    @TwoPhaseBusinessAction(name = "misnamed", commitMethod = "pay", rollbackMethod = "refund", commitArgsClasses = String.class, rollbackArgsClasses = {})
+    boolean misnamed(@BusinessActionContextParameter("amt") String amount);
+
+    default void pay(@BusinessActionContextParameter("amount") String amount) {
+    }
+
+    default void refund() {
+    }
+
+    static Object callMisnamed(ApplicationContext beans, String... none) {
+        return beans.getBean(Fenced.class).misnamed("1");
     }
 
     static Object run(ApplicationContext beans, String... arguments) throws Exception {
@@ -83,6 +98,17 @@ public interface Fenced {
                     }
                 });
             }
+            if (variant.equals("afterCommit")) {
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        throw new IllegalStateException("the callback has failed");
+                    }
+                });
+            }
+            if (variant.equals("marked")) {
+                new SimpleTransactionStatus().setRollbackOnly();
+            }
             if (variant.equals("precheck")) {
                 database.queryForList("select count(*) from account");
             }
@@ -113,6 +139,11 @@ public interface Fenced {
     class Bean implements Fenced {
 
         public Bean(Journal journal) {
+        }
+
+        @Override
+        public boolean misnamed(String amount) {
+            return true;
         }
 
         @Override

@@ -28,6 +28,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Scenarios for state machines under the agent, and the service of their states. */
@@ -231,6 +232,11 @@ public final class Machines {
     @Async
     public boolean later(String order, Item item) {
         return pay(order, item);
+    }
+
+    public boolean marked(String order, Item item) {
+        new SimpleTransactionStatus().setRollbackOnly();
+        return true;
     }
 
     public boolean error(String order, Item item) {

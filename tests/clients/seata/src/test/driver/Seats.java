@@ -63,6 +63,9 @@ public final class Seats {
                         .equals(invoke(context, "BusinessActionContext", "getActionContext", "flag", Character.class))
                         && id.equals(invoke(context, "BusinessActionContext", "getActionContext", "id", UUID.class));
             });
+            case "truncated" -> seat.reserve(null, order, new Details(new BigDecimal("12.75")),
+                    context -> invoke(context, "BusinessActionContext", "getActionContext", "extra",
+                            Long.class) != null);
             case "addedObject", "lossyAddition" -> {
                 item.hidden = arguments[0].equals("addedObject") ? 0 : 1;
                 yield seat.reserve(null, order, plain,

@@ -8,11 +8,14 @@ import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a global transaction from committing without the work that one of its local transactions has rolled back. */
-final class LocalRollbacks {
+public final class LocalRollbacks {
+
+    private static final ThreadLocal<Long> MARKS = ThreadLocal.withInitial(() -> 0L);
 
     private LocalRollbacks() {
     }
@@ -21,6 +24,12 @@ final class LocalRollbacks {
         return Arrays.asList(Hook.onSeata("rm.datasource.ConnectionProxy", "rollback", LocalRollbacks::rollBack),
                 Hook.on(ElementMatchers.named("org.springframework.transaction.support.AbstractTransactionStatus"),
                         ElementMatchers.named("setRollbackOnly"), call -> () -> marked(call.target())));
+    }
+
+    /** Returns a test of whether this thread has since called {@code setRollbackOnly()} on a writing transaction, without the waiver. */
+    public static BooleanSupplier watchMarks() {
+        long before = MARKS.get();
+        return () -> MARKS.get() > before && !Waiver.LOCAL_ROLLBACKS.isSet();
     }
 
     private static Completion rollBack(Call call) {
@@ -34,9 +43,12 @@ final class LocalRollbacks {
 
     /** This also covers writes that JPA has not flushed, and those of called services. */
     private static void marked(Object status) {
-        // A state machine handles the failures of its states.
-        if (Seata.mode() != Seata.Mode.SAGA
-                && !(Members.has(status, "isReadOnly") && (Boolean) Members.get(status, "isReadOnly"))) {
+        if (Members.has(status, "isReadOnly") && (Boolean) Members.get(status, "isReadOnly")) {
+            return;
+        }
+        MARKS.set(MARKS.get() + 1);
+        // A state may decline in this way.
+        if (Seata.mode() != Seata.Mode.SAGA) {
             preventCommit(Seata.xid(), "setRollbackOnly() has rolled back a local transaction");
         }
     }

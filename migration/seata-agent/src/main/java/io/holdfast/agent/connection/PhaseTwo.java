@@ -2,13 +2,18 @@ package io.holdfast.agent.connection;
 
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.protocol.Veto;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
 /** A running Confirm, Cancel or compensation, for which the client binds no xid. Immutable. */
 final class PhaseTwo {
 
+    private static final List<String> COMPLETED = Arrays.asList("PhaseTwo_Committed", "PhaseTwo_Rollbacked");
     private static final ThreadLocal<@Nullable PhaseTwo> CURRENT = new ThreadLocal<>();
 
     final String xid;
@@ -22,7 +27,14 @@ final class PhaseTwo {
     static Hook hookOn(String className) {
         return Hook.onSeata(className, ElementMatchers.namedOneOf("branchCommit", "branchRollback"), call -> {
             CURRENT.set(new PhaseTwo(call));
-            return CURRENT::remove;
+            BooleanSupplier hasRolledBack = LocalRollbacks.watchMarks();
+            return () -> {
+                CURRENT.remove();
+                if (hasRolledBack.getAsBoolean() && COMPLETED.contains(String.valueOf(call.result()))) {
+                    Veto.castInPhaseTwo((String) call.argument(1),
+                            "phase 2 has reported success after setRollbackOnly(). Throw an exception instead");
+                }
+            };
         });
     }
 

@@ -5,6 +5,7 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
@@ -27,6 +28,12 @@ final class SpringCallbacks {
                 Hook.on(named(SYNCHRONIZATION + "Utils"), named("invokeAfterCompletion"), call -> {
                     call.arguments()[0] = observed(call, (List<?>) call.arguments()[0]);
                     return null;
+                }),
+                Hook.on(named(SYNCHRONIZATION + "Utils"), named("invokeAfterCommit"), call -> () -> {
+                    if (call.failure() != null) {
+                        PhaseTwo.current().ifPresent(phase -> Veto.castInPhaseTwo(phase.xid,
+                                "an afterCommit callback of phase 2 has failed, and a fence skips it in the retry. Do its work before the commit"));
+                    }
                 }),
                 Hook.on(named(SYNCHRONIZATION + "Utils"), named("triggerBeforeCompletion"), call -> {
                     IS_COMPLETING.set(true);

@@ -49,8 +49,7 @@ final class ActionBody {
         start(call, declaration, action.context());
         return () -> {
             // Here, the local transaction of a fence or of @Transactional can still roll back.
-            action.context().reportChanges();
-            checkOutcome(action.xid, action.name, call.result(), call.failure());
+            finish(call, action.context());
             if (call.failure() == null && Results.isRejection(Results.requireFinished(call.result(), action.name))) {
                 action.fence.discardTry();
             }
@@ -65,10 +64,15 @@ final class ActionBody {
             RefusedActionException.throwUnless(Waiver.PARTIAL_FENCE, context.name(),
                     "has its fence in the transaction of its caller. Let the provider register it, with @LocalTCC");
         }
-        return () -> {
-            context.reportChanges();
-            checkOutcome(context.xid(), context.name(), call.result(), call.failure());
-        };
+        return () -> finish(call, context);
+    }
+
+    private static void finish(Call call, ActionContext context) throws InterruptedException {
+        context.reportChanges();
+        checkOutcome(context.xid(), context.name(), call.result(), call.failure());
+        if (call.failure() == null && !Results.isRejection(Results.requireFinished(call.result(), context.name()))) {
+            ActionResource.named(context.name()).ifPresent(resource -> resource.requireParametersIn(context.values()));
+        }
     }
 
     private static void start(Call call, Declaration declaration, ActionContext context) {

@@ -6,8 +6,10 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.setting.Waiver;
 import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,8 @@ final class ActionResource {
     private final String name;
     private final List<Method> methods;
     private final List<String> misreadMethods;
+    /** The parameters of phase 2 that come from the context, with their keys. */
+    private final Map<Parameter, String> parameters = new HashMap<>();
     private volatile boolean sharesName;
     private volatile boolean sharesMethods;
 
@@ -40,6 +44,10 @@ final class ActionResource {
         misreadMethods = methods.stream()
                 .filter(method -> !Results.suitsPhaseTwo(method.getReturnType()) || Spring.isAsynchronous(bean, method))
                 .map(Method::getName).collect(Collectors.toList());
+        methods.stream().flatMap(method -> Stream.of(method.getParameters()))
+                .forEach(parameter -> Stream.of(parameter.getAnnotations())
+                        .filter(Marker.PARAMETER::is)
+                        .forEach(each -> parameters.put(parameter, ContextEntry.keyOf(each, ""))));
         sharesMethods = new HashSet<>(methods).size() < methods.size();
     }
 
@@ -82,9 +90,25 @@ final class ActionResource {
             RefusedActionException.throwUnless(Waiver.SHARED_METHODS, name,
                     "shares a phase 2 method. Give it methods of its own");
         }
+        if (parameters.containsValue("")
+                || parameters.keySet().stream().anyMatch(each -> each.getType().isPrimitive())) {
+            throw new RefusedActionException(name,
+                    "has a phase 2 parameter that the client cannot fill. Give each a name and a reference type");
+        }
         if (!misreadMethods.isEmpty()) {
             throw new RefusedActionException(name, "has a phase 2 result that the client misreads. Make "
                     + misreadMethods.get(0) + " synchronous, and return void, boolean or TwoPhaseResult");
+        }
+    }
+
+    /** For the final context of an action that has succeeded. */
+    void requireParametersIn(Map<?, ?> context) {
+        for (String key : parameters.values()) {
+            if (!context.containsKey(key)) {
+                throw new RefusedActionException(name,
+                        "has no '" + key + "' in its context, so phase 2 would receive null."
+                                + " Use the same name in both phases, or read an optional value from the context");
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.Veto;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -28,7 +29,10 @@ final class ContextConversions {
         for (String module : Arrays.asList("rm.tcc", "integration.tx.api")) {
             String type = module + ".interceptor.ActionContextUtil";
             hooks.add(Hook.onSeata(type, "handleActionContext", call -> () -> checkAddition(call)).optional());
-            hooks.add(Hook.onSeata(type, "convertActionContext", call -> () -> readText(call)).optional());
+            hooks.add(Hook.onSeata(type, "convertActionContext", call -> () -> {
+                readText(call);
+                requireSameNumber(call);
+            }).optional());
             hooks.add(
                     Hook.onSeata(type, ElementMatchers.named("putActionContext").and(ElementMatchers.takesArguments(3)),
                             call -> refuseRemoval(call, () -> call.argument(0))).optional());
@@ -75,6 +79,17 @@ final class ContextConversions {
         Class<?> type = (Class<?>) call.argument(2);
         if ((call.failure() != null || call.result() == null) && value instanceof String && !type.isPrimitive()) {
             call.returnInstead(RoundTrip.read(RoundTrip.write(value), type));
+        }
+    }
+
+    /** In phase 2, this exception causes retries, so a corrected application can still complete the branch. */
+    private static void requireSameNumber(Call call) {
+        Object result = call.result();
+        if (result instanceof Number && !result.equals(call.argument(1))
+                && new BigDecimal(call.argument(1).toString()).compareTo(new BigDecimal(result.toString())) != 0) {
+            throw new IllegalStateException(
+                    Veto.refuse("a " + result.getClass().getName() + " cannot hold the value of '" + call.argument(0)
+                            + "' in the context of an action. Read it as the type that was stored"));
         }
     }
 }

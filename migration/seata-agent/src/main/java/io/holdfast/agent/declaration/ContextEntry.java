@@ -55,10 +55,14 @@ final class ContextEntry {
                                         Members.field(value, field.getName()), entries));
             }
         } else {
-            entries.add(new ContextEntry(Stream.of("paramName", "value").filter(name -> Members.has(annotation, name))
-                    .map(name -> (String) Members.get(annotation, name)).filter(key -> !key.isEmpty()).findFirst()
-                    .orElse(defaultKey), value, declared));
+            entries.add(new ContextEntry(keyOf(annotation, defaultKey), value, declared));
         }
+    }
+
+    static String keyOf(Annotation annotation, String defaultKey) {
+        return Stream.of("paramName", "value").filter(name -> Members.has(annotation, name))
+                .map(name -> (String) Members.get(annotation, name)).filter(key -> !key.isEmpty()).findFirst()
+                .orElse(defaultKey);
     }
 
     private static @Nullable Object select(@Nullable Object value, int index) {

@@ -1,5 +1,6 @@
 package io.holdfast.agent.machine;
 
+import io.holdfast.agent.connection.LocalRollbacks;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +54,7 @@ final class ServiceCall {
         List<Object> shared = new ArrayList<>(inputs);
         shared.addAll(Arrays.asList((Object[]) call.argument(2)));
         String before = review.isStrict() ? log.fingerprint(shared) : null;
+        BooleanSupplier hasRolledBack = LocalRollbacks.watchMarks();
         return () -> {
             step.require(before == null || before.equals(log.fingerprint(shared)),
                     "it has modified an argument, which its retry or compensation needs. Return the new value as an Output");
@@ -59,6 +63,8 @@ final class ServiceCall {
                 throw new IllegalStateException(call.failure());
             }
             Object result = call.result();
+            step.require(!hasRolledBack.getAsBoolean() || call.failure() != null || Objects.equals(result, false),
+                    "it has returned normally after setRollbackOnly(). Throw an exception, or return false");
             if (result != null) {
                 checkResult(result);
             } else if (call.failure() == null) {

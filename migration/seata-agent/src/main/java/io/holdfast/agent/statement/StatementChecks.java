@@ -9,6 +9,7 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.sql.Lexer;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -41,10 +42,7 @@ public final class StatementChecks {
                 Hook.onSeata(EXECUTORS + "ExecuteTemplate",
                         ElementMatchers.named("execute").and(ElementMatchers.takesArguments(4)),
                         StatementChecks::beforeStatement),
-                Hook.onSeata("rm.datasource.AbstractStatementProxy", "getGeneratedKeys", call -> {
-                    Execution execution = CURRENT.get();
-                    return execution == null ? null : () -> execution.recordKeys(call.result());
-                }),
+                Hook.onSeata("rm.datasource.AbstractStatementProxy", "getGeneratedKeys", StatementChecks::beforeKeys),
                 Hook.onSeata("rm.datasource.ConnectionProxy", "checkLock", call -> () -> {
                     Execution execution = CURRENT.get();
                     if (execution != null && call.failure() == null) {
@@ -58,6 +56,24 @@ public final class StatementChecks {
                 step("BaseTransactionalExecutor", "prepareUndoLog",
                         (execution, call) -> execution.recordImages(call.argument(0), call.argument(1))));
         return hooks;
+    }
+
+    private static void afterKeys(Call call) {
+        Execution execution = CURRENT.get();
+        Object keys = call.result();
+        if (execution != null) {
+            execution.recordKeys(keys);
+        } else if (keys != null && Seata.isAt()) {
+            call.returnInstead(CopiedKeys.guard((ResultSet) keys));
+        }
+    }
+
+    /** Outside AT mode, the client has not consumed the driver's result. */
+    private static Completion beforeKeys(Call call) throws SQLException {
+        if (!Seata.isAt()) {
+            call.returnInstead(((Statement) Members.get(call.target(), "getTargetStatement")).getGeneratedKeys());
+        }
+        return () -> afterKeys(call);
     }
 
     /** The client prints some comments without their delimiters, as part of its own queries. */

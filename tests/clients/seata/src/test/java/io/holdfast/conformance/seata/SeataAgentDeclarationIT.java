@@ -199,7 +199,8 @@ class SeataAgentDeclarationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"addedEnum, cannot read back", "addedNull, null cannot replace 'value'"})
+    @CsvSource({"truncated, cannot hold the value", "addedEnum, cannot read back",
+            "addedNull, null cannot replace 'value'"})
     void additionThatPhaseTwoWouldMisreadIsRefused(String usage, String message) {
         assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5"));
         assertThatThrownBy(() -> shop.scenario("", "Seats.run", usage, order.id())).hasMessageContaining(message);
@@ -230,5 +231,23 @@ class SeataAgentDeclarationIT {
         eventually(
                 () -> assertThat(server.output().substring(start)).contains("which Spring only logs", ":late:refused"));
         assertThat(account.balance()).isEqualTo(110);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"afterCommit, a fence skips it", "marked, success after setRollbackOnly"})
+    void confirmThatMayHaveLostWorkIsAnIncident(String usage, String message) throws Exception {
+        assumeTrue(HAS_FENCE);
+        int start = server.output().length();
+        shop.scenario("", "Fenced.run", usage, account.update(5), "in the first Confirm");
+
+        eventually(() -> assertThat(server.output().substring(start)).contains(message, ":late:refused"));
+    }
+
+    @Test
+    void parameterThatPhaseTwoWouldLackIsRefused() {
+        assumeTrue(HAS_FENCE);
+        String xid = shop.begin();
+        assertThatThrownBy(() -> shop.scenario(xid, "Fenced.callMisnamed")).hasMessageContaining("has no 'amount'");
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("cannot commit");
     }
 }

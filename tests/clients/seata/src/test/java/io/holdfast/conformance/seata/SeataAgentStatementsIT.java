@@ -134,6 +134,20 @@ class SeataAgentStatementsIT {
     }
 
     @Test
+    void generatedValueIsReadUnchangedOrRefused() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL && ClientVersion.SELECTED.isAtLeast("1.7"));
+        orders.execute(
+                "create table reminder (id serial primary key, n int, due timestamptz default to_timestamp(1.5))");
+        String insert = "insert into reminder (n) values (1)";
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "AtStatements.generated", insert, "id")).isEqualTo("1");
+        assertThatThrownBy(() -> shop.scenario(xid, "AtStatements.generated", insert, "due"))
+                .hasMessageContaining("can change a generated value");
+        assertThat(shop.scenario("", "AtStatements.generated", insert, "due")).isEqualTo("1500");
+        shop.rollback(xid);
+    }
+
+    @Test
     void debitOfARowThatStartsToMatchAfterItsBeforeImageIsRefused() throws Exception {
         assumeTrue(dialect == Dialect.POSTGRESQL);
         String xid = shop.begin();
