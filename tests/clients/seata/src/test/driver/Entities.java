@@ -34,6 +34,8 @@ import org.apache.seata.tm.TransactionManagerHolder;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Formula;
+import org.hibernate.annotations.NotFound;
+import org.hibernate.annotations.NotFoundAction;
 import org.hibernate.cfg.Configuration;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
@@ -90,6 +92,17 @@ final class Entities {
         Key id;
         int balance;
         Integer points;
+    }
+
+    @Entity(name = "loosePouch")
+    @Table(name = "pouch")
+    public static class LoosePouch {
+        @EmbeddedId
+        Key id;
+        int balance;
+        @ManyToOne
+        @NotFound(action = NotFoundAction.IGNORE)
+        Account account;
     }
 
     @Embeddable
@@ -165,6 +178,7 @@ final class Entities {
     private Entities(DataSource source) throws Exception {
         Configuration configuration = new Configuration().addAnnotatedClass(Account.class)
                 .addAnnotatedClass(Pouch.class).addAnnotatedClass(Coupon.class).addAnnotatedClass(DynamicPouch.class)
+                .addAnnotatedClass(LoosePouch.class)
                 .setProperty("hibernate.cache.use_second_level_cache", "false")
                 .setProperty("hibernate.jdbc.batch_size", "10");
         if (System.getProperty("driver.url").startsWith("jdbc:mysql")) {
@@ -246,6 +260,8 @@ final class Entities {
                 jdbc.queryForList("select slot from pouch where holder = ? and slot = 1 for update", id);
             case "addPouches" -> (pouch(id, 1).balance += 10) + (pouch(id, 2).balance += 10);
             case "addPoints" -> entities.find(DynamicPouch.class, key(id, 1)).points = 1;
+            case "addDynamic" -> entities.find(DynamicPouch.class, key(id, 1)).balance += 10;
+            case "addLoose" -> entities.find(LoosePouch.class, key(id, 1)).balance += 10;
             case "roundPouch" -> pouch(id, 1).rate = new BigDecimal("0.12345");
             case "competeForPouch" -> compete(id);
             case "create" -> {

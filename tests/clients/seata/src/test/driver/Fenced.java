@@ -109,6 +109,25 @@ public interface Fenced {
             if (variant.equals("marked")) {
                 new SimpleTransactionStatus().setRollbackOnly();
             }
+            if (variant.equals("unlocked")) {
+                String waiver = System.setProperty("holdfast.agent.unlockedTables", "");
+                try {
+                    database.queryForList("select count(*) from account");
+                    database.queryForList("select id from account where id = '' for update");
+                    database.update(arguments[1]);
+                } finally {
+                    System.setProperty("holdfast.agent.unlockedTables", waiver);
+                }
+            }
+            if (variant.equals("flush")) {
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean isReadOnly) {
+                        new JdbcTemplate(new DelegatingDataSource(source)).update(arguments[1]);
+                    }
+                });
+                return true;
+            }
             if (variant.equals("precheck")) {
                 database.queryForList("select count(*) from account");
             }

@@ -70,6 +70,28 @@ final class Sessions {
         });
     }
 
+    /** Runs the statement in a global transaction that a listener begins with the given local propagation. */
+    static Object beginInListener(ApplicationContext beans, String... arguments) {
+        DataSource source = beans.getBean(Databases.class).source("orders");
+        TransactionTemplate local = new TransactionTemplate(new DataSourceTransactionManager(source));
+        return local.execute(status -> {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int outcome) {
+                    local.setPropagationBehaviorName("PROPAGATION_" + arguments[1]);
+                    local.executeWithoutResult(inner -> {
+                        try {
+                            beans.getBean(Boundaries.class).transactional(() -> run(source, arguments[0]));
+                        } catch (Exception e) {
+                            throw new IllegalStateException(e);
+                        }
+                    });
+                }
+            });
+            return "";
+        });
+    }
+
     static Object lockedWithListener(ApplicationContext beans, String... sql) throws Exception {
         return beans.getBean(Boundaries.class).locked(() -> withListener(beans, sql).toString());
     }
@@ -119,6 +141,8 @@ final class Sessions {
             case "isolation" -> connection.setTransactionIsolation(Integer.parseInt(argument));
             case "commit" -> connection.commit();
             case "rollback" -> connection.rollback();
+            case "rollbackToSavepoint" -> connection.rollback(connection.setSavepoint());
+            case "readOnly" -> connection.setReadOnly(true);
             case "unwrap" -> connection = connection.createStatement().getConnection();
             case "wrap" -> connection = original;
             case "bind" -> RootContext.bind(argument);

@@ -41,6 +41,11 @@ final class DriverConnections {
         Connection connection = driver.identity((Connection) call.target());
         LocalTransaction transaction = LocalTransaction.on(connection);
         boolean isByClient = Scope.PROXY.isInnermost() || Scope.AT_TEMPLATE.isInnermost();
+        if (isPartial && !isByClient) {
+            LocalRollbacks.toSavepoint();
+        } else if (transaction != null && call.name().equals("rollback")) {
+            LocalRollbacks.ofWrites();
+        }
         // The client returns to a savepoint only to release the row that it is waiting for.
         if (!isPartial || !isByClient) {
             HeldLocks.release(connection);
@@ -54,6 +59,9 @@ final class DriverConnections {
         }
         if (commits && (driver.isAborted(connection) || LocalTransaction.isAborted(connection))) {
             refuseAborted(connection);
+        }
+        if (commits) {
+            FencedWork.beforeCommit(connection);
         }
         return isPartial ? Scope.INTERNAL.enter() : Scope.INTERNAL.enter(() -> LocalTransaction.end(connection));
     }

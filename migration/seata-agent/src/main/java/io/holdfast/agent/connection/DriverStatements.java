@@ -10,11 +10,13 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.WritingFunctions;
+import io.holdfast.agent.table.DurableCommits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -59,6 +61,10 @@ final class DriverStatements {
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
         String text = sqlOf(call);
+        if (isPostgres && (participation == Participation.ACTION || Scope.XA_TEMPLATE.isEntered())
+                && locksTables(text)) {
+            return Scope.INTERNAL.enter();
+        }
         for (Tokens sql : Tokens.split(text, isPostgres)) {
             Effect effect = Effect.of(sql);
             check(connection, sql, effect, participation);
@@ -69,6 +75,9 @@ final class DriverStatements {
             }
             if (participation == Participation.AT || participation == Participation.XA) {
                 refuseDiagnostics(sql);
+            }
+            if (effect == Effect.WRITE && participation != Participation.AT && Seata.xid() != null) {
+                requireDurableCommits(connection, isPostgres);
             }
             if (effect == Effect.LOCK && !isPostgres) {
                 // A streamed result would report its deadlock after this call.
@@ -92,6 +101,17 @@ final class DriverStatements {
                 resultCheck.run();
             }
         });
+    }
+
+    /** No check may precede such a statement, because its query would take PostgreSQL's snapshot before the lock. */
+    private static boolean locksTables(String text) throws SQLException {
+        List<Tokens> statements = Tokens.split(text, true);
+        long locks = statements.stream().filter(sql -> sql.is(0, "lock")).count();
+        if (locks > 0 && locks < statements.size()) {
+            throw new SQLException(
+                    Veto.refuse("send LOCK TABLE apart from other statements, whose checks would precede it"));
+        }
+        return locks > 0;
     }
 
     /** Spares most statements outside global transactions the analysis of their SQL. */
@@ -118,6 +138,9 @@ final class DriverStatements {
             return;
         }
         if (effect == Effect.END) {
+            if (Scope.XA_TEMPLATE.isEntered() && sql.is(0, "rollback")) {
+                LocalRollbacks.toSavepoint();
+            }
             if (participation == Participation.XA && !Scope.XA_TEMPLATE.isEntered()
                     && sql.is(0, "commit", "rollback", "end", "abort")
                     && !sql.contains("prepared") && !sql.contains("to")) {
@@ -192,6 +215,15 @@ final class DriverStatements {
                         + ". If a function has none, declare it as " + (isPostgres ? "STABLE" : "READS SQL DATA")
                         + ". If they may remain, set " + Waiver.UNMANAGED_FUNCTIONS.property()));
             }
+        } finally {
+            leave.run();
+        }
+    }
+
+    private static void requireDurableCommits(Connection connection, boolean isPostgres) throws Exception {
+        Completion leave = Scope.INTERNAL.enter();
+        try {
+            DurableCommits.require(connection, isPostgres);
         } finally {
             leave.run();
         }

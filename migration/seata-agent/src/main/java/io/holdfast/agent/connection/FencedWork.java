@@ -13,7 +13,9 @@ import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,13 @@ final class FencedWork {
     private static final ThreadLocal<@Nullable FencedWork> CURRENT = new ThreadLocal<>();
 
     private final String action;
+    private final Submitter submitter;
+    private final @Nullable FencedWork outer = CURRENT.get();
+    private final @Nullable Runnable stopFollowingTasks;
+    /** The tables that the method has read before any locking read, and before it has updated them. */
+    private final Set<String> readWithoutLock = new HashSet<>();
+    private final Set<String> updated = new HashSet<>();
+    private boolean hasLocked;
     /** That of the first write, which is the fence row. */
     private @Nullable Connection fenced;
     /** The open Spring transactions that have joined that of the fence. */
@@ -32,8 +41,10 @@ final class FencedWork {
     private boolean inheritsReads;
     private boolean hasWrittenSinceJoin;
 
-    private FencedWork(String action) {
+    private FencedWork(String xid, String action, Submitter submitter) {
         this.action = action;
+        this.submitter = submitter;
+        stopFollowingTasks = Waiver.PARTIAL_FENCE.lists(action) ? null : LostXid.followFence(xid, submitter);
     }
 
     static List<Hook> hooks() {
@@ -41,8 +52,7 @@ final class FencedWork {
         for (String handler : Seata.FENCE_HANDLERS) {
             hooks.add(Hook.onSeata(handler, "prepareFence",
                     call -> enter((String) call.argument(0), (String) call.argument(2), Submitter.FENCED_TRY)));
-            // This excludes listeners after the commit, whose refusal would cause no retry.
-            hooks.add(Hook.onSeata(handler, "updateStatusAndInvokeTargetMethod",
+            hooks.add(Hook.onSeata(handler, ElementMatchers.namedOneOf("commitFence", "rollbackFence"),
                     call -> PhaseTwo.current().map(phase -> enter(phase.xid, phase.action, Submitter.FENCED_PHASE_TWO))
                             .orElse(null)));
         }
@@ -56,15 +66,25 @@ final class FencedWork {
     }
 
     private static Completion enter(String xid, String action, Submitter submitter) {
-        FencedWork outer = CURRENT.get();
-        CURRENT.set(new FencedWork(action));
-        Runnable leave = Waiver.PARTIAL_FENCE.lists(action) ? null : LostXid.followFence(xid, submitter);
-        return () -> {
-            CURRENT.set(outer);
-            if (leave != null) {
-                leave.run();
-            }
-        };
+        FencedWork work = new FencedWork(xid, action, submitter);
+        CURRENT.set(work);
+        return work::leave;
+    }
+
+    /** In phase 2, the checks include the final flush, but not later listeners, whose refusal would cause no retry. */
+    static void beforeCommit(Connection connection) {
+        FencedWork current = CURRENT.get();
+        if (current != null && current.submitter == Submitter.FENCED_PHASE_TWO && connection.equals(current.fenced)) {
+            current.leave();
+        }
+    }
+
+    /** Idempotent. */
+    private void leave() {
+        CURRENT.set(outer);
+        if (stopFollowingTasks != null) {
+            stopFollowingTasks.run();
+        }
     }
 
     private void follow(Call call) {
@@ -81,7 +101,7 @@ final class FencedWork {
         if (current != null && effect == Effect.WRITE) {
             current.checkWrite(connection, sql);
         } else if (current != null && connection.equals(current.fenced) && Tables.isBusinessQuery(sql)) {
-            current.checkRead(connection, effect, isPostgres);
+            current.checkRead(connection, sql, effect, isPostgres);
         }
     }
 
@@ -89,7 +109,19 @@ final class FencedWork {
         hasWrittenSinceJoin = true;
         if (fenced == null) {
             fenced = connection;
-        } else if (!fenced.equals(connection) && !Tables.areUnmanaged(sql) && !Waiver.PARTIAL_FENCE.lists(action)) {
+            return;
+        }
+        if (sql.is(0, "update")) {
+            updated.addAll(Tables.of(sql));
+        }
+        for (String table : Tables.of(sql)) {
+            if (readWithoutLock.contains(table) && !Waiver.UNLOCKED_TABLES.lists(table)) {
+                throw new SQLException(Veto.refuse("the action " + action + " reads and then writes " + table
+                        + " without a row lock, and any other lock ends before its fence commits. Make its first read FOR UPDATE, or list it in "
+                        + Waiver.UNLOCKED_TABLES.property()));
+            }
+        }
+        if (!fenced.equals(connection) && !Tables.areUnmanaged(sql) && !Waiver.PARTIAL_FENCE.lists(action)) {
             throw new SQLException(
                     Veto.refuse("the action " + action + " writes on a connection that its fence does not cover."
                             + " Use that of its Spring transaction, or set " + Waiver.PARTIAL_FENCE.property()));
@@ -97,13 +129,18 @@ final class FencedWork {
     }
 
     /** A transaction that has taken a lock, also by a write, expects current data from then on. */
-    private void checkRead(Connection connection, Effect effect, boolean isPostgres) throws SQLException {
+    private void checkRead(Connection connection, Tokens sql, Effect effect, boolean isPostgres) throws SQLException {
         if (joined > 0 && inheritsReads && (effect == Effect.LOCK
                 || hasWrittenSinceJoin && !isPostgres
                         && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ)) {
             throw new SQLException(Veto.refuse(
                     "a transaction within the action " + action + " takes locks, but shares the snapshot and entities"
                             + " of an earlier read through its fence. Lock before the first read"));
+        }
+        hasLocked |= effect == Effect.LOCK;
+        if (!hasLocked) {
+            // A later lock does not help, because JPA keeps the values of this read.
+            Tables.of(sql).stream().filter(table -> !updated.contains(table)).forEach(readWithoutLock::add);
         }
         hasRead |= effect == Effect.NONE;
     }

@@ -35,10 +35,27 @@ public final class LocalRollbacks {
     private static Completion rollBack(Call call) {
         // The client itself rolls back before it repeats a statement, and after a failed commit.
         boolean isByApplication = !Scope.AT_TEMPLATE.isEntered() && !Scope.PROXY.isEntered();
+        if (isByApplication && call.arguments().length > 0) {
+            toSavepoint();
+        }
         String xid = isByApplication && call.arguments().length == 0
                 ? new UndoBuffer(call.target()).pendingXid()
                 : null;
         return Scope.PROXY.enter(() -> preventCommit(xid, "a local transaction with AT writes was rolled back"));
+    }
+
+    /** The branches that have followed the savepoint would remain. */
+    static void toSavepoint() {
+        if (Seata.mode() != Seata.Mode.SAGA) {
+            preventCommit(Seata.xid(), "a local transaction was rolled back to a savepoint");
+        }
+    }
+
+    /** For a driver's rollback of writes. */
+    static void ofWrites() {
+        if (Seata.mode() == Seata.Mode.TCC || Seata.mode() == Seata.Mode.SAGA_ANNOTATION) {
+            preventCommit(Seata.xid(), "the writes of an action were rolled back locally");
+        }
     }
 
     /** This also covers writes that JPA has not flushed, and those of called services. */

@@ -3,6 +3,7 @@ package io.holdfast.agent.connection;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
@@ -10,6 +11,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,7 @@ final class SpringCallbacks {
         return Arrays.asList(
                 Hook.on(named(SYNCHRONIZATION + "Utils"), named("invokeAfterCompletion"), call -> {
                     call.arguments()[0] = observed(call, (List<?>) call.arguments()[0]);
-                    return null;
+                    return Participation.current() == Participation.NONE ? rethrowRefusal() : null;
                 }),
                 Hook.on(named(SYNCHRONIZATION + "Utils"), named("invokeAfterCommit"), call -> () -> {
                     if (call.failure() != null) {
@@ -45,6 +47,19 @@ final class SpringCallbacks {
                         call.returnInstead(observed(call, (List<?>) call.result()));
                     }
                 }));
+    }
+
+    /** Without a global transaction to veto, only the caller can learn that the agent has stopped a listener. */
+    private static Completion rethrowRefusal() {
+        AtomicReference<@Nullable String> reason = new AtomicReference<>();
+        Runnable stop = Veto.observe(reason::set);
+        return () -> {
+            stop.run();
+            if (reason.get() != null) {
+                throw new IllegalStateException(
+                        Veto.refuse("the local transaction has ended, but its listener was refused: " + reason.get()));
+            }
+        };
     }
 
     private static @Nullable List<?> observed(Call call, @Nullable List<?> callbacks) throws ClassNotFoundException {

@@ -1,6 +1,7 @@
 package io.holdfast.agent.declaration;
 
 import io.holdfast.agent.cache.Recent;
+import io.holdfast.agent.handoff.LostXid;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Seata;
@@ -35,6 +36,9 @@ final class ActionBody {
             return enterRemote(call, declaration, received.get());
         }
         if (xid == null || Seata.mode() == Seata.Mode.SAGA) {
+            if (!Waiver.NO_BRANCH.lists(names.get(0))) {
+                LostXid.refuse("the action " + names.get(0), IllegalStateException::new);
+            }
             RefusedActionException.throwUnless(Waiver.NO_BRANCH, names.get(0),
                     "was called outside a global transaction or by a state machine,"
                             + " so it has no phase 2. Call it within @GlobalTransactional");

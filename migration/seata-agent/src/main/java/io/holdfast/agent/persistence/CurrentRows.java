@@ -28,8 +28,7 @@ final class CurrentRows {
 
     /** Returns the stored counterpart of each value, or nothing without a row. */
     static List<?> read(Object session, String entityName, Object entity, List<LoadedValue> values) {
-        // Outside a transaction, a query would release the connection under the running statement.
-        if (values.isEmpty() || !(Boolean) Members.get(session, "isTransactionInProgress")) {
+        if (values.isEmpty()) {
             return Collections.emptyList();
         }
         // Hibernate would run a pending batch before the query, and thus without an undo log.

@@ -47,10 +47,10 @@ final class EntityUpdates {
         Object persister = Members.get(action, "getPersister");
         LoadedEntity entity = LoadedEntity.of(Members.get(action, "getSession"), Members.get(action, "getInstance"));
         List<Integer> stale = entity.staleProperties();
+        requireCurrent(entity, stale, property -> overwrites(action, persister, property));
         if (!stale.isEmpty()) {
             entity.markUpdatedWhileStale();
         }
-        requireCurrent(entity, stale, property -> overwrites(action, persister, property));
     }
 
     private static @Nullable Completion delete(Call call) {
@@ -65,9 +65,10 @@ final class EntityUpdates {
 
     private static void requireCurrent(LoadedEntity entity, List<Integer> stale, Predicate<Integer> isWritten) {
         // Another version is Hibernate's own conflict, after which an application may retry.
-        if (!entity.versionProperty().filter(stale::contains).isPresent() && stale.stream().anyMatch(isWritten)) {
+        if (entity.wasUpdatedWhileStale() || !entity.versionProperty().filter(stale::contains).isPresent()
+                && stale.stream().anyMatch(isWritten)) {
             throw new IllegalStateException(Veto.refuse("the row of an entity " + entity.name()
-                    + " has changed since it was loaded, as after a global rollback or another update, and Hibernate would overwrite that."
+                    + " may have changed since it was loaded, as after a global rollback or another update, and Hibernate would overwrite that."
                     + " Repeat the transaction, or load the entity with a locking read"));
         }
     }

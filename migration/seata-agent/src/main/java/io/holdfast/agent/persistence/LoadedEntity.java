@@ -98,9 +98,16 @@ final class LoadedEntity {
                 && !locksRow(Members.get(entry, "getLockMode"));
     }
 
-    /** Locks the row, and returns the indexes of the properties that were loaded with other values. Hibernate reports a missing row. */
+    /** Locks the row, and returns the indexes of the properties that may have been loaded with other values. */
     List<Integer> staleProperties() {
-        return canBeStale() ? staleAmong(values()) : Collections.emptyList();
+        // Outside a transaction, a query would release the connection under the running statement.
+        if (!canBeStale() || !(Boolean) Members.get(session, "isTransactionInProgress")) {
+            return Collections.emptyList();
+        }
+        List<LoadedValue> values = values();
+        return Stream.concat(values.stream().filter(value -> !value.isComparable()).map(value -> value.property),
+                staleAmong(values.stream().filter(LoadedValue::isComparable).collect(Collectors.toList())).stream())
+                .collect(Collectors.toList());
     }
 
     private List<Integer> staleAmong(List<LoadedValue> values) {
@@ -108,6 +115,11 @@ final class LoadedEntity {
         if (stored.isEmpty() && values.stream().anyMatch(LoadedValue::isNested)) {
             // For some references, Hibernate adds an inner join, which drops a row without one.
             return staleAmong(values.stream().filter(value -> !value.isNested()).collect(Collectors.toList()));
+        }
+        if (stored.isEmpty()) {
+            // A restriction or filter may hide the row, which an update would still match.
+            return values.stream().map(value -> value.property)
+                    .filter(property -> !versionProperty().equals(Optional.of(property))).collect(Collectors.toList());
         }
         return IntStream.range(0, stored.size()).filter(i -> !values.get(i).matches(stored.get(i)))
                 .mapToObj(i -> values.get(i).property).collect(Collectors.toList());

@@ -27,8 +27,11 @@ final class LoadedValue {
 
     /** Omits what the row does not contain, and what the session has not fetched. */
     static Stream<LoadedValue> allOf(Object session, int property, String path, Object type, @Nullable Object value) {
-        if (is(type, "isCollectionType") || is(type, "isAnyType") || isPlaceholder(value)) {
+        if (is(type, "isCollectionType") || isUnfetched(value) || is(type, "isEntityType") && is(type, "isOneToOne")) {
             return Stream.empty();
+        }
+        if (is(type, "isAnyType")) {
+            return Stream.of(new LoadedValue(property, path, type, value));
         }
         if (is(type, "isComponentType")) {
             Object[] types = (Object[]) Members.get(type, "getSubtypes");
@@ -42,11 +45,16 @@ final class LoadedValue {
         Object target = Members.get(type, "getAssociatedEntityPersister", Members.get(session, "getFactory"));
         Object id = Members.call(target, "getIdentifierPropertyName");
         // These would need a join. A nullable type is one with @NotFound(IGNORE).
-        if (id == null || is(type, "isOneToOne") || is(type, "isNullable") || !is(type, "isReferenceToPrimaryKey")) {
-            return Stream.empty();
+        if (id == null || is(type, "isNullable") || !is(type, "isReferenceToPrimaryKey")) {
+            return Stream.of(new LoadedValue(property, path, type, value));
         }
         return allOf(session, property, path + "." + id, Members.get(target, "getIdentifierType"),
                 Members.call(type, "getIdentifier", value, session));
+    }
+
+    /** False for a LOB locator, and for a reference that has not been resolved to its key. */
+    boolean isComparable() {
+        return !is(type, "isAssociationType") && !(value instanceof Blob || value instanceof Clob);
     }
 
     boolean isNested() {
@@ -58,9 +66,8 @@ final class LoadedValue {
         return (Boolean) Members.get(type, "isSame", stored, value) || Equivalence.EXACT.holds(stored, value);
     }
 
-    /** A LOB locator, or Hibernate's marker for an unfetched value. */
-    private static boolean isPlaceholder(@Nullable Object value) {
-        return value instanceof Blob || value instanceof Clob || value != null
+    private static boolean isUnfetched(@Nullable Object value) {
+        return value != null
                 && value.getClass().getName().startsWith("org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer");
     }
 

@@ -112,7 +112,7 @@ final class StaleEntities {
     }
 
     private static String refuse(LoadedEntity entity) {
-        return Veto.refuse("a locked row has changed since the session loaded its entity " + entity.name()
+        return Veto.refuse("a locked row may have changed since the session loaded its entity " + entity.name()
                 + ", and Hibernate would keep the old values."
                 + " Make the locking read the first load of the entity, or detach the entity before it");
     }

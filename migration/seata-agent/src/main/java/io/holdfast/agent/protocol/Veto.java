@@ -3,6 +3,8 @@ package io.holdfast.agent.protocol;
 import io.holdfast.agent.cache.Recent;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,7 @@ public final class Veto {
     private static final long BRANCH_ID = Long.MIN_VALUE;
     private static final int MAX_REASON_CHARS = 1_000;
     private static final Recent<String> REASONS = new Recent<>();
+    private static final ThreadLocal<@Nullable Consumer<String>> OBSERVER = new ThreadLocal<>();
 
     private Veto() {
     }
@@ -26,11 +29,19 @@ public final class Veto {
      * @param reason what was refused and what to do instead. The server logs it, so it contains no business data
      */
     public static String refuse(String reason) {
+        Optional.ofNullable(OBSERVER.get()).ifPresent(observer -> observer.accept(reason));
         String xid = Seata.xid();
         if (xid != null) {
             cast(xid, reason);
         }
         return "Holdfast agent: " + reason + ". See " + MANUAL;
+    }
+
+    /** Passes the reason of each refusal on this thread to the observer, until the returned code has run. */
+    public static Runnable observe(Consumer<String> observer) {
+        Consumer<String> outer = OBSERVER.get();
+        OBSERVER.set(observer);
+        return () -> OBSERVER.set(outer);
     }
 
     /** Returns once the server has stored the veto, or the request has failed. A commit from this process fails either way. */

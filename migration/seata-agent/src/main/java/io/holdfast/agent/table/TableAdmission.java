@@ -27,7 +27,7 @@ final class TableAdmission {
     static TableShape admit(Session session, String nameInSql) throws SQLException {
         return ADMITTED.get(Arrays.asList(session.resourceId(), nameInSql, requireBaseTable(session, nameInSql)),
                 () -> {
-                    requireDurableCommits(session.catalog);
+                    DurableCommits.require(session.catalog);
                     requireUndoLog(session);
                     Table table = Table.resolve(session.catalog, nameInSql);
                     if (!isAccepted(table)) {
@@ -53,18 +53,6 @@ final class TableAdmission {
                     + " is a view or temporary table, whose rows a branch cannot lock and restore; use a base table");
         }
         return NEXT_KEY.matcher(row.get(1)).replaceFirst("");
-    }
-
-    private static void requireDurableCommits(Catalog catalog) throws SQLException {
-        if (Waiver.NON_DURABLE_COMMITS.isSet()) {
-            return;
-        }
-        List<String> corrections = CommitSettings.corrections(catalog);
-        if (!corrections.isEmpty()) {
-            throw new Refusal(
-                    String.join("; ", corrections) + ". To accept that, set " + Waiver.NON_DURABLE_COMMITS.property()
-                            + "=true");
-        }
     }
 
     private static void requireUndoLog(Session session) throws SQLException {

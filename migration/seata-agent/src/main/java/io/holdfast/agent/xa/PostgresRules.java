@@ -1,5 +1,6 @@
 package io.holdfast.agent.xa;
 
+import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,7 +17,12 @@ final class PostgresRules implements DatabaseRules {
     }
 
     @Override
-    public @Nullable String objectionTo(String sql) {
+    public @Nullable String objectionTo(String sql) throws SQLException {
+        // Recent drivers do not pass this setting on to a branch.
+        if (connection.isReadOnly()
+                && Tokens.split(sql, true).stream().anyMatch(each -> Effect.of(each) == Effect.WRITE)) {
+            return "a read-only connection cannot write";
+        }
         return Tokens.split(sql, true).stream().anyMatch(PostgresRules::endsTransaction)
                 ? "an SQL statement would end the transaction of an XA branch. Use the methods of the connection"
                 : null;

@@ -307,7 +307,25 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void refusalInAListenerReachesTheCallerOfItsLocalTransaction() throws Exception {
+        assertThatThrownBy(() -> shop.scenario("", "Sessions.beginInListener", write, "REQUIRED"))
+                .hasMessageContaining("its listener was refused");
+        shop.scenario("", "Sessions.beginInListener", write, "NOT_SUPPORTED");
+        assertThat(account.balance()).isEqualTo(101);
+    }
+
+    @Test
+    void actionNeedsDurableCommits() {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        eventually(() -> assertThat(run(shop.begin(), "mode: TCC", "begin", "set local synchronous_commit = off",
+                "delete from reserved where id = 0", "rollback"))
+                .contains("acceptNonDurableCommits"));
+    }
+
+    @Test
     void localRollbackPreventsTheCommit() throws Exception {
+        assertRefused("writes of an action were rolled back", write, "mode: TCC", "begin", "delete from reserved",
+                "rollback");
         assertRefused("AT writes was rolled back", write, "begin", write, "rollback");
 
         String marked = shop.begin(account.add(1));

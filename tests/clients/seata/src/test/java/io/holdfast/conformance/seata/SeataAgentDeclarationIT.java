@@ -189,7 +189,8 @@ class SeataAgentDeclarationIT {
     @CsvSource({"keyless, unique key", "routed, routing data source", "foreign, outside its local transaction",
             "serializable, isolation level of its fence", "declined, has returned false", "uncovered, does not cover",
             "aborted, has aborted", "uncommitted, isolation level of its fence", "precheck, Lock before the first read",
-            "task, has handed it to the thread", "ownConnection, on a connection that its fence"})
+            "unlocked, without a row lock", "task, has handed it to the thread",
+            "ownConnection, on a connection that its fence"})
     void ineffectiveFenceIsRefused(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE && (dialect == Dialect.POSTGRESQL || !usage.equals("aborted")));
         assertThatThrownBy(() -> shop.scenario("", "Fenced.run", usage, account.update(5)))
@@ -208,7 +209,8 @@ class SeataAgentDeclarationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"task, has handed it to the thread", "ownConnection, on a connection that its fence",
+    @CsvSource({"unlocked, without a row lock", "task, has handed it to the thread",
+            "ownConnection, on a connection that its fence",
             "serializable, isolation level of its fence"})
     void confirmOutsideItsFenceIsRefusedAndRetried(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE);
@@ -249,5 +251,12 @@ class SeataAgentDeclarationIT {
         String xid = shop.begin();
         assertThatThrownBy(() -> shop.scenario(xid, "Fenced.callMisnamed")).hasMessageContaining("has no 'amount'");
         assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("cannot commit");
+    }
+
+    @Test
+    void writeDuringTheCommitOfAConfirmIsChecked() throws Exception {
+        assumeTrue(HAS_FENCE);
+        shop.scenario("", "Fenced.run", "flush", account.update(5), "in the first Confirm");
+        assertThat(account.balance()).isEqualTo(100);
     }
 }

@@ -70,8 +70,8 @@ class SeataAgentIsolationIT {
 
     private void assertRefused(String reason, String... steps) {
         String xid = shop.begin();
-        shop.scenario(xid, "Sessions.proxied", steps);
-        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining(reason);
+        String errors = shop.scenario(xid, "Sessions.proxied", steps);
+        assertThatThrownBy(() -> shop.commit(xid), "the commit after [%s]", errors).hasMessageContaining(reason);
         eventually(() -> assertThat(account.balance()).isEqualTo(100));
     }
 
@@ -193,6 +193,35 @@ class SeataAgentIsolationIT {
                 .doesNotContain("Holdfast agent");
         assertThat(shop.scenario(xid, "Handoffs.run", "pool read", account.select())).contains(UNLOCKED);
         assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining(UNLOCKED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"at", "xa"})
+    void rollbackToASavepointPreventsTheCommit(String mode) throws Exception {
+        start(mode);
+        // Within an XA branch, this version of pgjdbc cannot set one.
+        if (mode.equals("at") || dialect != Dialect.POSTGRESQL) {
+            assertRefused("to a savepoint", "begin", write, "rollbackToSavepoint", "commit");
+        }
+        assertRefused("savepoint", "begin", write, "savepoint s", "rollback to savepoint s", "commit");
+    }
+
+    @Test
+    void noQueryPrecedesATableLock() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        // PostgreSQL rejects this once the transaction has a snapshot.
+        String probe = "plain: set transaction isolation level repeatable read";
+        start("xa");
+        assertCommits("begin", "plain: lock table region", probe, "commit");
+        start("at");
+        assertCommits("mode: TCC", "begin", "plain: lock table region", probe, "commit");
+    }
+
+    @Test
+    void readOnlyXaBranchCannotWrite() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        start("xa");
+        assertRefused("read-only connection", "readOnly", "begin", write, "commit");
     }
 
     @Test

@@ -201,6 +201,7 @@ class SeataAgentPersistenceIT {
     void dynamicUpdateDoesNotHideAnUndoneValueFromALock() throws Exception {
         createPouches();
         assertRefused(STALE, "addPoints undo flush lockPouch", changePouch(1, "balance = 0"));
+        assertRefused(OVERWRITE, "addPoints undo flush addDynamic", changePouch(1, "balance = 0"));
         commit("addPoints undo", changePouch(1, "balance = 0"));
         assertThat(pouchBalances()).containsExactly("100", "100");
     }
@@ -219,6 +220,15 @@ class SeataAgentPersistenceIT {
             strict.commit(xid);
         }
         assertThat(account.balance()).isEqualTo(110);
+    }
+
+    @Test
+    void entityThatCannotBeComparedIsNotOverwritten() throws Exception {
+        createPouches();
+        assertRefused(OVERWRITE, "addLoose undo", changePouch(1, "account_id = holder"));
+        deployment.orders.execute("delete from account where id = '" + account.id() + "'");
+        assertRefused(OVERWRITE, "add undo",
+                Step.at(deployment.orders, "insert into account (id, balance) values ('" + account.id() + "', 1)"));
     }
 
     @Test
