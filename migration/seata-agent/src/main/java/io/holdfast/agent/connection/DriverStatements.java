@@ -73,7 +73,8 @@ final class DriverStatements {
             } else {
                 FencedWork.check(connection, sql, effect, isPostgres);
             }
-            if (participation == Participation.AT || participation == Participation.XA) {
+            if (participation == Participation.AT || participation == Participation.XA
+                    || effect == Effect.WRITE && Seata.xid() != null) {
                 refuseDiagnostics(sql);
             }
             if (effect == Effect.WRITE && participation != Participation.AT && Seata.xid() != null) {

@@ -315,6 +315,11 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void writeOfAnActionCannotUseTheRowCount() {
+        assertRefused("can describe a query", "mode: TCC", "insert into reserved values (row_count())");
+    }
+
+    @Test
     void actionNeedsDurableCommits() {
         assumeTrue(dialect == Dialect.POSTGRESQL);
         eventually(() -> assertThat(run(shop.begin(), "mode: TCC", "begin", "set local synchronous_commit = off",
