@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("nightly")
 @ParameterizedClass
 @MethodSource(Dialect.SELECTED)
+@SuppressWarnings("NullAway.Init")
 class SeataAgentIsolationIT {
 
     private static final Map<List<Object>, Application> SHOPS = new HashMap<>();
