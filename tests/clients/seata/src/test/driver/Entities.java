@@ -173,7 +173,7 @@ final class Entities {
     private final Balances balances;
     private final JdbcTemplate jdbc;
     private final JdbcTemplate unproxied = new JdbcTemplate(Databases.pool("orders"));
-    private final TransactionTemplate local;
+    final TransactionTemplate local;
 
     private Entities(DataSource source) throws Exception {
         Configuration configuration = new Configuration().addAnnotatedClass(Account.class)
@@ -198,25 +198,34 @@ final class Entities {
         balances = new SqlSessionTemplate(factory.getObject()).getMapper(Balances.class);
     }
 
-    /** Takes an account, its steps, and the xid for the step undo. Uses a global lock if it has no xid. Returns the last result. */
-    static synchronized Object run(ApplicationContext beans, String... arguments) throws Exception {
+    static synchronized Entities of(ApplicationContext beans) throws Exception {
         if (instance == null) {
             String xid = RootContext.unbind();
             instance = new Entities(beans.getBean(Databases.class).source("orders"));
             RootContext.bind(Objects.toString(xid, ""));
         }
-        Callable<String> work = () -> instance.local.execute(status -> {
+        return instance;
+    }
+
+    /** Takes an account, its steps, and the xid for the step undo. Uses a global lock if it has no xid. Returns the last result. */
+    static synchronized Object run(ApplicationContext beans, String... arguments) throws Exception {
+        Entities entities = of(beans);
+        Callable<String> work = () -> entities.inTransaction(arguments[0], arguments[1], arguments[2]);
+        return RootContext.inGlobalTransaction() ? work.call() : beans.getBean(Boundaries.class).locked(work);
+    }
+
+    String inTransaction(String id, String steps, String otherXid) {
+        return local.execute(status -> {
             Object result = null;
-            for (String step : arguments[1].split(" ")) {
+            for (String step : steps.split(" ")) {
                 try {
-                    result = instance.step(step, arguments[0], arguments[2]);
+                    result = step(step, id, otherXid);
                 } catch (Exception e) {
                     throw new IllegalStateException(step + " failed", e);
                 }
             }
             return String.valueOf(result);
         });
-        return RootContext.inGlobalTransaction() ? work.call() : beans.getBean(Boundaries.class).locked(work);
     }
 
     /** Like {@link #run}, with the branch type of a Try. */

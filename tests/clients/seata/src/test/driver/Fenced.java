@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.seata.rm.tcc.api.BusinessActionContext;
 import org.apache.seata.rm.tcc.api.BusinessActionContextParameter;
@@ -12,10 +13,13 @@ import org.apache.seata.rm.tcc.api.BusinessActionContextUtil;
 import org.apache.seata.rm.tcc.api.LocalTCC;
 import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -53,6 +57,45 @@ public interface Fenced {
         return beans.getBean(Fenced.class).misnamed("1");
     }
 
+    static void configure(DataSource source, TransactionTemplate transactions) throws Exception {
+        String current = "org.apache.seata.rm.fence.SpringFenceHandler";
+        Class<?> handler = Class
+                .forName(ClassUtils.isPresent(current, null) ? current : "io.seata.rm.tcc.TCCFenceHandler");
+        handler.getMethod("setDataSource", DataSource.class).invoke(null, source);
+        handler.getMethod("setTransactionTemplate", TransactionTemplate.class).invoke(null, transactions);
+    }
+
+    /** Runs the statements in a Try. */
+    static Object execute(ApplicationContext beans, String... statements) throws Exception {
+        DataSource pool = Databases.pool("orders");
+        configure(pool, new TransactionTemplate(new DataSourceTransactionManager(pool)));
+        return beans.getBean(Fenced.class).reserve(() -> {
+            Stream.of(statements).forEach(new JdbcTemplate(pool)::execute);
+            return true;
+        });
+    }
+
+    /** Takes an account and the steps of each local transaction of a Try; see {@link Entities}. Returns the last result. */
+    static Object merge(ApplicationContext beans, String... arguments) throws Exception {
+        Entities entities = Entities.of(beans);
+        configure(beans.getBean(Databases.class).source("orders"), entities.local);
+        AtomicReference<String> result = new AtomicReference<>();
+        beans.getBean(Fenced.class).reserve(() -> {
+            Stream.of(arguments).skip(1).forEach(steps -> result.set(entities.inTransaction(arguments[0], steps, "")));
+            return true;
+        });
+        return result.get();
+    }
+
+    static Object runWithPartialFence(ApplicationContext beans, String... arguments) throws Exception {
+        System.setProperty("holdfast.agent.actionsWithPartialFence", "fenced");
+        try {
+            return run(beans, arguments);
+        } finally {
+            System.clearProperty("holdfast.agent.actionsWithPartialFence");
+        }
+    }
+
     static Object run(ApplicationContext beans, String... arguments) throws Exception {
         String variant = arguments[0];
         IsolationLevelDataSourceRouter router = new IsolationLevelDataSourceRouter();
@@ -65,13 +108,7 @@ public interface Fenced {
         TransactionTemplate other = new TransactionTemplate(
                 new DataSourceTransactionManager(Databases.pool("billing")));
 
-        String current = "org.apache.seata.rm.fence.SpringFenceHandler";
-        Class<?> handler = Class
-                .forName(ClassUtils.isPresent(current, null) ? current : "io.seata.rm.tcc.TCCFenceHandler");
-        handler.getMethod("setDataSource", DataSource.class).invoke(null, source);
-        handler.getMethod("setTransactionTemplate", TransactionTemplate.class).invoke(null,
-                variant.equals("foreign") ? other : own);
-
+        configure(source, variant.equals("foreign") ? other : own);
         JdbcTemplate database = new JdbcTemplate(
                 variant.equals("ownConnection") ? new DelegatingDataSource(source) : source);
         BooleanSupplier work = () -> {
@@ -105,6 +142,10 @@ public interface Fenced {
                         throw new IllegalStateException("the callback has failed");
                     }
                 });
+            }
+            if (variant.startsWith("AFTER_") || variant.startsWith("BEFORE_")) {
+                TransactionalApplicationListener.<String>forPayload(TransactionPhase.valueOf(variant), event -> {
+                }).onApplicationEvent(new PayloadApplicationEvent<>(beans, variant));
             }
             if (variant.equals("marked")) {
                 new SimpleTransactionStatus().setRollbackOnly();

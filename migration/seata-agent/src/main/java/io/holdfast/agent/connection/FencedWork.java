@@ -5,7 +5,9 @@ import io.holdfast.agent.handoff.Submitter;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.persistence.SharedSessions;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
@@ -13,8 +15,12 @@ import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
@@ -28,10 +34,8 @@ final class FencedWork {
     private final Submitter submitter;
     private final @Nullable FencedWork outer = CURRENT.get();
     private final @Nullable Runnable stopFollowingTasks;
-    /** The tables that the method has read before any locking read, and before it has updated them. */
-    private final Set<String> readWithoutLock = new HashSet<>();
-    private final Set<String> updated = new HashSet<>();
-    private boolean hasLocked;
+    private final SharedSessions sessions = new SharedSessions();
+    private final Map<String, Set<Optional<String>>> selections = new HashMap<>();
     /** That of the first write, which is the fence row. */
     private @Nullable Connection fenced;
     /** The open Spring transactions that have joined that of the fence. */
@@ -59,10 +63,31 @@ final class FencedWork {
         hooks.add(Hook.on(
                 ElementMatchers.named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
                 ElementMatchers.namedOneOf("getTransaction", "commit", "rollback"), call -> {
-                    FencedWork current = CURRENT.get();
-                    return current == null || current.fenced == null ? null : () -> current.follow(call);
+                    FencedWork current = running();
+                    return current == null ? null : current.follow(call);
+                }));
+        hooks.add(Hook.on(
+                ElementMatchers.named("org.springframework.transaction.support.TransactionSynchronizationUtils"),
+                ElementMatchers.named("triggerBeforeCommit"), call -> {
+                    FencedWork current = running();
+                    return current == null ? null : () -> current.requireNoLaterWork(call.type().getClassLoader());
                 }));
         return hooks;
+    }
+
+    /** Null until the fence has written its row. */
+    static @Nullable FencedWork running() {
+        FencedWork current = CURRENT.get();
+        return current == null || current.fenced == null ? null : current;
+    }
+
+    boolean uses(Connection connection) {
+        return connection.equals(fenced);
+    }
+
+    /** The statements that have locked rows of a table. One that was sent together with others has no text. */
+    Set<Optional<String>> selectionsOf(String table) {
+        return selections.computeIfAbsent(table, key -> new HashSet<>());
     }
 
     private static Completion enter(String xid, String action, Submitter submitter) {
@@ -87,12 +112,47 @@ final class FencedWork {
         }
     }
 
-    private void follow(Call call) {
+    private Completion follow(Call call) {
         if (!call.name().equals("getTransaction")) {
-            joined--;
-        } else if (call.failure() == null && joined++ == 0) {
-            inheritsReads = hasRead;
-            hasWrittenSinceJoin = false;
+            boolean writes = joined == 1 && call.name().equals("commit")
+                    && !(Boolean) Members.get(call.argument(0), "isReadOnly")
+                    && !(Boolean) Members.get(call.argument(0), "isRollbackOnly");
+            return () -> {
+                try {
+                    if (writes && call.failure() == null) {
+                        sessions.flush();
+                    }
+                } finally {
+                    joined--;
+                }
+            };
+        }
+        requireCurrentEntities();
+        return () -> {
+            if (call.failure() == null && joined++ == 0) {
+                inheritsReads = hasRead;
+                hasWrittenSinceJoin = false;
+            }
+        };
+    }
+
+    /** Within a transaction that the application has declared, it expects one persistence context. */
+    private void requireCurrentEntities() {
+        if (joined == 0) {
+            sessions.outdatedTable().ifPresent(table -> {
+                throw new IllegalStateException(Veto.refuse("the action " + action + " changes " + table
+                        + " by SQL, but its fence keeps entities with the old values. Write through the entities, or clear the EntityManager first"));
+            });
+        }
+    }
+
+    /** After a crash, the fence would skip the retry that repeats a callback. */
+    private void requireNoLaterWork(ClassLoader spring) throws ReflectiveOperationException {
+        if (submitter == Submitter.FENCED_PHASE_TWO && joined == 0 && !Waiver.PARTIAL_FENCE.lists(action)
+                && SpringCallbacks.hasWorkAfterCommit(spring)) {
+            throw new IllegalStateException(Veto.refuse("phase 2 of the action " + action
+                    + " has a listener or callback after its commit, which a crash would lose. Do its work before the commit, or set "
+                    + Waiver.PARTIAL_FENCE.property()));
         }
     }
 
@@ -101,7 +161,7 @@ final class FencedWork {
         if (current != null && effect == Effect.WRITE) {
             current.checkWrite(connection, sql);
         } else if (current != null && connection.equals(current.fenced) && Tables.isBusinessQuery(sql)) {
-            current.checkRead(connection, sql, effect, isPostgres);
+            current.checkRead(connection, effect, isPostgres);
         }
     }
 
@@ -111,16 +171,9 @@ final class FencedWork {
             fenced = connection;
             return;
         }
-        if (sql.is(0, "update")) {
-            updated.addAll(Tables.of(sql));
-        }
-        for (String table : Tables.of(sql)) {
-            if (readWithoutLock.contains(table) && !Waiver.UNLOCKED_TABLES.lists(table)) {
-                throw new SQLException(Veto.refuse("the action " + action + " reads and then writes " + table
-                        + " without a row lock, and any other lock ends before its fence commits. Make its first read FOR UPDATE, or list it in "
-                        + Waiver.UNLOCKED_TABLES.property()));
-            }
-        }
+        sessions.beforeStatement(
+                sql.is(0, "insert") && !sql.contains("update") ? Collections.emptyList() : Tables.of(sql));
+        requireCurrentEntities();
         if (!fenced.equals(connection) && !Tables.areUnmanaged(sql) && !Waiver.PARTIAL_FENCE.lists(action)) {
             throw new SQLException(
                     Veto.refuse("the action " + action + " writes on a connection that its fence does not cover."
@@ -129,7 +182,7 @@ final class FencedWork {
     }
 
     /** A transaction that has taken a lock, also by a write, expects current data from then on. */
-    private void checkRead(Connection connection, Tokens sql, Effect effect, boolean isPostgres) throws SQLException {
+    private void checkRead(Connection connection, Effect effect, boolean isPostgres) throws SQLException {
         if (joined > 0 && inheritsReads && (effect == Effect.LOCK
                 || hasWrittenSinceJoin && !isPostgres
                         && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ)) {
@@ -137,11 +190,8 @@ final class FencedWork {
                     "a transaction within the action " + action + " takes locks, but shares the snapshot and entities"
                             + " of an earlier read through its fence. Lock before the first read"));
         }
-        hasLocked |= effect == Effect.LOCK;
-        if (!hasLocked) {
-            // A later lock does not help, because JPA keeps the values of this read.
-            Tables.of(sql).stream().filter(table -> !updated.contains(table)).forEach(readWithoutLock::add);
-        }
+        sessions.beforeStatement(Collections.emptyList());
+        requireCurrentEntities();
         hasRead |= effect == Effect.NONE;
     }
 }

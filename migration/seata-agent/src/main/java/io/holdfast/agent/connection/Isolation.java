@@ -8,34 +8,31 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.ReadingRoutines;
-import io.holdfast.agent.sql.RecentVerdicts;
 import io.holdfast.agent.sql.TableReferences;
 import io.holdfast.agent.sql.Tokens;
-import io.holdfast.agent.statement.RowSelection;
-import io.holdfast.agent.table.Catalog;
 import io.holdfast.agent.table.ImplicitRoutines;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one AT or XA statement from depending on rows that it has not locked. In AT mode, those can have undecided values. In XA mode, they
- * can lack the writes of a local transaction that has already ended. Confined to its thread.
+ * Keeps one statement from depending on rows that it has not locked. In AT mode, those can have undecided values. In XA mode and behind a
+ * fence, they can lack the writes of a local transaction that has already ended. Confined to its thread.
  */
 final class Isolation {
 
-    private static final RecentVerdicts<List<List<String>>> UNIQUE_KEYS = new RecentVerdicts<>();
     private static final String CONSTRAINT_VIOLATION = "23";
 
     private final Connection connection;
+    private final TableAccess access;
     private final Tokens sql;
     private final Effect effect;
     private final boolean isPostgres;
@@ -45,6 +42,7 @@ final class Isolation {
         this.connection = connection;
         this.sql = sql;
         this.isPostgres = isPostgres;
+        access = new TableAccess(connection, isPostgres);
         effect = Effect.of(sql);
     }
 
@@ -79,8 +77,9 @@ final class Isolation {
         }
         List<String> tables = TableReferences.in(sql);
         if (mode == Participation.ACTION || mode == Participation.NONE) {
-            checkWithoutLocks(tables);
-            return null;
+            checkWithoutLocks(new ArrayList<>(tables));
+            FencedWork fence = FencedWork.running();
+            return fence == null ? null : checkFenced(call, tables, text, fence);
         }
         if (sql.is(0, "do", "execute", "begin", "handler", "refresh")) {
             throw new SQLException(Veto
@@ -90,10 +89,10 @@ final class Isolation {
         String target = locksFirstOf(tables) ? tables.remove(0) : null;
         tables.addAll(ReadingRoutines.in(sql, connection, isPostgres));
         for (String table : tables) {
-            requireReadable(table, "is read without a lock", "Read it by a unique key with FOR UPDATE");
+            access.requireReadable(table);
         }
         for (String routine : triggered) {
-            requireReadable(routine, "runs with this write and may read without a lock", "Remove it");
+            access.requireReadable(routine, "runs with this write and may read without a lock", "Remove it");
         }
         if (target == null) {
             return null;
@@ -104,7 +103,7 @@ final class Isolation {
 
     /** For an action, and for a task without the xid of its transaction. */
     private void checkWithoutLocks(List<String> tables) throws SQLException {
-        tables.removeIf(Isolation::isWaived);
+        tables.removeIf(TableAccess::isWaived);
         for (String table : tables) {
             if (mode == Participation.ACTION) {
                 Tables.claim(connection, table, mode);
@@ -114,6 +113,37 @@ final class Isolation {
                         + " or list it in " + Waiver.UNLOCKED_TABLES.property());
             }
         }
+    }
+
+    /** Searches are allowed, because phase 2 has to find its reservations. They miss only rows that another method inserts. */
+    private @Nullable Completion checkFenced(Call call, List<String> tables, @Nullable String text, FencedWork fence)
+            throws SQLException {
+        String target = locksFirstOf(tables) && (effect == Effect.WRITE || fence.uses(connection))
+                ? tables.remove(0)
+                : null;
+        for (String table : tables) {
+            access.requireReadable(table);
+        }
+        if (target == null) {
+            return null;
+        }
+        access.requireOwner(target, effect);
+        if (!isInsertion() && !access.isCovered(target)) {
+            fence.selectionsOf(target).add(Optional.ofNullable(text));
+        } else if (isInsertion()) {
+            for (Optional<String> selection : fence.selectionsOf(target)) {
+                if (!selection.isPresent() || !access.selectsByKey(selection.get())) {
+                    throw TableAccess.refuse(target,
+                            "is searched before an insertion, which locks only the rows that match",
+                            "Select one row by a unique key, without a function");
+                }
+            }
+        }
+        return () -> {
+            if (call.failure() == null && fence.uses(connection) && hasMatched(call)) {
+                HeldLocks.add(connection, target);
+            }
+        };
     }
 
     /** A shared lock does not exclude another reader that is about to write. */
@@ -131,55 +161,26 @@ final class Isolation {
         return routines;
     }
 
-    private void requireReadable(String table, String problem, String remedy) throws SQLException {
-        if (isWaived(table)) {
-            return;
-        }
-        if (!isOwnerLocked(table)) {
-            throw new SQLException(Veto.refuse(describe(table, problem, remedy)));
-        }
-        requireNoSnapshot(table);
-    }
-
-    private void requireNoSnapshot(String table) throws SQLException {
-        if (connection.getTransactionIsolation() != Connection.TRANSACTION_READ_COMMITTED) {
-            throw new SQLException(Veto.refuse("a read of " + table
-                    + " can return a snapshot from before the lock of its owner. Use READ COMMITTED"));
-        }
-    }
-
     private void requireWritable(String table, @Nullable String text) throws SQLException {
-        if (isWaived(table)) {
+        access.requireOwner(table, effect);
+        if (access.isCovered(table)) {
             return;
         }
-        if (isOwnerLocked(table)) {
-            if (isPostgres) {
-                // Unlike those of InnoDB, its writes and locking reads search the snapshot.
-                requireNoSnapshot(table);
-            }
-        } else if (effect == Effect.WRITE && Waiver.ownerOf(table).isPresent()) {
-            throw new SQLException(Veto.refuse(describe(table, "is written without the lock of its owner", "")));
-        } else if (skipsDuplicates()
+        if (skipsDuplicates()
                 && (text == null || !isInsertion() || sql.contains("select") || sql.contains(")", ",", "("))) {
-            throw new SQLException(Veto.refuse(describe(table,
-                    "may have duplicates that a statement skips without a lock", "Insert one row at a time")));
-        } else if (!isInsertion() && (text == null || !selectsByKey(text))) {
-            throw new SQLException(Veto.refuse(describe(table, "is searched, which locks only the rows that match",
+            throw TableAccess.refuse(table, "may have duplicates that a statement skips without a lock",
+                    "Insert one row at a time");
+        }
+        if (!isInsertion() && (text == null || !access.selectsByKey(text))) {
+            throw TableAccess.refuse(table, "is searched, which locks only the rows that match",
                     text == null
                             ? "Send one statement at a time, or batch a PreparedStatement"
-                            : "Select one row by a unique key, without a function")));
+                            : "Select one row by a unique key, without a function");
         }
-    }
-
-    private boolean selectsByKey(String text) throws SQLException {
-        RowSelection selection = RowSelection.of(text, isPostgres).orElse(null);
-        return selection != null && UNIQUE_KEYS.get(Arrays.asList(connection.getMetaData().getURL(), selection.table),
-                () -> Catalog.of(connection, isPostgres).uniqueKeys(selection.table)).stream()
-                .anyMatch(selection::determines);
     }
 
     private void after(Call call, String table) throws SQLException {
-        boolean isProtected = isWaived(table) || isOwnerLocked(table);
+        boolean isProtected = access.isCovered(table);
         Throwable failure = call.failure();
         if (failure != null) {
             if (!isProtected && failure instanceof SQLException
@@ -191,7 +192,8 @@ final class Isolation {
                 HeldLocks.add(connection, table);
             }
         } else if (!isProtected && (!isInsertion() || skipsDuplicates())) {
-            String reason = describe(table, "had no confirmed match for a statement, which has thus locked nothing",
+            String reason = TableAccess.describe(table,
+                    "had no confirmed match for a statement, which has thus locked nothing",
                     "Roll back in that case");
             String xid = Seata.xid();
             if (xid == null) {
@@ -211,7 +213,8 @@ final class Isolation {
     }
 
     private void afterViolation(String table, Throwable violation) throws SQLException {
-        String reason = describe(table, "has a constraint that has rejected a write", "Do not rely on the violation");
+        String reason = TableAccess.describe(table, "has a constraint that has rejected a write",
+                "Do not rely on the violation");
         if (mode == Participation.XA) {
             // The conflicting row is committed, but does not stay locked.
             GlobalBoundaries.preventCommit(Objects.requireNonNull(Seata.xid()), reason);
@@ -246,23 +249,5 @@ final class Isolation {
 
     private boolean isInsertion() {
         return sql.is(0, "insert", "replace", "create");
-    }
-
-    private boolean isOwnerLocked(String table) {
-        return Waiver.ownerOf(table).filter(owner -> HeldLocks.include(connection, owner)).isPresent();
-    }
-
-    private static boolean isWaived(String name) {
-        return Waiver.UNLOCKED_TABLES.lists(name) || Waiver.UNMANAGED_TABLES.lists(name)
-                || Waiver.UNMANAGED_FUNCTIONS.lists(name);
-    }
-
-    private String describe(String table, String problem, String remedy) {
-        return table + " " + problem + ", so the result can "
-                + (mode == Participation.AT ? "depend on undecided" : "miss prepared") + " writes. "
-                + Waiver.ownerOf(table)
-                        .map(owner -> "First lock the row of " + owner + " with FOR UPDATE in this local transaction")
-                        .orElse(remedy + ", or list it in " + Waiver.OWNED_TABLES.property() + " or "
-                                + Waiver.UNLOCKED_TABLES.property());
     }
 }

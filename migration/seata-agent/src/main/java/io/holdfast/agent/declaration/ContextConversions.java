@@ -86,10 +86,18 @@ final class ContextConversions {
     private static void requireSameNumber(Call call) {
         Object result = call.result();
         if (result instanceof Number && !result.equals(call.argument(1))
-                && new BigDecimal(call.argument(1).toString()).compareTo(new BigDecimal(result.toString())) != 0) {
+                && !isSameNumber(call.argument(1), result)) {
             throw new IllegalStateException(
                     Veto.refuse("a " + result.getClass().getName() + " cannot hold the value of '" + call.argument(0)
                             + "' in the context of an action. Read it as the type that was stored"));
+        }
+    }
+
+    private static boolean isSameNumber(Object stored, Object read) {
+        try {
+            return new BigDecimal(stored.toString()).compareTo(new BigDecimal(read.toString())) == 0;
+        } catch (NumberFormatException e) {
+            return false;
         }
     }
 }

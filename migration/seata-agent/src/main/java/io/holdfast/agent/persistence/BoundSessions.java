@@ -61,8 +61,7 @@ final class BoundSessions {
             return null;
         }
         try {
-            persistenceContexts().stream().filter(context -> (Boolean) Members.get(context, "isJoinedToTransaction"))
-                    .forEach(context -> Members.call(context, "flush"));
+            flushEntities();
             return null;
         } catch (RuntimeException e) {
             Veto.cast(current == null ? Objects.requireNonNull(next) : current,
@@ -95,11 +94,20 @@ final class BoundSessions {
                 .contains(String.valueOf(Members.field(transaction, "status")));
     }
 
+    static void flushEntities() {
+        persistenceContexts().stream().filter(context -> (Boolean) Members.get(context, "isJoinedToTransaction"))
+                .forEach(context -> Members.call(context, "flush"));
+    }
+
+    static void flushMyBatis() {
+        sessions(MYBATIS, "getSqlSession").forEach(session -> Members.call(session, "flushStatements"));
+    }
+
     private static void clearMyBatis() {
         sessions(MYBATIS, "getSqlSession").forEach(session -> Members.call(session, "clearCache"));
     }
 
-    private static List<Object> persistenceContexts() {
+    static List<Object> persistenceContexts() {
         return Stream.concat(sessions(JPA, "getEntityManager"), sessions(HIBERNATE, "getSession"))
                 .collect(Collectors.toList());
     }

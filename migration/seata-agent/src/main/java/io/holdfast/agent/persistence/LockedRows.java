@@ -54,7 +54,7 @@ final class LockedRows {
         }
     }
 
-    private static String plainName(Object identifier) {
+    static String plainName(Object identifier) {
         String name = identifier.toString().replace("`", "").replace("\"", "").toLowerCase(Locale.ROOT);
         return name.substring(name.lastIndexOf('.') + 1);
     }

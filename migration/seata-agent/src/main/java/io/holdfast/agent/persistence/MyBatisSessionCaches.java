@@ -36,7 +36,7 @@ final class MyBatisSessionCaches {
                         named("query").and(takesArguments(6)).or(named("queryCursor")), MyBatisSessionCaches::query));
     }
 
-    private static @Nullable Completion expire() {
+    static @Nullable Completion expire() {
         CLEARED.set(Collections.newSetFromMap(new WeakHashMap<>()));
         return null;
     }

@@ -35,7 +35,7 @@ public final class RecentVerdicts<V> {
     }
 
     private static final long LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final int MAX_ENTRIES = 2_000;
+    static final int MAX_ENTRIES = 2_000;
 
     private final Map<List<String>, Verdict<V>> verdicts = new ConcurrentHashMap<>();
 

@@ -41,10 +41,8 @@ class SeataAgentDeclarationIT {
 
     @BeforeParameterizedClassInvocation
     static void start(Dialect dialect) throws Exception {
-        String fence = "create table tcc_fence_log (xid varchar(128), branch_id bigint, action_name text, status int,"
-                + " gmt_create timestamp, gmt_modified timestamp";
-        dialect.database("orders").execute(fence + ", primary key (xid, branch_id))");
-        dialect.database("billing").execute(fence + ")");
+        dialect.database("orders").execute(Database.FENCE_TABLE);
+        dialect.database("billing").execute(Database.FENCE_TABLE.replace(", primary key (xid, branch_id)", ""));
         server = Server.launch("seata.acceptedRisks: [tcc-mode, legacy-postgres, saga-actions]");
         shop = new Application(ClientVersion.SELECTED, "shop", dialect, List.of(server), Application.WITH_AGENT,
                 "driver.mode=at",
@@ -189,7 +187,7 @@ class SeataAgentDeclarationIT {
     @CsvSource({"keyless, unique key", "routed, routing data source", "foreign, outside its local transaction",
             "serializable, isolation level of its fence", "declined, has returned false", "uncovered, does not cover",
             "aborted, has aborted", "uncommitted, isolation level of its fence", "precheck, Lock before the first read",
-            "unlocked, without a row lock", "task, has handed it to the thread",
+            "unlocked, is read without a lock", "task, has handed it to the thread",
             "ownConnection, on a connection that its fence"})
     void ineffectiveFenceIsRefused(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE && (dialect == Dialect.POSTGRESQL || !usage.equals("aborted")));
@@ -209,7 +207,7 @@ class SeataAgentDeclarationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"unlocked, without a row lock", "task, has handed it to the thread",
+    @CsvSource({"unlocked, is read without a lock", "task, has handed it to the thread",
             "ownConnection, on a connection that its fence",
             "serializable, isolation level of its fence"})
     void confirmOutsideItsFenceIsRefusedAndRetried(String usage, String message) throws Exception {
@@ -228,7 +226,7 @@ class SeataAgentDeclarationIT {
     void listenerOfAConfirmMayWriteAndItsFailureIsAnIncident() throws Exception {
         assumeTrue(HAS_FENCE);
         int start = server.output().length();
-        shop.scenario("", "Fenced.run", "listener", account.update(5), "in the first Confirm");
+        shop.scenario("", "Fenced.runWithPartialFence", "listener", account.update(5), "in the first Confirm");
 
         eventually(
                 () -> assertThat(server.output().substring(start)).contains("which Spring only logs", ":late:refused"));
@@ -240,7 +238,7 @@ class SeataAgentDeclarationIT {
     void confirmThatMayHaveLostWorkIsAnIncident(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE);
         int start = server.output().length();
-        shop.scenario("", "Fenced.run", usage, account.update(5), "in the first Confirm");
+        shop.scenario("", "Fenced.runWithPartialFence", usage, account.update(5), "in the first Confirm");
 
         eventually(() -> assertThat(server.output().substring(start)).contains(message, ":late:refused"));
     }
@@ -258,5 +256,14 @@ class SeataAgentDeclarationIT {
         assumeTrue(HAS_FENCE);
         shop.scenario("", "Fenced.run", "flush", account.update(5), "in the first Confirm");
         assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"afterCommit, 100", "AFTER_COMMIT, 100", "AFTER_COMPLETION, 100", "BEFORE_COMMIT, 105",
+            "AFTER_ROLLBACK, 105"})
+    void confirmCommitsOnlyWithoutWorkThatACrashWouldLose(String callback, int balance) throws Exception {
+        assumeTrue(HAS_FENCE);
+        shop.scenario("", "Fenced.run", callback, account.update(5), "in the first Confirm");
+        assertThat(account.balance()).isEqualTo(balance);
     }
 }

@@ -1,0 +1,96 @@
+package io.holdfast.agent.connection;
+
+import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.Effect;
+import io.holdfast.agent.sql.RecentVerdicts;
+import io.holdfast.agent.statement.RowSelection;
+import io.holdfast.agent.table.Catalog;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+
+/** Applies the declarations of unlocked and owned tables to the local transaction on one connection. Confined to its thread. */
+final class TableAccess {
+    private static final RecentVerdicts<List<List<String>>> UNIQUE_KEYS = new RecentVerdicts<>();
+
+    private final Connection connection;
+    private final boolean isPostgres;
+
+    TableAccess(Connection connection, boolean isPostgres) {
+        this.connection = connection;
+        this.isPostgres = isPostgres;
+    }
+
+    static boolean isWaived(String name) {
+        return Waiver.UNLOCKED_TABLES.lists(name) || Waiver.UNMANAGED_TABLES.lists(name)
+                || Waiver.UNMANAGED_FUNCTIONS.lists(name);
+    }
+
+    /** Whether a statement on the table needs no row lock of its own. */
+    boolean isCovered(String table) {
+        return isWaived(table)
+                || Waiver.ownerOf(table).filter(owner -> HeldLocks.include(connection, owner)).isPresent();
+    }
+
+    void requireReadable(String table) throws SQLException {
+        requireReadable(table, "is read without a lock", "Read it by a unique key with FOR UPDATE");
+    }
+
+    void requireReadable(String table, String problem, String remedy) throws SQLException {
+        if (!isCovered(table)) {
+            throw refuse(table, problem, remedy);
+        }
+        requireNoSnapshot(table);
+    }
+
+    /** For the table that a statement writes or locks. */
+    void requireOwner(String table, Effect effect) throws SQLException {
+        if (isCovered(table)) {
+            if (isPostgres) {
+                // Unlike those of InnoDB, its writes and locking reads search the snapshot.
+                requireNoSnapshot(table);
+            }
+        } else if (effect == Effect.WRITE && Waiver.ownerOf(table).isPresent()) {
+            throw refuse(table, "is written without the lock of its owner", "");
+        }
+    }
+
+    private void requireNoSnapshot(String table) throws SQLException {
+        if (!isWaived(table) && connection.getTransactionIsolation() != Connection.TRANSACTION_READ_COMMITTED) {
+            throw new SQLException(Veto.refuse("a read of " + table
+                    + " can return a snapshot from before the lock of its owner. Use READ COMMITTED"));
+        }
+    }
+
+    boolean selectsByKey(String text) throws SQLException {
+        RowSelection selection = RowSelection.of(text, isPostgres).orElse(null);
+        return selection != null && UNIQUE_KEYS.get(Arrays.asList(connection.getMetaData().getURL(), selection.table),
+                () -> Catalog.of(connection, isPostgres).uniqueKeys(selection.table)).stream()
+                .anyMatch(selection::determines);
+    }
+
+    static SQLException refuse(String table, String problem, String remedy) {
+        return new SQLException(Veto.refuse(describe(table, problem, remedy)));
+    }
+
+    static String describe(String table, String problem, String remedy) {
+        return table + " " + problem + ", so the result can " + anomaly() + ". "
+                + Waiver.ownerOf(table)
+                        .map(owner -> "First lock the row of " + owner + " with FOR UPDATE in this local transaction")
+                        .orElse(remedy + ", or list it in " + Waiver.OWNED_TABLES.property() + " or "
+                                + Waiver.UNLOCKED_TABLES.property());
+    }
+
+    private static String anomaly() {
+        switch (Participation.current()) {
+            case AT :
+                return "depend on undecided writes";
+            case XA :
+                return "miss prepared writes";
+            default :
+                return "miss the writes of a method whose fence has not committed yet";
+        }
+    }
+}

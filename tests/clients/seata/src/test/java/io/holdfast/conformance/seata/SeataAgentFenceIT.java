@@ -1,0 +1,99 @@
+package io.holdfast.conformance.seata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.sql.SQLException;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A fence merges the local transactions of its method, and commits them after the method has returned. */
+@Tag("nightly")
+@ParameterizedClass
+@MethodSource("io.holdfast.conformance.seata.SeataAgentPersistenceIT#stacks")
+@SuppressWarnings("NullAway.Init")
+class SeataAgentFenceIT {
+    private static Application shop;
+
+    private final Account account;
+
+    SeataAgentFenceIT(Dialect dialect, Hibernate hibernate) throws Exception {
+        account = dialect.database("orders").newAccount();
+    }
+
+    @BeforeAll
+    static void requireFence() {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5"), "older clients have no fence");
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void start(Dialect dialect, Hibernate hibernate) throws Exception {
+        dialect.database("orders").execute(Database.FENCE_TABLE,
+                "create table allotment (id varchar(64) primary key, owner varchar(64))",
+                "create table posting (id varchar(64) primary key)");
+        shop = Deployment.on(dialect).start("fenced", Application.WITH_AGENT, hibernate.classPathOption(),
+                "driver.mode=at",
+                "driver.actions=Fenced", "holdfast.agent.unlockedTables=",
+                "holdfast.agent.ownedTables=posting:account");
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stop(Dialect dialect) throws Exception {
+        shop.close();
+        dialect.database("orders").execute("drop table tcc_fence_log", "drop table allotment", "drop table posting");
+    }
+
+    private String commit(String scenario, String... arguments) {
+        String xid = shop.begin();
+        String result = shop.scenario(xid, scenario, arguments);
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+        return result;
+    }
+
+    private void assertRefused(String reason, String scenario, String... arguments) throws SQLException {
+        String xid = shop.begin();
+        assertThatThrownBy(() -> shop.scenario(xid, scenario, arguments)).hasMessageContaining(reason);
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining(reason);
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void entityCannotOverwriteTheSqlOfAnEarlierTransaction() throws Exception {
+        assertRefused("keeps entities", "Fenced.merge", account.id(), "lockNative add", "addJdbc", "add");
+        commit("Fenced.merge", account.id(), "lockNative add", "addJdbc clear", "lockNative add");
+        assertThat(account.balance()).isEqualTo(130);
+    }
+
+    @Test
+    void transactionSeesTheWritesOfEarlierOnes() throws Exception {
+        assertThat(commit("Fenced.merge", account.id(), "lockMapper", "lockNative add", "lockMapper")).isEqualTo("110");
+        commit("Fenced.merge", account.id(), "lockNative add", "addJdbc");
+        assertThat(account.balance()).isEqualTo(130);
+    }
+
+    @Test
+    void lockCoversOnlyTheTablesThatItOwns() throws Exception {
+        assertRefused("allotment is read without a lock", "Fenced.execute", account.select() + " for update",
+                "select count(*) from allotment", account.update(5));
+        String posting = "insert into posting values ('" + account.id() + "')";
+        assertRefused("without the lock of its owner", "Fenced.execute", posting, account.update(5));
+        commit("Fenced.execute", account.update(5), posting);
+        assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @Test
+    void searchDoesNotProtectAnInsertion() throws Exception {
+        String insert = "insert into allotment values ('" + account.id() + "', 'a')";
+        String search = "select id from allotment where owner = 'a' for update";
+        assertRefused("is searched before an insertion", "Fenced.execute", account.update(5), search, insert);
+        commit("Fenced.execute", "select id from allotment where id = '" + account.id() + "' for update", insert);
+        commit("Fenced.execute", search, "delete from allotment where owner = 'a'", account.update(5));
+        assertThat(account.balance()).isEqualTo(105);
+    }
+}
