@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The subset of the state language for which Seata's engine is not known to report a wrong outcome. */
 public final class MachineRules {
@@ -24,12 +25,14 @@ public final class MachineRules {
             "IsCompensatePersistModeUpdate");
 
     private final MachineDefinition machine;
+    private final Set<String> reachable;
     private final Set<String> violations = new LinkedHashSet<>();
     private final Set<String> compensations = new LinkedHashSet<>();
     private final Set<String> assigned = new LinkedHashSet<>();
 
     private MachineRules(MachineDefinition machine) {
         this.machine = machine;
+        reachable = machine.fromStart(MachineState::successors);
     }
 
     /** Each violation names its state and the remedy. */
@@ -58,6 +61,8 @@ public final class MachineRules {
         require(!state.name().contains("-loop-"), state, "remove -loop- from its name, or it is never compensated");
         require(!machine.after(state).contains(state.name()), state,
                 "remove the cycle: every run would be compensated with the variables of the last");
+        require(machine.isCompensation(state) || reachable.contains(state.name()), state,
+                "no path leads to it. Add the missing Next, or remove it");
         checkExpressions(state);
         switch (state.type()) {
             case SERVICE_TASK :
@@ -135,13 +140,13 @@ public final class MachineRules {
         if (machine.isCompensation(task)) {
             require(task.successors().isEmpty() && task.outputs().isEmpty() && task.compensation().isEmpty(), task,
                     "remove Next, Catch, Output and CompensateState from this compensation");
-            require(!machine.fromStart(MachineState::successors).contains(task.name()), task,
+            require(!reachable.contains(task.name()), task,
                     "use it only as a CompensateState");
             return;
         }
         require(ofResults.stream().allMatch("SU"::equals) || machine.hasType(task.text("Next"), Type.CHOICE), task,
                 "make a Choice on its result its Next, because the engine continues after FA and UN");
-        require(task.handlers().stream()
+        require(task.handlers().size() == task.json().path("Catch").size() && task.handlers().stream()
                 .allMatch(next -> machine.hasType(next, Type.COMPENSATION_TRIGGER) || machine.hasType(next, Type.FAIL)),
                 task, "route each Catch to a CompensationTrigger or a Fail state");
         checkEffects(task);
@@ -155,6 +160,11 @@ public final class MachineRules {
             List<String> inputs = machine.state(task.compensation()).variableInputs();
             require(!inputs.isEmpty() && task.variableInputs().containsAll(inputs), task,
                     "give its compensation some of its own Input variables, and no others: a missing one is null");
+            require(!Stream.of("ServiceName", "ServiceMethod", "ParameterTypes", "Input")
+                    .allMatch(part -> task.json().path(part)
+                            .equals(machine.state(task.compensation()).json().path(part))),
+                    task,
+                    "its compensation repeats its call. Give that another method or Input");
             require(compensations.add(task.compensation()), task,
                     "give it a CompensateState of its own: a shared one has the same Input");
             require(machine.hasType(task.compensation(), Type.SERVICE_TASK), task,

@@ -55,6 +55,9 @@ class SeataMachinesCommandTest {
             /States/Debit  | {"Next": "Done"}                                | make a Choice
             /States/Debit  | {"Catch": [{"Next": "Done"}]}                   | route each Catch
             /States/Debit  | {"Output": {"order": "$.#root"}}                | reads 'order'
+            /States/Debit  | {"Catch": [{"Exceptions": ["java.lang.Error"]}]} | route each Catch
+            /States/Debit  | {"Next": null}                                  | Done: no path leads to it
+            /States/Refund | {"ServiceMethod": "debit"}                      | repeats its call
             /States/Debit  | {"Status": {}}                                  | map its return values
             /States/Refund | {"Input": ["$.['paid']"]}                       | reads 'paid'
             /States/Refund | {"Catch": [{"Next": "Failed"}]}                 | from this compensation
