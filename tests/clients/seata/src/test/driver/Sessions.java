@@ -15,6 +15,7 @@ import org.postgresql.PGConnection;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -182,6 +183,25 @@ final class Sessions {
                 rows.updateRow();
             }
             default -> connection.prepareStatement(argument).execute();
+        }
+    }
+
+    /** Runs the statement in a local transaction of the given mode, with a data source that a thread-local value routes. */
+    static Object routed(ApplicationContext beans, String... arguments) {
+        ThreadLocal<String> tenant = new InheritableThreadLocal<>();
+        DataSource source = new DelegatingDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return Databases.pool(tenant.get() == null ? arguments[1] : tenant.get()).getConnection();
+            }
+        };
+        tenant.set("orders");
+        RootContext.bindBranchType(BranchType.valueOf(arguments[0]));
+        try {
+            return new TransactionTemplate(new DataSourceTransactionManager(source))
+                    .execute(status -> new JdbcTemplate(source).update(arguments[2]));
+        } finally {
+            RootContext.unbindBranchType();
         }
     }
 }

@@ -18,7 +18,8 @@ public final class ConnectionChecks {
     public static List<Hook> hooks() {
         return Stream
                 .of(scopes(), DriverStatements.hooks(), DriverConnections.hooks(), ProxyConnections.hooks(),
-                        LocalRollbacks.hooks(), FencedWork.hooks(), ClientReads.hooks(), KeyGenerators.hooks(),
+                        LocalRollbacks.hooks(), FencedWork.hooks(), RoutedActions.hooks(), ClientReads.hooks(),
+                        KeyGenerators.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), ForwardedXid.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());

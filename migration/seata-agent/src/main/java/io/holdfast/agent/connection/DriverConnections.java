@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks how a local transaction ends in the driver. */
 final class DriverConnections {
 
-    private static final String IN_FAILED_TRANSACTION = "25P02";
+    static final String IN_FAILED_TRANSACTION = "25P02";
 
     private DriverConnections() {
     }

@@ -81,6 +81,10 @@ final class FencedWork {
         return current == null || current.fenced == null ? null : current;
     }
 
+    static Optional<String> action() {
+        return Optional.ofNullable(CURRENT.get()).map(current -> current.action);
+    }
+
     boolean uses(Connection connection) {
         return connection.equals(fenced);
     }

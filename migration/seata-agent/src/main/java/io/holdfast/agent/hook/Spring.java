@@ -1,9 +1,13 @@
 package io.holdfast.agent.hook;
 
 import java.lang.reflect.Method;
+import java.sql.Connection;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Questions to Spring, if the application has it. Use it only after Seata's client has loaded. */
@@ -30,6 +34,18 @@ public final class Spring {
         return CONTEXT == null
                 ? Collections.emptyList()
                 : ((Map<?, ?>) Members.get(CONTEXT, "getResourceMap")).values();
+    }
+
+    /** The connections that the transaction of this thread has taken. */
+    public static Map<DataSource, Connection> boundConnections() {
+        Map<DataSource, Connection> connections = new HashMap<>();
+        ((Map<?, ?>) Members.get(Objects.requireNonNull(CONTEXT), "getResourceMap")).forEach((key, holder) -> {
+            if (key instanceof DataSource && Members.has(holder, "hasConnection")
+                    && (Boolean) Members.get(holder, "hasConnection")) {
+                connections.put((DataSource) key, (Connection) Members.get(holder, "getConnection"));
+            }
+        });
+        return connections;
     }
 
     /** Whether {@code @Async} applies to a method of a bean or of its proxy. */

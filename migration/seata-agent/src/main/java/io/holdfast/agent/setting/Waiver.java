@@ -17,6 +17,7 @@ public enum Waiver {
     HIDDEN_TRIGGERS("acceptHiddenTriggers"),
     NON_DURABLE_COMMITS("acceptNonDurableCommits"),
     LOCAL_ROLLBACKS("acceptLocalRollbacks"),
+    ROUTED_ACTIONS("acceptRoutedActions"),
     NO_BRANCH("actionsWithoutBranch"),
     LOCAL_TRANSACTION("actionsInLocalTransactions"),
     SHARED_METHODS("actionsWithSharedMethods"),

@@ -28,7 +28,7 @@ final class RollbackLocations {
         }
         try (Connection connection = (Connection) Members.get(dataSource, "getPlainConnection")) {
             Session session = new Session(dataSource, connection);
-            Location location = new Location(session);
+            Location location = session.location();
             Location earlier = LOCATIONS.putIfAbsent(session.resourceId(), location);
             if (earlier != null && !earlier.matches(location)) {
                 AMBIGUOUS.add(session.resourceId());
@@ -53,7 +53,7 @@ final class RollbackLocations {
                     "data sources with different schemas have one resource ID, so a rollback can reach the wrong one;"
                             + " name the database or currentSchema in each URL");
         }
-        Location actual = new Location(session);
+        Location actual = session.location();
         if (!expected.matches(actual)) {
             throw new Refusal("this connection (" + actual
                     + ") has left the server or schema in which its data source rolls back ("

@@ -46,4 +46,7 @@ final class Session {
         return Queries.rows(connection, query, Arrays.asList(parameters)).get(0);
     }
 
+    Location location() throws SQLException {
+        return new Location(connection, catalog.isPostgres());
+    }
 }

@@ -188,7 +188,8 @@ final class Session {
             registered.start();
         } catch (Exception e) {
             throw fail(
-                    "an XA branch could not be registered or started. The guard xa-visibility allows one local transaction per database",
+                    "an XA branch could not be registered or started. The guard xa-visibility allows one local transaction per database,"
+                            + " and no TCC or Saga action",
                     e);
         }
     }

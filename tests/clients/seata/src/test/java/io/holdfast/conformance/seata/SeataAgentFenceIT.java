@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,15 @@ class SeataAgentFenceIT {
         assertRefused("is searched before an insertion", "Fenced.execute", account.update(5), search, insert);
         commit("Fenced.execute", "select id from allotment where id = '" + account.id() + "' for update", insert);
         commit("Fenced.execute", search, "delete from allotment where owner = 'a'", account.update(5));
+        assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @Test
+    void actionOrStateWritesOnlyWhereOtherThreadsWouldUndoIt() throws Exception {
+        for (String mode : List.of("TCC", "SAGA")) {
+            assertRefused("only from this thread", "Sessions.routed", mode, "billing", account.update(5));
+        }
+        commit("Sessions.routed", "TCC", "orders", account.update(5));
         assertThat(account.balance()).isEqualTo(105);
     }
 }

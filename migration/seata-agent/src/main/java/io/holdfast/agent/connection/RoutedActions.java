@@ -1,0 +1,136 @@
+package io.holdfast.agent.connection;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.hook.Spring;
+import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.table.Location;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import net.bytebuddy.matcher.ElementMatchers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses an action or state whose database or schema depends on its thread. Phase 2 and recoveries run on other threads, would find no
+ * fence row, and would report an empty rollback. Thread-safe.
+ */
+final class RoutedActions {
+    private static final String SUPPORT = "org.springframework.transaction.support.";
+    private static final List<String> PRODUCTS = Arrays.asList("PostgreSQL", "MariaDB", "MySQL");
+    private static final Map<DataSource, Optional<Location>> DEFAULTS = Collections
+            .synchronizedMap(new WeakHashMap<>());
+    private static final ThreadPoolExecutor PROBE = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "holdfast-agent-probe");
+                thread.setDaemon(true);
+                return thread;
+            });
+
+    private RoutedActions() {
+    }
+
+    static List<Hook> hooks() {
+        // A later start would inherit the thread-local values of a request.
+        PROBE.prestartCoreThread();
+        return Arrays.asList(
+                Hook.on(ElementMatchers.named(SUPPORT + "AbstractPlatformTransactionManager"),
+                        ElementMatchers.named("getTransaction"),
+                        RoutedActions::beforeBegin),
+                Hook.on(ElementMatchers.named(SUPPORT + "TransactionSynchronizationUtils"),
+                        ElementMatchers.named("triggerBeforeCommit"),
+                        call -> applies() && !(Boolean) call.argument(0) ? RoutedActions::beforeCommit : null));
+    }
+
+    /** The client's fence takes its connection before phase 2 could restore any routing. */
+    private static boolean applies() {
+        return Seata.xid() != null && Participation.current() == Participation.ACTION && FencedWork.action()
+                .map(action -> !Waiver.PARTIAL_FENCE.lists(action)).orElse(!Waiver.ROUTED_ACTIONS.isSet());
+    }
+
+    /** Probes before the transaction takes a connection, because waiting for a second one can exhaust the pool. */
+    private static @Nullable Completion beforeBegin(Call call) {
+        if (applies() && Members.has(call.target(), "getDataSource")) {
+            Optional.ofNullable((DataSource) Members.call(call.target(), "getDataSource"))
+                    .ifPresent(RoutedActions::defaultOf);
+        }
+        return null;
+    }
+
+    /** Spring rolls back only after an unchecked exception. */
+    private static void beforeCommit() {
+        try {
+            for (Map.Entry<DataSource, Connection> bound : Spring.boundConnections().entrySet()) {
+                Location actual = locationOf(bound.getValue()).orElse(null);
+                if (actual != null && !defaultOf(bound.getKey()).filter(actual::matches).isPresent()) {
+                    throw new IllegalStateException(refuse("reaches " + actual + " only from this thread"));
+                }
+            }
+        } catch (SQLException e) {
+            // The commit of an aborted transaction has a refusal of its own.
+            if (!DriverConnections.IN_FAILED_TRANSACTION.equals(e.getSQLState())) {
+                throw new IllegalStateException(Veto.refuse("cannot read the schema of an action or state"), e);
+            }
+        }
+    }
+
+    private static Optional<Location> defaultOf(DataSource source) {
+        if (!DEFAULTS.containsKey(source)) {
+            ClassLoader loader = Thread.currentThread().getContextClassLoader();
+            try {
+                CompletableFuture.runAsync(() -> probe(source, loader), PROBE).join();
+            } catch (CompletionException e) {
+                throw new IllegalStateException(refuse("gives another thread no connection"), e.getCause());
+            }
+        }
+        return Objects.requireNonNull(DEFAULTS.get(source));
+    }
+
+    private static void probe(DataSource source, ClassLoader loader) {
+        if (DEFAULTS.containsKey(source)) {
+            return;
+        }
+        Thread.currentThread().setContextClassLoader(loader);
+        try (Connection connection = source.getConnection()) {
+            DEFAULTS.put(source, locationOf(connection));
+            if (!connection.getAutoCommit()) {
+                connection.rollback();
+            }
+        } catch (SQLException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    /** Empty for other databases. */
+    private static Optional<Location> locationOf(Connection connection) throws SQLException {
+        DatabaseMetaData database = connection.getMetaData();
+        String product = database.getDatabaseProductName();
+        return PRODUCTS.contains(product)
+                ? Optional.of(new Location(database.getConnection(), product.equals("PostgreSQL")))
+                : Optional.empty();
+    }
+
+    private static String refuse(String problem) {
+        return Veto.refuse(
+                "the data source of an action or state " + problem + ", so phase 2 or a recovery could miss its writes."
+                        + " Use a fixed data source, or restore the routing before your own fence and set "
+                        + Waiver.ROUTED_ACTIONS.property());
+    }
+}
