@@ -2,15 +2,18 @@ package io.holdfast.agent.setting;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Exempts the listed tables, actions or state machines from one check, or turns one off. */
+/** Exempts the listed tables, hosts, actions or state machines from one check, or turns one off. */
 public enum Waiver {
     TABLES("acceptedTables"),
     UNMANAGED_TABLES("unmanagedTables"),
     UNMANAGED_FUNCTIONS("unmanagedFunctions"),
+    UNMANAGED_HOSTS("unmanagedHosts"),
     UNLOCKED_TABLES("unlockedTables"),
     OWNED_TABLES("ownedTables"),
     SHARED_TABLES("sharedTables"),
@@ -27,6 +30,8 @@ public enum Waiver {
 
     private static final String ALL = "*";
     private static final String PREFIX = "holdfast.agent.";
+    /** By the text of a property, which can change at run time. */
+    private static final Map<String, List<String>> ENTRIES = new ConcurrentHashMap<>();
 
     private final String property;
 
@@ -54,12 +59,19 @@ public enum Waiver {
                     property + " has the entry " + entry + "; allowed: TABLE:OWNER, without schemas");
         }
         // Locks are tracked by table, so one locked owner would exempt the locks of all others.
-        if (this == OWNED_TABLES
-                && entries().anyMatch(other -> other.split(":", -1)[0].equalsIgnoreCase(entry.split(":", -1)[1]))) {
+        if (this == OWNED_TABLES && ownerOf(entry.split(":", -1)[1]).isPresent()) {
             throw new IllegalArgumentException(
                     property + " has the entry " + entry + "; allowed: an owner that has no owner itself");
         }
-        if (entry.contains(ALL) && !(entry.equals(ALL) && (this == UNLOCKED_TABLES || this == NO_FENCE))) {
+        if (this == OWNED_TABLES && ownersOf(entry.split(":", -1)[0]).count() > 1) {
+            throw new IllegalArgumentException(property + " has the entry " + entry + "; allowed: one entry per table");
+        }
+        if (this == UNMANAGED_HOSTS && !entry.matches("\\*|([\\w.-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?")) {
+            throw new IllegalArgumentException(
+                    property + " has the entry " + entry + "; allowed: HOST, HOST:PORT or *");
+        }
+        if (entry.contains(ALL)
+                && !(entry.equals(ALL) && (this == UNLOCKED_TABLES || this == NO_FENCE || this == UNMANAGED_HOSTS))) {
             throw new IllegalArgumentException(property + " has the entry " + entry + "; allowed: complete names");
         }
     }
@@ -83,12 +95,25 @@ public enum Waiver {
 
     /** The table whose row locks protect a table, in lower case. */
     public static Optional<String> ownerOf(String table) {
-        return OWNED_TABLES.entries().map(entry -> entry.toLowerCase(Locale.ROOT).split(":", -1))
-                .filter(pair -> pair[0].equals(table)).map(pair -> pair[1]).findFirst();
+        return ownersOf(table).findFirst();
+    }
+
+    private static Stream<String> ownersOf(String table) {
+        int length = table.length();
+        return OWNED_TABLES.entries()
+                .filter(entry -> entry.indexOf(':') == length && entry.regionMatches(true, 0, table, 0, length))
+                .map(entry -> entry.substring(length + 1).toLowerCase(Locale.ROOT));
     }
 
     private Stream<String> entries() {
-        return Stream.of(System.getProperty(property, "").split(",", -1)).map(String::trim)
-                .filter(entry -> !entry.isEmpty());
+        String text = System.getProperty(property, "");
+        // On Java 8, computeIfAbsent locks even if the key is present.
+        List<String> entries = ENTRIES.get(text);
+        return (entries == null ? ENTRIES.computeIfAbsent(text, Waiver::split) : entries).stream();
+    }
+
+    private static List<String> split(String text) {
+        return Stream.of(text.split(",", -1)).map(String::trim)
+                .filter(entry -> !entry.isEmpty()).collect(Collectors.toList());
     }
 }
