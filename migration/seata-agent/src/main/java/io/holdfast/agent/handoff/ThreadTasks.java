@@ -3,6 +3,7 @@ package io.holdfast.agent.handoff;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
+import io.holdfast.agent.hook.ApplicationCode;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class ThreadTasks {
 
     private static final Pattern DEFAULT_NAME = Pattern.compile("(Thread-\\d+)?");
+    /** Methods that start a thread for their caller, as in {@code threads.forEach(Thread::start)}. */
+    private static final Pattern INTERMEDIARY = Pattern.compile("io\\.holdfast\\.agent\\.|kotlin\\.concurrent\\.Threads"
+            + "|java\\.lang\\.(Virtual)?Thread|(java\\.lang|jdk\\.internal|sun)\\.reflect\\."
+            + "|java\\.util\\.(stream\\.|Optional)|.*\\.forEach(Remaining)?$");
 
     private ThreadTasks() {
     }
@@ -31,13 +36,22 @@ final class ThreadTasks {
                 ThreadTasks::wrap));
     }
 
-    /** Libraries name their background threads, and nothing else distinguishes those from a single task. */
+    /** Libraries name their background threads, so a named thread is a task only if the application starts it. */
     private static @Nullable Runnable start(Object thread) {
         if (ThreadOrigins.current().forNewTask() != null
-                && DEFAULT_NAME.matcher(((Thread) thread).getName()).matches()) {
+                && (DEFAULT_NAME.matcher(((Thread) thread).getName()).matches() || isStartedByApplication())) {
             ThreadOrigins.passTo(thread);
         }
         return null;
+    }
+
+    private static boolean isStartedByApplication() {
+        for (StackTraceElement frame : new Throwable().getStackTrace()) {
+            if (!INTERMEDIARY.matcher(frame.getClassName() + "." + frame.getMethodName()).lookingAt()) {
+                return ApplicationCode.includes(frame.getClassName());
+            }
+        }
+        return false;
     }
 
     /** This executor has no queue in which the identity of a task could matter. */

@@ -27,6 +27,7 @@ public final class Installation {
         hooks = all;
         // This unused feature calls Unsafe, about which Java 24 warns. Shading confines the property to our copy of Byte Buddy.
         System.setProperty(Nexus.PROPERTY, "true");
+        ApplicationCode.install(instrumentation);
         new JdkInstallation().install(instrumentation, jdkHooks);
         AgentBuilder builder = new AgentBuilder.Default().disableClassFormatChanges()
                 .with(AgentBuilder.TypeStrategy.Default.DECORATE)
