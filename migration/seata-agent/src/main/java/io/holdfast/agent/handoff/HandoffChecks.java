@@ -15,7 +15,8 @@ public final class HandoffChecks {
 
     /** Install these before those of the protocol, so that a commit waits for the veto of a task before it looks for one. */
     public static List<Hook> hooks() {
-        return Stream.of(Bindings.hooks(), ThreadTasks.hooks(), SharedWorkers.hooks(), OutboundCalls.hooks())
+        return Stream.of(Bindings.hooks(), ThreadTasks.hooks(), SharedWorkers.hooks(), OutboundCalls.hooks(),
+                HttpClients.hooks(), OkHttpTasks.hooks(), ReactorRequests.hooks(), Infrastructure.hooks())
                 .flatMap(Function.identity()).collect(Collectors.toList());
     }
 
@@ -23,6 +24,7 @@ public final class HandoffChecks {
         // Its classes must not load within the JDK's scheduling code.
         ThreadOrigins.current();
         return Stream.of(PoolTasks.jdkHooks(), ForkJoinTasks.jdkHooks(), ThreadTasks.jdkHooks(),
-                SharedWorkers.jdkHooks()).flatMap(Function.identity()).collect(Collectors.toList());
+                SharedWorkers.jdkHooks(), HttpClients.jdkHooks()).flatMap(Function.identity())
+                .collect(Collectors.toList());
     }
 }

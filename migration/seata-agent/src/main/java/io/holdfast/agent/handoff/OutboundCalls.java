@@ -1,5 +1,7 @@
 package io.holdfast.agent.handoff;
 
+import static io.holdfast.agent.handoff.HttpRule.XID;
+
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
@@ -7,11 +9,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import net.bytebuddy.matcher.ElementMatchers;
+import org.jspecify.annotations.Nullable;
 
 /** Checks calls where they would have received the xid. A call that already has one passes. */
 final class OutboundCalls {
 
-    private static final String XID = "TX_XID";
     private static final String CLOUD = "com.alibaba.cloud.seata.";
 
     private OutboundCalls() {
@@ -39,18 +41,26 @@ final class OutboundCalls {
     }
 
     private static void checkFeign(Call call) {
-        checkHttp(String.valueOf(Members.call(call.argument(0), "method")),
-                ((Map<?, ?>) Members.get(call.argument(0), "headers")).containsKey(XID));
+        Object request = call.argument(0);
+        String url = (String) Members.get(request, "url");
+        // A template usually gets its host only after the interceptors.
+        Object target = !url.startsWith("http") && Members.has(request, "feignTarget")
+                ? Members.call(request, "feignTarget")
+                : null;
+        checkHttp(String.valueOf(Members.call(request, "method")),
+                target == null ? url : String.valueOf(Members.call(target, "url")),
+                ((Map<?, ?>) Members.get(request, "headers")).get(XID));
     }
 
     private static void checkRest(Call call) {
-        checkHttp(String.valueOf(Members.call(call.argument(0), "getMethod")),
-                Members.call(Members.get(call.argument(0), "getHeaders"), "getFirst", XID) != null);
+        Object request = call.argument(0);
+        checkHttp(String.valueOf(Members.call(request, "getMethod")), Members.get(request, "getURI"),
+                Members.call(Members.get(request, "getHeaders"), "getFirst", XID));
     }
 
-    private static void checkHttp(String method, boolean hasXid) {
-        if (!hasXid && !method.equals("GET") && !method.equals("HEAD")) {
-            LostXid.refuse("an HTTP " + method, IllegalStateException::new);
+    private static void checkHttp(String method, Object url, @Nullable Object xid) {
+        if (HttpRule.isViolated(method, url, xid)) {
+            LostXid.refuse(HttpRule.describe(method, url), IllegalStateException::new);
         }
     }
 

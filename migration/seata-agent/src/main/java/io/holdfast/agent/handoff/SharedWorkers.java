@@ -15,6 +15,8 @@ import net.bytebuddy.matcher.ElementMatcher;
 /** Exempts tasks that a transaction happens to start, and that then do the work of others. */
 final class SharedWorkers {
 
+    static final String BEAN_FACTORY = "org.springframework.beans.factory.support.AbstractAutowireCapableBeanFactory";
+
     private SharedWorkers() {
     }
 
@@ -33,8 +35,7 @@ final class SharedWorkers {
 
     static Stream<Hook> hooks() {
         return Stream.of(
-                startedBy(named("org.springframework.beans.factory.support.AbstractAutowireCapableBeanFactory"),
-                        "doCreateBean"),
+                startedBy(named(BEAN_FACTORY), "doCreateBean"),
                 startedBy(nameStartsWith("org.springframework.").and(nameEndsWith("ListenerContainer")), "start"),
                 // Netty, Guava, gRPC and Dubbo, which other libraries also relocate.
                 startedBy(nameEndsWith(".SingleThreadEventExecutor"), "doStartThread"),

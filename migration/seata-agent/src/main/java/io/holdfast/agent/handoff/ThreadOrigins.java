@@ -52,6 +52,17 @@ final class ThreadOrigins {
         if (withholdings > 0) {
             return null;
         }
+        return owner();
+    }
+
+    /** The AT or XA transaction for which this thread works, with or without its xid. */
+    @Nullable
+    Origin transaction() {
+        Origin origin = owner();
+        return origin != null && origin.submitter == Submitter.TRANSACTION ? origin : null;
+    }
+
+    private @Nullable Origin owner() {
         if (fence != null) {
             return fence;
         }

@@ -1,4 +1,4 @@
-/** Refuses work that a global transaction hands to a thread without its xid, where no rollback would undo it. */
+/** Refuses work that a global transaction hands to a thread or a service without its xid, where no rollback would undo it. */
 @NullMarked
 package io.holdfast.agent.handoff;
 

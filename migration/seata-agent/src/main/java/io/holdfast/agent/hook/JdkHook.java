@@ -7,7 +7,7 @@ import net.bytebuddy.matcher.ElementMatcher;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
-/** Selects methods of {@code java.base} for an observer, which must not throw. Classes that this JDK lacks are skipped. Immutable. */
+/** Selects methods of the JDK for an observer, whose exceptions reach the caller. Classes that this JDK lacks are skipped. Immutable. */
 public final class JdkHook {
 
     final String className;

@@ -80,7 +80,7 @@ final class JdkInstallation implements ClassFileTransformer {
     private void add(JdkHook hook, Field observer) throws IllegalAccessException {
         Class<?> type;
         try {
-            type = Class.forName(hook.className, false, null);
+            type = Class.forName(hook.className, false, ClassLoader.getSystemClassLoader());
         } catch (ClassNotFoundException e) {
             return;
         }

@@ -1,0 +1,106 @@
+package io.holdfast.agent.handoff;
+
+import static io.holdfast.agent.handoff.HttpRule.XID;
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.JdkHook;
+import io.holdfast.agent.hook.Members;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.ProtocolException;
+import java.util.Optional;
+import java.util.stream.Stream;
+import net.bytebuddy.description.method.MethodDescription;
+import net.bytebuddy.matcher.ElementMatcher;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the {@link HttpRule} after the last interceptor of a client. Spring's clients and Feign delegate to these. */
+final class HttpClients {
+
+    private interface Adapter {
+        void check(Origin origin, Call call) throws IOException;
+    }
+
+    private HttpClients() {
+    }
+
+    static Stream<JdkHook> jdkHooks() {
+        return Stream.of(
+                JdkHook.around("sun.net.www.protocol.http.HttpURLConnection", named("writeRequests"),
+                        HttpClients::checkUrlConnection),
+                JdkHook.onFirstArgument("jdk.internal.net.http.HttpClientFacade", namedOneOf("send", "sendAsync"),
+                        HttpClients::checkJdkClient));
+    }
+
+    static Stream<Hook> hooks() {
+        return Stream.of(
+                client("okhttp3.internal.http.CallServerInterceptor", named("intercept"), HttpClients::checkOkHttp),
+                client("org.apache.http.protocol.HttpRequestExecutor", named("execute"), HttpClients::checkApache4),
+                client("org.apache.hc.core5.http.impl.io.HttpRequestExecutor", named("execute").and(takesArguments(4)),
+                        HttpClients::checkApache5));
+    }
+
+    private static Hook client(String className, ElementMatcher<? super MethodDescription> methods, Adapter adapter) {
+        return Hook.on(named(className), methods, call -> {
+            Origin origin = ThreadOrigins.current().transaction();
+            if (origin != null) {
+                adapter.check(origin, call);
+            }
+            return null;
+        });
+    }
+
+    private static @Nullable Runnable checkUrlConnection(Object target) {
+        Origin origin = ThreadOrigins.current().transaction();
+        if (origin != null) {
+            HttpURLConnection connection = (HttpURLConnection) target;
+            HttpRule.check(origin, connection.getRequestMethod(), connection.getURL(),
+                    connection.getRequestProperty(XID));
+        }
+        return null;
+    }
+
+    private static void checkJdkClient(@Nullable Object request) {
+        Origin origin = ThreadOrigins.current().transaction();
+        if (origin == null || request == null) {
+            return;
+        }
+        try {
+            // The class of the request itself is not accessible.
+            Class<?> api = Class.forName("java.net.http.HttpRequest");
+            Optional<?> xid = (Optional<?>) Members.get(api.getMethod("headers").invoke(request), "firstValue", XID);
+            HttpRule.check(origin, api.getMethod("method").invoke(request), api.getMethod("uri").invoke(request),
+                    xid.orElse(null));
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static void checkOkHttp(Origin origin, Call call) throws ProtocolException {
+        Object request = Members.get(call.argument(0), "request");
+        // OkHttp passes this exception to a callback, and does not retry after it.
+        HttpRule.check(origin, Members.get(request, "method"), Members.get(request, "url"),
+                Members.call(request, "header", XID), ProtocolException::new);
+    }
+
+    private static void checkApache4(Origin origin, Call call) {
+        Object request = call.argument(0);
+        HttpRule.check(origin, Members.get(Members.get(request, "getRequestLine"), "getMethod"),
+                String.valueOf(Members.call(call.argument(2), "getAttribute", "http.target_host")), apacheXid(request));
+    }
+
+    private static void checkApache5(Origin origin, Call call) {
+        Object request = call.argument(0);
+        HttpRule.check(origin, Members.get(request, "getMethod"),
+                Members.call(request, "getScheme") + "://" + Members.call(request, "getAuthority"), apacheXid(request));
+    }
+
+    private static @Nullable Object apacheXid(Object request) {
+        Object header = Members.call(request, "getFirstHeader", XID);
+        return header == null ? null : Members.call(header, "getValue");
+    }
+}

@@ -1,0 +1,66 @@
+package io.holdfast.agent.handoff;
+
+import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** An HTTP request of a transaction must carry the xid if it can write. */
+final class HttpRule {
+
+    static final String XID = "TX_XID";
+
+    /** A client sends {@code CONNECT} to its proxy, before the actual request. */
+    private static final List<String> HARMLESS = Arrays.asList("GET", "HEAD", "OPTIONS", "CONNECT");
+
+    private HttpRule() {
+    }
+
+    static void check(Origin origin, Object method, Object url, @Nullable Object xid) {
+        check(origin, method, url, xid, IllegalStateException::new);
+    }
+
+    /** Throws after a veto. The method, the URL and the value of the header count by their text. */
+    static <E extends Exception> void check(Origin origin, Object method, Object url, @Nullable Object xid,
+            Function<String, E> refusal) throws E {
+        if (isViolated(method, url, xid)) {
+            String reason = describe(method, url) + " would survive a rollback, because it has no " + XID
+                    + " header. Set the header to the xid. If the call only reads or is independent, use the propagation"
+                    + " NOT_SUPPORTED, or list the host in " + Waiver.UNMANAGED_HOSTS.property();
+            if (origin.veto(reason)) {
+                throw refusal.apply(Veto.refuse(reason));
+            }
+        }
+    }
+
+    static boolean isViolated(Object method, Object url, @Nullable Object xid) {
+        if (HARMLESS.contains(method.toString().toUpperCase(Locale.ROOT))
+                || xid != null && !xid.toString().trim().isEmpty()) {
+            return false;
+        }
+        String address = addressOf(url);
+        return !Waiver.UNMANAGED_HOSTS.lists(address)
+                && !Waiver.UNMANAGED_HOSTS.lists(address.replaceFirst(":\\d+$", ""))
+                && !Infrastructure.isTokenEndpoint(url.toString()) && !Infrastructure.isCalling();
+    }
+
+    /** Omits the rest of the URL, which can contain business data. */
+    static String describe(Object method, Object url) {
+        return "an HTTP " + method + " to " + addressOf(url);
+    }
+
+    private static String addressOf(Object url) {
+        try {
+            // A URI has no host if the name contains an underscore.
+            URL parsed = new URL(url.toString());
+            return parsed.getHost() + ":" + (parsed.getPort() < 0 ? parsed.getDefaultPort() : parsed.getPort());
+        } catch (MalformedURLException e) {
+            return "an unknown host";
+        }
+    }
+}

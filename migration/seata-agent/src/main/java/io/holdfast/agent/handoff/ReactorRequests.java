@@ -1,0 +1,67 @@
+package io.holdfast.agent.handoff;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import net.bytebuddy.description.type.TypeDescription;
+import net.bytebuddy.matcher.ElementMatcher;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the {@link HttpRule} to Spring's clients on Reactor Netty, whose headers are complete only on the event loop. */
+final class ReactorRequests {
+
+    private static final String SPRING = "org.springframework.http.client.";
+    private static final TaskMap<Origin> ORIGINS = new TaskMap<>();
+
+    private ReactorRequests() {
+    }
+
+    static Stream<Hook> hooks() {
+        ElementMatcher<TypeDescription> blocking = namedOneOf(SPRING + "ReactorNettyClientRequest",
+                SPRING + "ReactorClientHttpRequest");
+        return Stream.of(
+                Hook.on(named(SPRING + "reactive.ReactorClientHttpConnector"), named("connect"),
+                        ReactorRequests::connect),
+                Hook.on(named(SPRING + "reactive.ReactorClientHttpRequest"), named("applyHeaders"),
+                        call -> checkAfter(call, request -> Objects.requireNonNull(Members.field(request, "request")))),
+                Hook.on(blocking, named("executeInternal"), call -> {
+                    caller().ifPresent(origin -> ORIGINS.attach(call.target(), origin));
+                    return null;
+                }),
+                Hook.on(blocking, named("send").and(takesArguments(4)),
+                        call -> checkAfter(call, request -> call.argument(2))));
+    }
+
+    private static Optional<Origin> caller() {
+        return Optional.ofNullable(ThreadOrigins.current().transaction()).filter(origin -> !Infrastructure.isCalling());
+    }
+
+    @SuppressWarnings("unchecked")
+    private static @Nullable Completion connect(Call call) {
+        Function<Object, Object> writer = (Function<Object, Object>) call.argument(2);
+        caller().ifPresent(origin -> call.arguments()[2] = writer.compose(request -> {
+            ORIGINS.attach(request, origin);
+            return request;
+        }));
+        return null;
+    }
+
+    private static @Nullable Completion checkAfter(Call call, Function<Object, Object> toNativeRequest) {
+        Origin origin = ORIGINS.get(call.target());
+        if (origin == null) {
+            return null;
+        }
+        Object request = toNativeRequest.apply(call.target());
+        return () -> HttpRule.check(origin, Members.get(request, "method"), Members.get(request, "resourceUrl"),
+                Members.call(Members.get(request, "requestHeaders"), "get", HttpRule.XID));
+    }
+}
