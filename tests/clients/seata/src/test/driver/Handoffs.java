@@ -3,6 +3,7 @@ package driver;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.zaxxer.hikari.HikariDataSource;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.HashedWheelTimer;
 import java.util.List;
 import java.util.Timer;
 import java.util.TimerTask;
@@ -21,6 +22,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.seata.core.context.RootContext;
+import org.apache.seata.core.model.BranchType;
 import org.apache.seata.tm.api.GlobalTransactionContext;
 import org.apache.seata.tm.api.TransactionalExecutor;
 import org.apache.seata.tm.api.TransactionalTemplate;
@@ -74,9 +76,18 @@ final class Handoffs {
         switch (step[0]) {
             case "write" -> databases.autoCommit("orders", sql);
             case "read" -> databases.read("orders", sql);
-            case "rest" -> Propagators.rest(step[1], step[2]);
-            case "feign" -> Propagators.feign(step[1], step[2]);
+            case "rest" -> Propagators.rest(step[1], step[2], urlOf(step));
+            case "feign" -> Propagators.feign(step[1], step[2], urlOf(step));
             case "dubbo" -> Propagators.dubbo(step[1]);
+            case "http" -> HttpLibraries.send(step[1], step[2], step[3], step[4]);
+            case "TCC", "SAGA" -> {
+                RootContext.bindBranchType(BranchType.valueOf(step[0]));
+                try {
+                    return rest.call();
+                } finally {
+                    RootContext.unbindBranchType();
+                }
+            }
             case "begin" -> GlobalTransactionContext.getCurrentOrCreate().begin();
             case "interrupt" -> Thread.currentThread().interrupt();
             case "gate" -> GATE.acquire();
@@ -108,6 +119,10 @@ final class Handoffs {
         return rest.call();
     }
 
+    private static String urlOf(String[] step) {
+        return "http://" + (step.length > 3 ? step[3] : "stock") + ".invalid";
+    }
+
     private static void hand(String mechanism, Runnable task) throws Throwable {
         switch (mechanism) {
             case "pool" -> POOL.execute(task);
@@ -117,6 +132,14 @@ final class Handoffs {
             case "future" -> CompletableFuture.runAsync(task);
             case "thread" -> new Thread(task).start();
             case "virtual" -> Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
+            case "named" -> new Thread(task, "worker").start();
+            case "namedList" -> List.of(new Thread(task, "worker")).forEach(Thread::start);
+            case "namedVirtual" -> {
+                Class<?> api = Class.forName("java.lang.Thread$Builder");
+                Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
+                api.getMethod("name", String.class).invoke(builder, "worker");
+                api.getMethod("start", Runnable.class).invoke(builder, task);
+            }
             case "perTask" -> ((Executor) Executors.class.getMethod("newThreadPerTaskExecutor", ThreadFactory.class)
                     .invoke(null, Executors.defaultThreadFactory())).execute(task);
             case "async" -> {
@@ -167,6 +190,7 @@ final class Handoffs {
                     task.run();
                 }
             }, 0);
+            case "libraryThread" -> new HashedWheelTimer().newTimeout(timeout -> task.run(), 0, TimeUnit.SECONDS);
             case "consumer" -> {
                 BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
                 POOL.execute(new FutureTask<>(() -> Executors.callable(queue.take()).call()));

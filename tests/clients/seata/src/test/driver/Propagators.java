@@ -21,15 +21,17 @@ final class Propagators {
     private Propagators() {
     }
 
-    static void rest(String method, String header) throws Exception {
-        MockClientHttpRequest request = new MockClientHttpRequest(HttpMethod.valueOf(method), URI.create("/"));
+    static void rest(String method, String header, String url) throws Exception {
+        MockClientHttpRequest request = new MockClientHttpRequest(HttpMethod.valueOf(method), URI.create(url));
         request.getHeaders().add(header, "value");
         ((ClientHttpRequestInterceptor) create("com.alibaba.cloud.seata.rest.SeataRestTemplateInterceptor"))
                 .intercept(request, new byte[0], (sent, body) -> null);
     }
 
-    static void feign(String method, String header) throws Exception {
+    static void feign(String method, String header, String url) throws Exception {
         Object request = create("feign.RequestTemplate");
+        invokeMethod(request, "feignTarget", libraries.loadClass("feign.Target$HardCodedTarget")
+                .getConstructor(Class.class, String.class).newInstance(Action.class, url));
         invokeMethod(request, "method", method);
         invokeMethod(request, "header", header, List.of("value"));
         invokeMethod(create("com.alibaba.cloud.seata.feign.SeataFeignRequestInterceptor"), "apply", request);

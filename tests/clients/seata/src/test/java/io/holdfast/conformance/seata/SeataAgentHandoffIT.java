@@ -53,7 +53,7 @@ class SeataAgentHandoffIT {
                 ? "language sql as 'insert into task_log values (2) returning id'"
                 : "modifies sql data begin insert into task_log values (2); return 2; end"));
         return deployment.start("handoff-shop", Application.WITH_AGENT, "driver.mode=at",
-                "holdfast.agent.unmanagedTables=task_log", propagators());
+                "holdfast.agent.unmanagedTables=task_log", "holdfast.agent.unmanagedHosts=mail.invalid", propagators());
     }
 
     private static String propagators() throws Exception {
@@ -87,7 +87,7 @@ class SeataAgentHandoffIT {
             "stage write", "stream write", "thread write", "virtual write", "perTask write", "async write",
             "virtual pool future thread write", "decorated thread write", "pool hikari", "pool SUPPORTS write",
             "pool REQUIRED write", "thread begin write", "pool rest:POST:Other", "pool feign:PUT:Other",
-            "pool dubbo:other"})
+            "pool dubbo:other", "named write", "namedList write", "namedVirtual write", "pool named write"})
     void workWithoutTheXidIsRefused(String route) throws Exception {
         assertThat(run(shop, route)).contains(REFUSED);
         assertVetoed();
@@ -104,7 +104,8 @@ class SeataAgentHandoffIT {
     @ParameterizedTest
     @ValueSource(strings = {"NOT_SUPPORTED pool", "pool NOT_SUPPORTED", "pool NOT_SUPPORTED thread",
             "pool REQUIRES_NEW", "lazyPool", "lazyForkJoin", "eventLoop", "sequential", "periodic", "timer", "consumer",
-            "foreignStage", "lazyBean"})
+            "foreignStage", "lazyBean", "libraryThread", "NOT_SUPPORTED named",
+            "pool rest:POST:Other:mail feign:POST:Other:mail NOT_SUPPORTED"})
     void independentWorkIsAllowed(String route) throws Exception {
         assertThat(run(shop, route + " write")).isEqualTo(DONE);
         assertCommits(101);

@@ -1,0 +1,191 @@
+package driver.http;
+
+import com.alibaba.nacos.common.http.HttpClientBeanHolder;
+import com.alibaba.nacos.common.http.param.Header;
+import feign.Feign;
+import feign.RequestLine;
+import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import okhttp3.Call;
+import okhttp3.Callback;
+import okhttp3.Dispatcher;
+import okhttp3.FormBody;
+import okhttp3.OkHttpClient;
+import okhttp3.Request;
+import okhttp3.Response;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.http.HttpRequestInterceptor;
+import org.apache.http.client.methods.RequestBuilder;
+import org.apache.http.impl.client.HttpClientBuilder;
+import org.slf4j.helpers.NOPLogger;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
+import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.ReactorClientHttpRequestFactory;
+import org.springframework.http.client.reactive.JdkClientHttpConnector;
+import org.springframework.http.client.reactive.ReactorClientHttpConnector;
+import org.springframework.security.oauth2.client.endpoint.OAuth2ClientCredentialsGrantRequest;
+import org.springframework.security.oauth2.client.endpoint.RestClientClientCredentialsTokenResponseClient;
+import org.springframework.security.oauth2.client.endpoint.WebClientReactiveClientCredentialsTokenResponseClient;
+import org.springframework.security.oauth2.client.registration.ClientRegistration;
+import org.springframework.security.oauth2.core.AuthorizationGrantType;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
+import org.springframework.web.reactive.function.client.WebClient;
+import zipkin2.reporter.urlconnection.URLConnectionSender;
+
+/** Sends one request to a local port. Where a client has interceptors, a late one adds the header. */
+public final class Clients {
+
+    interface Service {
+        @RequestLine("POST")
+        void call(String body);
+    }
+
+    private static final String VALUE = "value";
+    private static final Dispatcher ONE_AT_A_TIME = new Dispatcher();
+
+    private static volatile CompletableFuture<Void> gate;
+
+    private final String method;
+    private final String header;
+    private final String url;
+
+    public Clients(String method, String header, String port) {
+        this.method = method;
+        this.header = header;
+        url = "http://127.0.0.1:" + port + "/";
+    }
+
+    void send(String client) {
+        try {
+            sendWith(client);
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private void sendWith(String client) throws Exception {
+        switch (client) {
+            case "urlConnection" -> {
+                HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
+                connection.setRequestProperty(header, VALUE);
+                // This turns the GET into a POST.
+                connection.setDoOutput(true);
+                connection.getOutputStream().close();
+                connection.getResponseCode();
+            }
+            case "jdk" -> HttpClient.newHttpClient().send(HttpRequest.newBuilder(URI.create(url)).header(header, VALUE)
+                    .method(method, HttpRequest.BodyPublishers.noBody()).build(), BodyHandlers.discarding());
+            case "restTemplate" -> {
+                RestTemplate template = new RestTemplate();
+                template.getInterceptors().add((request, body, next) -> {
+                    request.getHeaders().add(header, VALUE);
+                    return next.execute(request, body);
+                });
+                template.execute(url, HttpMethod.valueOf(method), null, null);
+            }
+            case "feign" -> Feign.builder().requestInterceptor(request -> request.header(header, VALUE))
+                    .target(Service.class, url).call("body");
+            case "apache4" -> HttpClientBuilder.create()
+                    .addInterceptorLast((HttpRequestInterceptor) (request, context) -> request.addHeader(header, VALUE))
+                    .build().execute(RequestBuilder.create(method).setUri(url).build()).close();
+            case "apache5" -> restClient(new HttpComponentsClientHttpRequestFactory(HttpClients.custom()
+                    .addRequestInterceptorLast((request, body, context) -> request.addHeader(header, VALUE)).build()),
+                    "Other");
+            case "restClientJdk" -> restClient(new JdkClientHttpRequestFactory(), header);
+            case "restClientReactor" -> restClient(new ReactorClientHttpRequestFactory(reactor()), "Other");
+            case "webClient" -> webClient(WebClient.builder().defaultHeader(header, VALUE)).bodyValue("body").retrieve()
+                    .toBodilessEntity().block();
+            case "webClientReactor" ->
+                webClient(WebClient.builder().clientConnector(new ReactorClientHttpConnector(reactor())))
+                        .retrieve().toBodilessEntity().block();
+            case "webClientJdk" -> webClient(WebClient.builder().clientConnector(new JdkClientHttpConnector()))
+                    .header(header, VALUE).bodyValue("body").retrieve().toBodilessEntity().block();
+            case "okHttp" -> okHttp(new OkHttpClient.Builder()).execute().close();
+            case "okHttpAsync" -> enqueue(new OkHttpClient.Builder()).get();
+            case "okHttpBlock" -> {
+                gate = new CompletableFuture<>();
+                ONE_AT_A_TIME.setMaxRequests(1);
+                enqueue(new OkHttpClient.Builder().dispatcher(ONE_AT_A_TIME).addInterceptor(chain -> {
+                    gate.join();
+                    return chain.proceed(chain.request());
+                }));
+            }
+            case "okHttpQueued" -> {
+                CompletableFuture<Void> queued = enqueue(new OkHttpClient.Builder().dispatcher(ONE_AT_A_TIME));
+                gate.complete(null);
+                queued.get();
+            }
+            default -> sendAsInfrastructure(client);
+        }
+    }
+
+    private void sendAsInfrastructure(String client) throws Exception {
+        switch (client) {
+            case "token" -> new RestClientClientCredentialsTokenResponseClient().getTokenResponse(grant(client));
+            case "reactiveToken" ->
+                new WebClientReactiveClientCredentialsTokenResponseClient().getTokenResponse(grant(client)).block();
+            case "nacos" -> HttpClientBeanHolder.getNacosRestTemplate(NOPLogger.NOP_LOGGER)
+                    .postForm(url, Header.newInstance(), Map.of("name", VALUE), String.class);
+            case "otlp" ->
+                OtlpHttpSpanExporter.builder().setEndpoint(url).build().export(List.of()).join(1, TimeUnit.MINUTES);
+            case "zipkin" -> URLConnectionSender.create(url).send(List.of());
+            default -> throw new IllegalArgumentException("unknown client " + client);
+        }
+    }
+
+    private OAuth2ClientCredentialsGrantRequest grant(String path) {
+        return new OAuth2ClientCredentialsGrantRequest(ClientRegistration.withRegistrationId("shop").clientId("shop")
+                .clientSecret(VALUE).authorizationGrantType(AuthorizationGrantType.CLIENT_CREDENTIALS)
+                .tokenUri(url + path).build());
+    }
+
+    private void restClient(ClientHttpRequestFactory factory, String ownHeader) {
+        RestClient.builder().requestFactory(factory).build().method(HttpMethod.valueOf(method)).uri(url)
+                .header(ownHeader, VALUE).body("body").retrieve().toBodilessEntity();
+    }
+
+    private WebClient.RequestBodySpec webClient(WebClient.Builder builder) {
+        return builder.build().method(HttpMethod.valueOf(method)).uri(url);
+    }
+
+    private reactor.netty.http.client.HttpClient reactor() {
+        return reactor.netty.http.client.HttpClient.create()
+                .doOnRequest((request, connection) -> request.header(header, VALUE));
+    }
+
+    private Call okHttp(OkHttpClient.Builder builder) {
+        return builder
+                .addNetworkInterceptor(
+                        chain -> chain.proceed(chain.request().newBuilder().header(header, VALUE).build()))
+                .build().newCall(new Request.Builder().url(url).method(method, new FormBody.Builder().build()).build());
+    }
+
+    private CompletableFuture<Void> enqueue(OkHttpClient.Builder builder) {
+        CompletableFuture<Void> outcome = new CompletableFuture<>();
+        okHttp(builder).enqueue(new Callback() {
+            @Override
+            public void onResponse(Call call, Response response) {
+                response.close();
+                outcome.complete(null);
+            }
+
+            @Override
+            public void onFailure(Call call, IOException failure) {
+                outcome.completeExceptionally(failure);
+            }
+        });
+        return outcome;
+    }
+}

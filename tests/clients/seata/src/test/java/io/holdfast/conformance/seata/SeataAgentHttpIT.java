@@ -1,0 +1,153 @@
+package io.holdfast.conformance.seata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The agent's check of HTTP requests. The shop launches in AT mode, and the service joins in XA mode. */
+@Tag("nightly")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SeataAgentHttpIT {
+
+    private static final byte[] TOKEN = "{\"access_token\":\"a\",\"token_type\":\"Bearer\"}"
+            .getBytes(StandardCharsets.UTF_8);
+
+    private final AtomicInteger received = new AtomicInteger();
+    private final HttpServer managed = listen();
+    private final HttpServer unmanaged = listen();
+    private final Application shop;
+    private final Application service;
+    private String xid = "";
+
+    SeataAgentHttpIT() throws Exception {
+        Deployment deployment = Deployment.on(Dialect.MARIADB);
+        String clients = "driver.http=" + compileClients();
+        shop = deployment.start("http-shop", Application.WITH_AGENT, "driver.mode=at", clients,
+                "holdfast.agent.unmanagedHosts=127.0.0.1:" + unmanaged.getAddress().getPort());
+        service = deployment.start("http-service", Application.WITH_AGENT, "driver.mode=xa", clients);
+    }
+
+    private static String compileClients() throws Exception {
+        Path classes = Files.createDirectories(Workspace.BUILD.resolve("http-clients"));
+        String libraries = Libraries.resolve("http/clients.xml", classes.resolve("classpath.txt"));
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-proc:none", "-d",
+                classes.toString(), "-cp", libraries, Workspace.DRIVER.resolve("http/Clients.java").toString()))
+                .isZero();
+        return classes + File.pathSeparator + libraries;
+    }
+
+    private HttpServer listen() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/",
+                exchange -> {
+                    try (exchange) {
+                        received.incrementAndGet();
+                        exchange.getRequestBody().readAllBytes();
+                        exchange.getResponseHeaders().add("Content-Type", "application/json");
+                        exchange.sendResponseHeaders(200, TOKEN.length);
+                        exchange.getResponseBody().write(TOKEN);
+                    }
+                });
+        server.start();
+        return server;
+    }
+
+    @BeforeEach
+    void begin() {
+        received.set(0);
+        xid = shop.begin();
+    }
+
+    @AfterAll
+    void stop() {
+        shop.close();
+        service.close();
+        managed.stop(0);
+        unmanaged.stop(0);
+    }
+
+    static List<String> clients() {
+        return List.of("urlConnection", "jdk", "restTemplate", "feign", "apache4", "apache5", "restClientJdk",
+                "restClientReactor", "webClient", "webClientReactor", "webClientJdk", "okHttp", "okHttpAsync");
+    }
+
+    private String run(Application application, String route, HttpServer receiver) {
+        return application.scenario(xid, "Handoffs.run",
+                route.replaceAll("http:\\S+", "$0:" + receiver.getAddress().getPort()), "");
+    }
+
+    private void assertRefused(Application application, String route) {
+        assertThat(run(application, route, managed)).contains("127.0.0.1:" + managed.getAddress().getPort(),
+                "no TX_XID header");
+        // Older clients return a status instead of throwing.
+        var _ = catchThrowable(() -> shop.commit(xid));
+        assertThat(shop.status(xid)).contains("Rollback");
+        assertThat(received).hasValue(0);
+    }
+
+    private void assertAllowed(String route, HttpServer receiver, int requests) {
+        assertThat(run(shop, route, receiver)).isEqualTo("done");
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+        assertThat(received).hasValue(requests);
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aRequestWithoutTheXidIsNotSent(String client) {
+        assertRefused(shop, "http:" + client + ":POST:Other");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aRequestWithTheXidIsAllowed(String client) {
+        assertAllowed("http:" + client + ":POST:tx_xid", managed, 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void anUnmanagedHostIsAllowed(String client) {
+        assertAllowed("http:" + client + ":POST:Other", unmanaged, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http:restTemplate:DELETE", "pool http:jdk:PUT", "named http:webClient:PATCH"})
+    void aServiceAndItsTasksVetoTheCommit(String route) {
+        assertRefused(service, route + ":Other");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http:restTemplate:GET", "http:jdk:OPTIONS", "NOT_SUPPORTED http:webClient:POST",
+            "pool NOT_SUPPORTED http:jdk:POST", "TCC http:jdk:POST", "TCC pool http:jdk:POST", "SAGA http:jdk:POST"})
+    void readsAndIndependentCallsAreAllowed(String route) {
+        assertAllowed(route + ":Other", managed, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"token", "reactiveToken", "nacos", "otlp", "zipkin"})
+    void infrastructureIsAllowed(String client) {
+        assertAllowed("http:" + client + ":POST:Other", managed, 1);
+    }
+
+    @Test
+    void aQueuedCallDoesNotBelongToTheTransactionBeforeIt() {
+        assertAllowed("http:okHttpBlock:POST:TX_XID NOT_SUPPORTED http:okHttpQueued:POST:Other", managed, 2);
+    }
+}
