@@ -3,8 +3,10 @@ package driver;
 import java.io.Serializable;
 import java.math.BigDecimal;
 import java.time.LocalDate;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import javax.persistence.AttributeConverter;
 import javax.persistence.Column;
@@ -161,6 +163,15 @@ final class Entities {
         @Select("select balance from account where id = #{id} for update")
         int lock(String id);
 
+        @Select("select id, balance from account where id = #{id}")
+        Account readObject(String id);
+
+        @Select("select id, balance from account where id = #{id} for update")
+        Account lockObject(String id);
+
+        @Select("select ${expression}")
+        String evaluate(String expression);
+
         @Select("select id from account where id = #{id} for update")
         @Result(property = "balance", column = "id", one = @One(select = "read"))
         Account lockWithNestedRead(String id);
@@ -169,6 +180,7 @@ final class Entities {
     private static final LockModeType LOCK = LockModeType.PESSIMISTIC_WRITE;
     private static Entities instance;
 
+    private final Set<String> ids = new HashSet<>();
     private final EntityManager entities;
     private final Balances balances;
     private final JdbcTemplate jdbc;
@@ -263,6 +275,10 @@ final class Entities {
             case "lockMapper" -> balances.lock(id);
             case "lockNested" -> balances.lockWithNestedRead(id).balance;
             case "readMapper" -> balances.read(id);
+            case "readObject" -> balances.readObject(id).balance;
+            case "addToObject" -> balances.lockObject(id).balance += 10;
+            case "distinctIds" -> ids.add(balances
+                    .evaluate(System.getProperty("driver.url").contains("postgres") ? "gen_random_uuid()" : "uuid()"));
             case "addJdbc" -> jdbc.update("update account set balance = balance + 10 where id = ?", id);
             case "loadPouches" -> List.of(pouch(id, 1), pouch(id, 2));
             case "lockPouch" ->

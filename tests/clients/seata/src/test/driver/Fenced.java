@@ -18,6 +18,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
+import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.support.SimpleTransactionStatus;
@@ -42,6 +43,18 @@ public interface Fenced {
     }
 
     default void rollback(BusinessActionContext context) {
+    }
+
+    @Transactional
+    @TwoPhaseBusinessAction(name = "undivided", useTCCFence = true, commitMethod = "finish", rollbackMethod = "abandon")
+    boolean reserveUndivided(BooleanSupplier body);
+
+    @Transactional
+    default void finish(BusinessActionContext context) {
+        commit(context);
+    }
+
+    default void abandon(BusinessActionContext context) {
     }
 
     @TwoPhaseBusinessAction(name = "misnamed", commitMethod = "pay", rollbackMethod = "refund", commitArgsClasses = String.class, rollbackArgsClasses = {})
@@ -85,6 +98,15 @@ public interface Fenced {
             return true;
         });
         return result.get();
+    }
+
+    /** Takes an account and the steps for both the Try and the Confirm, which declare a transaction. */
+    static Object undivided(ApplicationContext beans, String... arguments) throws Exception {
+        Entities entities = Entities.of(beans);
+        configure(beans.getBean(Databases.class).source("orders"), entities.local);
+        BooleanSupplier work = () -> entities.inTransaction(arguments[0], arguments[1], "") != null;
+        NEXT_CONFIRM.set(work::getAsBoolean);
+        return beans.getBean(Fenced.class).reserveUndivided(work);
     }
 
     static Object runWithPartialFence(ApplicationContext beans, String... arguments) throws Exception {
@@ -204,6 +226,11 @@ public interface Fenced {
         @Override
         public boolean misnamed(String amount) {
             return true;
+        }
+
+        @Override
+        public boolean reserveUndivided(BooleanSupplier body) {
+            return body.getAsBoolean();
         }
 
         @Override

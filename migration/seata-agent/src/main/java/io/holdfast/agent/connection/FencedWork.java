@@ -5,28 +5,29 @@ import io.holdfast.agent.handoff.Submitter;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
-import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.persistence.SharedSessions;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the statements of a fenced TCC method, which must all suit the one local transaction of its fence. Confined to its thread. */
-final class FencedWork {
+public final class FencedWork {
 
     private static final ThreadLocal<@Nullable FencedWork> CURRENT = new ThreadLocal<>();
 
@@ -34,12 +35,14 @@ final class FencedWork {
     private final Submitter submitter;
     private final @Nullable FencedWork outer = CURRENT.get();
     private final @Nullable Runnable stopFollowingTasks;
-    private final SharedSessions sessions = new SharedSessions();
+
     private final Map<String, Set<Optional<String>>> selections = new HashMap<>();
     /** That of the first write, which is the fence row. */
     private @Nullable Connection fenced;
     /** The open Spring transactions that have joined that of the fence. */
     private int joined;
+    /** Whether the method has {@code @Transactional}, so that the fence merges nothing. */
+    private boolean isOneTransaction;
     private boolean hasRead;
     /** Whether the outermost of them has begun with the snapshot and entities of an earlier read. */
     private boolean inheritsReads;
@@ -57,8 +60,7 @@ final class FencedWork {
             hooks.add(Hook.onSeata(handler, "prepareFence",
                     call -> enter((String) call.argument(0), (String) call.argument(2), Submitter.FENCED_TRY)));
             hooks.add(Hook.onSeata(handler, ElementMatchers.namedOneOf("commitFence", "rollbackFence"),
-                    call -> PhaseTwo.current().map(phase -> enter(phase.xid, phase.action, Submitter.FENCED_PHASE_TWO))
-                            .orElse(null)));
+                    call -> PhaseTwo.current().map(phase -> enterPhaseTwo(call, phase)).orElse(null)));
         }
         hooks.add(Hook.on(
                 ElementMatchers.named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
@@ -94,6 +96,20 @@ final class FencedWork {
         return selections.computeIfAbsent(table, key -> new HashSet<>());
     }
 
+    /** Call this before the body of an action or of its phase 2. */
+    public static void enterMethod(String action, Object bean, Stream<Method> declarations) {
+        FencedWork current = CURRENT.get();
+        if (current != null && current.action.equals(action)) {
+            current.isOneTransaction |= declarations.anyMatch(method -> Spring.isTransactional(bean, method));
+        }
+    }
+
+    private static Completion enterPhaseTwo(Call call, PhaseTwo phase) {
+        Completion leave = enter(phase.xid, phase.action, Submitter.FENCED_PHASE_TWO);
+        enterMethod(phase.action, call.argument(1), Stream.of((Method) call.argument(0)));
+        return leave;
+    }
+
     private static Completion enter(String xid, String action, Submitter submitter) {
         FencedWork work = new FencedWork(xid, action, submitter);
         CURRENT.set(work);
@@ -118,20 +134,15 @@ final class FencedWork {
 
     private Completion follow(Call call) {
         if (!call.name().equals("getTransaction")) {
-            boolean writes = joined == 1 && call.name().equals("commit")
-                    && !(Boolean) Members.get(call.argument(0), "isReadOnly")
-                    && !(Boolean) Members.get(call.argument(0), "isRollbackOnly");
             return () -> {
-                try {
-                    if (writes && call.failure() == null) {
-                        sessions.flush();
-                    }
-                } finally {
-                    joined--;
+                if (--joined == 0 && call.name().equals("commit") && call.failure() == null) {
+                    separateTransactions();
                 }
             };
         }
-        requireCurrentEntities();
+        if (joined == 0) {
+            separateTransactions();
+        }
         return () -> {
             if (call.failure() == null && joined++ == 0) {
                 inheritsReads = hasRead;
@@ -140,14 +151,16 @@ final class FencedWork {
         };
     }
 
-    /** Within a transaction that the application has declared, it expects one persistence context. */
-    private void requireCurrentEntities() {
-        if (joined == 0) {
-            sessions.outdatedTable().ifPresent(table -> {
-                throw new IllegalStateException(Veto.refuse("the action " + action + " changes " + table
-                        + " by SQL, but its fence keeps entities with the old values. Write through the entities, or clear the EntityManager first"));
-            });
+    /** Detaching the entities instead would lose the changes of a method that relies on its fence. */
+    private void separateTransactions() {
+        if (isOneTransaction) {
+            return;
         }
+        if (SharedSessions.haveEntities()) {
+            throw new IllegalStateException(Veto.refuse("the fence of the action " + action
+                    + " keeps entities managed across its transactions. Make the method one transaction, with Spring's @Transactional"));
+        }
+        SharedSessions.separateTransactions();
     }
 
     /** After a crash, the fence would skip the retry that repeats a callback. */
@@ -162,6 +175,9 @@ final class FencedWork {
 
     static void check(Connection connection, Tokens sql, Effect effect, boolean isPostgres) throws SQLException {
         FencedWork current = CURRENT.get();
+        if (current != null && current.joined == 0 && !current.isOneTransaction) {
+            SharedSessions.beforeSeparateStatement(effect);
+        }
         if (current != null && effect == Effect.WRITE) {
             current.checkWrite(connection, sql);
         } else if (current != null && connection.equals(current.fenced) && Tables.isBusinessQuery(sql)) {
@@ -175,9 +191,6 @@ final class FencedWork {
             fenced = connection;
             return;
         }
-        sessions.beforeStatement(
-                sql.is(0, "insert") && !sql.contains("update") ? Collections.emptyList() : Tables.of(sql));
-        requireCurrentEntities();
         if (!fenced.equals(connection) && !Tables.areUnmanaged(sql) && !Waiver.PARTIAL_FENCE.lists(action)) {
             throw new SQLException(
                     Veto.refuse("the action " + action + " writes on a connection that its fence does not cover."
@@ -194,8 +207,6 @@ final class FencedWork {
                     "a transaction within the action " + action + " takes locks, but shares the snapshot and entities"
                             + " of an earlier read through its fence. Lock before the first read"));
         }
-        sessions.beforeStatement(Collections.emptyList());
-        requireCurrentEntities();
         hasRead |= effect == Effect.NONE;
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.agent.declaration;
 
 import io.holdfast.agent.cache.Recent;
+import io.holdfast.agent.connection.FencedWork;
 import io.holdfast.agent.handoff.LostXid;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
@@ -51,6 +52,7 @@ final class ActionBody {
 
     private static Completion enterLocal(Call call, Declaration declaration, ActionCall action) {
         start(call, declaration, action.context());
+        FencedWork.enterMethod(action.name, call.target(), declaration.methods());
         return () -> {
             // Here, the local transaction of a fence or of @Transactional can still roll back.
             finish(call, action.context());

@@ -54,7 +54,7 @@ final class LockedRows {
         }
     }
 
-    static String plainName(Object identifier) {
+    private static String plainName(Object identifier) {
         String name = identifier.toString().replace("`", "").replace("\"", "").toLowerCase(Locale.ROOT);
         return name.substring(name.lastIndexOf('.') + 1);
     }

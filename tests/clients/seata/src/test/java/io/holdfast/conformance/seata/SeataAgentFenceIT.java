@@ -65,17 +65,18 @@ class SeataAgentFenceIT {
     }
 
     @Test
-    void entityCannotOverwriteTheSqlOfAnEarlierTransaction() throws Exception {
+    void entitiesNeedOneDeclaredTransaction() throws Exception {
         assertRefused("keeps entities", "Fenced.merge", account.id(), "lockNative add", "addJdbc", "add");
-        commit("Fenced.merge", account.id(), "lockNative add", "addJdbc clear", "lockNative add");
-        assertThat(account.balance()).isEqualTo(130);
+        commit("Fenced.undivided", account.id(), "lockNative add");
+        assertThat(account.balance()).isEqualTo(120);
     }
 
     @Test
-    void transactionSeesTheWritesOfEarlierOnes() throws Exception {
-        assertThat(commit("Fenced.merge", account.id(), "lockMapper", "lockNative add", "lockMapper")).isEqualTo("110");
-        commit("Fenced.merge", account.id(), "lockNative add", "addJdbc");
-        assertThat(account.balance()).isEqualTo(130);
+    void myBatisCachesOnlyWithinATransaction() throws Exception {
+        assertRefused("has cached before", "Fenced.merge", account.id(), "addToObject", "addToObject");
+        assertThat(commit("Fenced.merge", account.id(), "addToObject lockJdbc addToObject")).isEqualTo("120");
+        assertThat(commit("Fenced.merge", account.id(), "distinctIds", "distinctIds")).isEqualTo("true");
+        assertThat(commit("Fenced.merge", account.id(), "lockMapper", "addJdbc", "lockMapper")).isEqualTo("110");
     }
 
     @Test

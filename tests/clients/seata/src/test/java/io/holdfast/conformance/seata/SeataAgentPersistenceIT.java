@@ -341,4 +341,10 @@ class SeataAgentPersistenceIT {
         assertRefused("its row is gone", "merge undo",
                 Step.at(deployment.orders, "insert into account (id, balance) values ('" + account.id() + "', 1)"));
     }
+
+    @Test
+    void myBatisNeverReturnsASecondCopyOfACachedObject() {
+        assertThat(commit("addToObject lockMapper lockJdbc addToObject")).isEqualTo("120");
+        assertRefused("has cached before", "readObject lockJdbc readObject");
+    }
 }
