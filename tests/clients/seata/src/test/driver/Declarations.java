@@ -4,9 +4,12 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
+import org.apache.seata.core.context.RootContext;
 import org.apache.seata.spring.annotation.GlobalLock;
 import org.apache.seata.spring.annotation.GlobalTransactional;
 import org.apache.seata.tm.api.transaction.Propagation;
+import org.apache.seata.tm.api.transaction.TransactionHookAdapter;
+import org.apache.seata.tm.api.transaction.TransactionHookManager;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -41,6 +44,28 @@ public final class Declarations {
                 beans.getAutowireCapableBeanFactory().initializeBean(new Child(), "child");
                 bean.required(write);
             }
+            case "hookAfterInnerFailure" -> bean.required(() -> {
+                bean.required(() -> afterCommit(() -> bean.required(write)));
+                discard(() -> bean.separate(failing));
+            });
+            case "hookAfterInnerCommit" -> bean.required(() -> {
+                afterCommit(write);
+                bean.separate(RootContext::getXID);
+                failing.run();
+            });
+            case "hookWithoutLauncher" -> afterCommit(write);
+            case "failedLateHook" -> bean.required(() -> afterCommit(failing));
+            case "failedHook" -> bean.required(() -> TransactionHookManager.registerHook(new TransactionHookAdapter() {
+                @Override
+                public void beforeCommit() {
+                    failing.run();
+                }
+            }));
+            case "inAction" ->
+                bean.required(() -> beans.getBean(Seat.class).reserve(null, "", new Seats.Details(null), context -> {
+                    bean.required(write);
+                    return true;
+                }));
             case "unproxied" -> unproxied.required(write);
             case "self" -> bean.indirect(write);
             case "final" -> bean.sealed(write);
@@ -60,6 +85,15 @@ public final class Declarations {
             default -> throw new IllegalArgumentException(arguments[0]);
         }
         return "";
+    }
+
+    private static void afterCommit(Runnable work) {
+        TransactionHookManager.registerHook(new TransactionHookAdapter() {
+            @Override
+            public void afterCommit() {
+                work.run();
+            }
+        });
     }
 
     static void discard(Runnable work) {

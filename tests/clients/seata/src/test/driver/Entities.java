@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.persistence.AttributeConverter;
 import javax.persistence.Column;
 import javax.persistence.Convert;
@@ -30,6 +32,8 @@ import javax.sql.DataSource;
 import org.apache.ibatis.annotations.One;
 import org.apache.ibatis.annotations.Result;
 import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.annotations.Update;
+import org.apache.ibatis.session.ExecutorType;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.core.model.BranchType;
 import org.apache.seata.tm.TransactionManagerHolder;
@@ -169,6 +173,9 @@ final class Entities {
         @Select("select id, balance from account where id = #{id} for update")
         Account lockObject(String id);
 
+        @Update("update account set balance = balance + 10 where id = #{id}")
+        int add(String id);
+
         @Select("select ${expression}")
         String evaluate(String expression);
 
@@ -182,6 +189,7 @@ final class Entities {
 
     private final Set<String> ids = new HashSet<>();
     private final EntityManager entities;
+    private final Balances batch;
     private final Balances balances;
     private final JdbcTemplate jdbc;
     private final JdbcTemplate unproxied = new JdbcTemplate(Databases.pool("orders"));
@@ -207,6 +215,7 @@ final class Entities {
         SqlSessionFactoryBean factory = new SqlSessionFactoryBean();
         factory.setDataSource(source);
         factory.getObject().getConfiguration().addMapper(Balances.class);
+        batch = new SqlSessionTemplate(factory.getObject(), ExecutorType.BATCH).getMapper(Balances.class);
         balances = new SqlSessionTemplate(factory.getObject()).getMapper(Balances.class);
     }
 
@@ -275,6 +284,9 @@ final class Entities {
             case "lockMapper" -> balances.lock(id);
             case "lockNested" -> balances.lockWithNestedRead(id).balance;
             case "readMapper" -> balances.read(id);
+            case "addInBatch" -> batch.add(id);
+            case "outlastASecond" ->
+                new CompletableFuture<>().completeOnTimeout("", 1_100, TimeUnit.MILLISECONDS).join();
             case "readObject" -> balances.readObject(id).balance;
             case "addToObject" -> balances.lockObject(id).balance += 10;
             case "distinctIds" -> ids.add(balances

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.apache.seata.rm.tcc.api.BusinessActionContext;
@@ -18,9 +19,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
-import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.interceptor.TransactionAttributeEditor;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -43,18 +45,6 @@ public interface Fenced {
     }
 
     default void rollback(BusinessActionContext context) {
-    }
-
-    @Transactional
-    @TwoPhaseBusinessAction(name = "undivided", useTCCFence = true, commitMethod = "finish", rollbackMethod = "abandon")
-    boolean reserveUndivided(BooleanSupplier body);
-
-    @Transactional
-    default void finish(BusinessActionContext context) {
-        commit(context);
-    }
-
-    default void abandon(BusinessActionContext context) {
     }
 
     @TwoPhaseBusinessAction(name = "misnamed", commitMethod = "pay", rollbackMethod = "refund", commitArgsClasses = String.class, rollbackArgsClasses = {})
@@ -100,13 +90,22 @@ public interface Fenced {
         return result.get();
     }
 
-    /** Takes an account and the steps for both the Try and the Confirm, which declare a transaction. */
-    static Object undivided(ApplicationContext beans, String... arguments) throws Exception {
+    /** Takes an account, the steps of both the Try and the Confirm, and the attributes of their declared transactions. */
+    static Object declared(ApplicationContext beans, String... arguments) throws Exception {
         Entities entities = Entities.of(beans);
         configure(beans.getBean(Databases.class).source("orders"), entities.local);
-        BooleanSupplier work = () -> entities.inTransaction(arguments[0], arguments[1], "") != null;
-        NEXT_CONFIRM.set(work::getAsBoolean);
-        return beans.getBean(Fenced.class).reserveUndivided(work);
+        TransactionAttributeEditor attributes = new TransactionAttributeEditor();
+        attributes.setAsText(arguments[2]);
+        Predicate<String> work = method -> {
+            TransactionTemplate declared = new TransactionTemplate(entities.local.getTransactionManager(),
+                    (TransactionDefinition) attributes.getValue());
+            declared.setName(ClassUtils
+                    .getQualifiedMethodName(ClassUtils.getMethod(Fenced.class, method, (Class<?>[]) null), Bean.class));
+            return declared.execute(status -> entities.inTransaction(arguments[0], arguments[1], "")) != null;
+        };
+        beans.getBean(Fenced.class).reserve(() -> work.test("reserve"));
+        NEXT_CONFIRM.set(() -> work.test("commit"));
+        return "";
     }
 
     static Object runWithPartialFence(ApplicationContext beans, String... arguments) throws Exception {
@@ -182,15 +181,6 @@ public interface Fenced {
                     System.setProperty("holdfast.agent.unlockedTables", waiver);
                 }
             }
-            if (variant.equals("flush")) {
-                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                    @Override
-                    public void beforeCommit(boolean isReadOnly) {
-                        new JdbcTemplate(new DelegatingDataSource(source)).update(arguments[1]);
-                    }
-                });
-                return true;
-            }
             if (variant.equals("precheck")) {
                 database.queryForList("select count(*) from account");
             }
@@ -226,11 +216,6 @@ public interface Fenced {
         @Override
         public boolean misnamed(String amount) {
             return true;
-        }
-
-        @Override
-        public boolean reserveUndivided(BooleanSupplier body) {
-            return body.getAsBoolean();
         }
 
         @Override

@@ -46,6 +46,7 @@ public final class Seats {
             case "bean" -> seat.reserve(null, order, new Details(item), context -> true);
             case "enum" -> seat.reserve(null, order, new Details(Propagation.NEVER), context -> true);
             case "quoted" -> seat.reserve(null, order, new Details(new File("'name'")), context -> true);
+            case "surrogate" -> seat.reserve(null, order, new Details("a\uD83D"), context -> true);
             case "long" -> seat.reserve(null, order, new Details(1L), context -> true);
             case "enumKeys" -> seat.reserve(null, order, new Details(Map.of(Propagation.NEVER, 1)), context -> true);
             case "smallLongs" -> seat.reserve(null, order, new Details(List.of(1L)), context -> true);

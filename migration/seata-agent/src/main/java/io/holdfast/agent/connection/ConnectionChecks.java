@@ -32,6 +32,7 @@ public final class ConnectionChecks {
                         namedOneOf("executeUpdate", "selectOne", "selectList"), call -> Scope.INTERNAL.enter()),
                 ApplicationStatement.hook(),
                 HiddenFailures.hook(),
+                HiddenFailures.hookOnTccHooks(),
                 PhaseTwo.hookOn("rm.tcc.TCCResourceManager"),
                 PhaseTwo.hookOn("saga.rm.SagaAnnotationResourceManager"),
                 pool("com.zaxxer.hikari.pool.PoolBase", "setupConnection", "isConnectionAlive", "isConnectionDead"),

@@ -5,9 +5,9 @@ import io.holdfast.agent.handoff.Submitter;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
-import io.holdfast.agent.hook.Spring;
-import io.holdfast.agent.persistence.SharedSessions;
+import io.holdfast.agent.persistence.FencedSessions;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
@@ -22,12 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the statements of a fenced TCC method, which must all suit the one local transaction of its fence. Confined to its thread. */
-public final class FencedWork {
+final class FencedWork {
 
     private static final ThreadLocal<@Nullable FencedWork> CURRENT = new ThreadLocal<>();
 
@@ -36,13 +36,16 @@ public final class FencedWork {
     private final @Nullable FencedWork outer = CURRENT.get();
     private final @Nullable Runnable stopFollowingTasks;
 
+    private final FencedSessions sessions = FencedSessions.enter();
     private final Map<String, Set<Optional<String>>> selections = new HashMap<>();
     /** That of the first write, which is the fence row. */
     private @Nullable Connection fenced;
     /** The open Spring transactions that have joined that of the fence. */
     private int joined;
-    /** Whether the method has {@code @Transactional}, so that the fence merges nothing. */
-    private boolean isOneTransaction;
+    /** That of the outermost of them, which Spring ignores. */
+    private int timeoutSeconds;
+    private boolean hasTimedOut;
+    private long joinedNanos;
     private boolean hasRead;
     /** Whether the outermost of them has begun with the snapshot and entities of an earlier read. */
     private boolean inheritsReads;
@@ -66,13 +69,17 @@ public final class FencedWork {
                 ElementMatchers.named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
                 ElementMatchers.namedOneOf("getTransaction", "commit", "rollback"), call -> {
                     FencedWork current = running();
-                    return current == null ? null : current.follow(call);
+                    return current == null ? null : () -> current.follow(call);
                 }));
         hooks.add(Hook.on(
                 ElementMatchers.named("org.springframework.transaction.support.TransactionSynchronizationUtils"),
                 ElementMatchers.named("triggerBeforeCommit"), call -> {
                     FencedWork current = running();
-                    return current == null ? null : () -> current.requireNoLaterWork(call.type().getClassLoader());
+                    if (current != null) {
+                        current.requireNoTimeout();
+                        current.requireNoCallbacks(call.type().getClassLoader());
+                    }
+                    return null;
                 }));
         return hooks;
     }
@@ -96,17 +103,9 @@ public final class FencedWork {
         return selections.computeIfAbsent(table, key -> new HashSet<>());
     }
 
-    /** Call this before the body of an action or of its phase 2. */
-    public static void enterMethod(String action, Object bean, Stream<Method> declarations) {
-        FencedWork current = CURRENT.get();
-        if (current != null && current.action.equals(action)) {
-            current.isOneTransaction |= declarations.anyMatch(method -> Spring.isTransactional(bean, method));
-        }
-    }
-
     private static Completion enterPhaseTwo(Call call, PhaseTwo phase) {
         Completion leave = enter(phase.xid, phase.action, Submitter.FENCED_PHASE_TWO);
-        enterMethod(phase.action, call.argument(1), Stream.of((Method) call.argument(0)));
+        FencedSessions.enterMethod(call.argument(1), ((Method) call.argument(0)).getName());
         return leave;
     }
 
@@ -127,57 +126,53 @@ public final class FencedWork {
     /** Idempotent. */
     private void leave() {
         CURRENT.set(outer);
+        sessions.leave();
         if (stopFollowingTasks != null) {
             stopFollowingTasks.run();
         }
     }
 
-    private Completion follow(Call call) {
-        if (!call.name().equals("getTransaction")) {
-            return () -> {
-                if (--joined == 0 && call.name().equals("commit") && call.failure() == null) {
-                    separateTransactions();
-                }
-            };
-        }
-        if (joined == 0) {
-            separateTransactions();
-        }
-        return () -> {
+    private void follow(Call call) {
+        if (call.name().equals("getTransaction")) {
             if (call.failure() == null && joined++ == 0) {
-                inheritsReads = hasRead;
-                hasWrittenSinceJoin = false;
+                join(call.arguments()[0]);
             }
-        };
+        } else if (--joined == 0 && call.name().equals("commit") && call.failure() == null
+                && !(Boolean) Members.get(call.argument(0), "isLocalRollbackOnly")) {
+            hasTimedOut |= timeoutSeconds > 0
+                    && System.nanoTime() - joinedNanos > TimeUnit.SECONDS.toNanos(timeoutSeconds);
+            sessions.commit();
+        }
     }
 
-    /** Detaching the entities instead would lose the changes of a method that relies on its fence. */
-    private void separateTransactions() {
-        if (isOneTransaction) {
-            return;
+    private void join(@Nullable Object definition) {
+        inheritsReads = hasRead;
+        hasWrittenSinceJoin = false;
+        joinedNanos = System.nanoTime();
+        timeoutSeconds = definition == null ? 0 : (Integer) Members.get(definition, "getTimeout");
+        if (definition != null) {
+            sessions.begin(definition);
         }
-        if (SharedSessions.haveEntities()) {
-            throw new IllegalStateException(Veto.refuse("the fence of the action " + action
-                    + " keeps entities managed across its transactions. Make the method one transaction, with Spring's @Transactional"));
-        }
-        SharedSessions.separateTransactions();
     }
 
-    /** After a crash, the fence would skip the retry that repeats a callback. */
-    private void requireNoLaterWork(ClassLoader spring) throws ReflectiveOperationException {
-        if (submitter == Submitter.FENCED_PHASE_TWO && joined == 0 && !Waiver.PARTIAL_FENCE.lists(action)
-                && SpringCallbacks.hasWorkAfterCommit(spring)) {
-            throw new IllegalStateException(Veto.refuse("phase 2 of the action " + action
-                    + " has a listener or callback after its commit, which a crash would lose. Do its work before the commit, or set "
+    private void requireNoTimeout() {
+        if (hasTimedOut) {
+            throw new IllegalStateException(
+                    Veto.refuse("a transaction of the action " + action + " has exceeded its timeout"));
+        }
+    }
+
+    /** They would run after the rest of the method. After a crash, the fence would skip the retry that repeats one. */
+    private void requireNoCallbacks(ClassLoader spring) throws ReflectiveOperationException {
+        if (joined == 0 && !Waiver.PARTIAL_FENCE.lists(action) && SpringCallbacks.haveApplicationWork(spring)) {
+            throw new IllegalStateException(Veto.refuse("the action " + action
+                    + " has a transaction listener or callback, which its fence would defer. Call it directly, or set "
                     + Waiver.PARTIAL_FENCE.property()));
         }
     }
 
     static void check(Connection connection, Tokens sql, Effect effect, boolean isPostgres) throws SQLException {
         FencedWork current = CURRENT.get();
-        if (current != null && current.joined == 0 && !current.isOneTransaction) {
-            SharedSessions.beforeSeparateStatement(effect);
-        }
         if (current != null && effect == Effect.WRITE) {
             current.checkWrite(connection, sql);
         } else if (current != null && connection.equals(current.fenced) && Tables.isBusinessQuery(sql)) {

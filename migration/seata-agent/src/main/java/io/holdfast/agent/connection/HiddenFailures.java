@@ -1,12 +1,16 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Callbacks;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Surfaces a failure that Spring or a pool discards: as a veto, as an exception of the {@code @GlobalLock} method, or as an incident. */
@@ -20,6 +24,16 @@ final class HiddenFailures {
     static Hook hook() {
         return Hook.onSeata("rm.GlobalLockTemplate", "execute",
                 call -> UNDER_LOCK.get() == null ? enterLock(call) : null);
+    }
+
+    /** The client continues a Confirm or Cancel after the failure of a hook that should have prepared it. */
+    static Hook hookOnTccHooks() {
+        String type = "integration.tx.api.fence.hook.TccHook";
+        return Hook.onSeata(type + "Manager", "getHooks",
+                call -> () -> call.returnInstead(((List<?>) Objects.requireNonNull(call.result())).stream()
+                        .map(hook -> Callbacks.observe(Seata.type(type), hook, (method, failure) -> report(Seata.xid(),
+                                "the TccHook " + hook.getClass().getName() + " has thrown in " + method.getName())))
+                        .collect(Collectors.toList())));
     }
 
     private static Completion enterLock(Call call) {

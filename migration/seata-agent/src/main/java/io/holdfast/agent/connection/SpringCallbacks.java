@@ -3,20 +3,17 @@ package io.holdfast.agent.connection;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Callbacks;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reports a failure that Spring only logs, such as that of a transaction listener. */
@@ -24,7 +21,7 @@ final class SpringCallbacks {
 
     private static final String SYNCHRONIZATION = "org.springframework.transaction.support.TransactionSynchronization";
     private static final Pattern FRAMEWORKS = Pattern
-            .compile("org\\.(springframework\\.(transaction|jdbc|orm|cache|data)|mybatis)\\.");
+            .compile("org\\.(springframework\\.(jdbc|orm|cache|data)|mybatis)\\.");
     /** Set until Spring has fetched the callbacks for {@code beforeCompletion}. */
     private static final ThreadLocal<Boolean> IS_COMPLETING = ThreadLocal.withInitial(() -> false);
 
@@ -55,28 +52,11 @@ final class SpringCallbacks {
                 }));
     }
 
-    /** Whether the application, unlike a framework that releases its resources, has registered work for after the local commit. */
-    static boolean hasWorkAfterCommit(ClassLoader spring) throws ReflectiveOperationException {
-        for (Object callback : (List<?>) Members.get(Class.forName(SYNCHRONIZATION + "Manager", false, spring),
-                "getSynchronizations")) {
-            Class<?> type = callback.getClass();
-            if (type.getName().startsWith("org.springframework.transaction.event.")
-                    ? listensAfterCommit(callback)
-                    : Stream.of(type.getMethod("afterCommit"), type.getMethod("afterCompletion", int.class))
-                            .anyMatch(
-                                    method -> !FRAMEWORKS.matcher(method.getDeclaringClass().getName()).lookingAt())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean listensAfterCommit(Object callback) {
-        // Spring has moved the phase to the listener in 5.3.
-        Object phase = Members.has(callback, "phase")
-                ? Members.field(callback, "phase")
-                : Members.get(Objects.requireNonNull(Members.field(callback, "listener")), "getTransactionPhase");
-        return Arrays.asList("AFTER_COMMIT", "AFTER_COMPLETION").contains(String.valueOf(phase));
+    /** Whether the transaction has other callbacks than those with which frameworks manage their resources. */
+    static boolean haveApplicationWork(ClassLoader spring) throws ClassNotFoundException {
+        return ((List<?>) Members.get(Class.forName(SYNCHRONIZATION + "Manager", false, spring), "getSynchronizations"))
+                .stream()
+                .anyMatch(callback -> !FRAMEWORKS.matcher(callback.getClass().getName()).lookingAt());
     }
 
     /** Without a global transaction to veto, only the caller can learn that the agent has stopped a listener. */
@@ -102,15 +82,9 @@ final class SpringCallbacks {
     }
 
     private static Object observed(Class<?> type, Object callback, @Nullable String xid) {
-        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (proxy, method, arguments) -> {
-            try {
-                return method.invoke(callback, arguments);
-            } catch (InvocationTargetException e) {
-                HiddenFailures.report(xid, "the transaction listener " + callback.getClass().getName() + " has thrown "
-                        + e.getTargetException().getClass().getName()
-                        + ", which Spring only logs. Catch the exception in the listener if its work is optional");
-                throw e.getTargetException();
-            }
-        });
+        return Callbacks.observe(type, callback, (method, failure) -> HiddenFailures.report(xid,
+                "the transaction listener " + callback.getClass().getName() + " has thrown "
+                        + failure.getClass().getName()
+                        + ", which Spring only logs. Catch the exception in the listener if its work is optional"));
     }
 }

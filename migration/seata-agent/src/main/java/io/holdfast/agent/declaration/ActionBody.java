@@ -1,11 +1,11 @@
 package io.holdfast.agent.declaration;
 
 import io.holdfast.agent.cache.Recent;
-import io.holdfast.agent.connection.FencedWork;
 import io.holdfast.agent.handoff.LostXid;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.persistence.FencedSessions;
 import io.holdfast.agent.setting.Waiver;
 import java.util.List;
 import java.util.Objects;
@@ -52,7 +52,7 @@ final class ActionBody {
 
     private static Completion enterLocal(Call call, Declaration declaration, ActionCall action) {
         start(call, declaration, action.context());
-        FencedWork.enterMethod(action.name, call.target(), declaration.methods());
+        FencedSessions.enterMethod(call.target(), call.name());
         return () -> {
             // Here, the local transaction of a fence or of @Transactional can still roll back.
             finish(call, action.context());

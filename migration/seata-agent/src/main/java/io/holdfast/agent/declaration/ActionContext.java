@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -110,7 +111,9 @@ final class ActionContext {
             throw new RefusedActionException(name(),
                     "has modified its parameter '" + key + "', which phase 2 needs. Compute it before the call");
         });
-        Map<?, ?> read = (Map<?, ?>) Objects.requireNonNull(RoundTrip.read(json, Map.class).get(ENVELOPE));
+        // The protocol replaces unpaired surrogates.
+        String received = new String(json.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+        Map<?, ?> read = (Map<?, ?>) Objects.requireNonNull(RoundTrip.read(received, Map.class).get(ENVELOPE));
         for (ContextEntry parameter : parameters) {
             if (parameter.isOfSubclass()) {
                 throw new RefusedActionException(name(),

@@ -16,6 +16,7 @@ public final class DeclarationChecks {
 
     public static List<Hook> hooks() {
         List<Hook> hooks = new ArrayList<>(TransactionScope.hooks());
+        hooks.addAll(TransactionHooks.hooks());
         hooks.addAll(ActionCall.hooks());
         hooks.addAll(ContextConversions.hooks());
         hooks.addAll(Fence.hooks());

@@ -7,6 +7,7 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -15,10 +16,14 @@ import org.jspecify.annotations.Nullable;
 /** One run of the client's {@code TransactionalTemplate}, as a launcher or a participant. Confined to its thread. */
 final class TransactionScope {
 
-    private static final String TEMPLATE = "tm.api.TransactionalTemplate";
+    static final String TEMPLATE = "tm.api.TransactionalTemplate";
     private static final List<String> COMMITTED = Arrays.asList("Committed", "Committing", "CommitRetrying",
             "AsyncCommitting");
     private static final ThreadLocal<@Nullable TransactionScope> CURRENT = new ThreadLocal<>();
+
+    /** See {@link TransactionHooks}. Only a launcher has any. */
+    final List<Object> hooks = new ArrayList<>();
+    boolean areHooksRunning;
 
     private final @Nullable TransactionScope outer = CURRENT.get();
     private final @Nullable String outerXid = Seata.xid();
@@ -64,16 +69,20 @@ final class TransactionScope {
                 && body.type().isAssignableFrom(first.type());
     }
 
-    private static TransactionScope current() {
+    static TransactionScope current() {
         return Objects.requireNonNull(CURRENT.get());
     }
 
-    private static @Nullable TransactionScope launcherOf(@Nullable Object xid) {
+    static @Nullable TransactionScope launcherOf(@Nullable Object xid) {
         TransactionScope scope = xid == null ? null : CURRENT.get();
         while (scope != null && !Objects.equals(xid, scope.launchedXid)) {
             scope = scope.outer;
         }
         return scope;
+    }
+
+    String launchedXid() {
+        return Objects.requireNonNull(launchedXid);
     }
 
     private Completion enter() {

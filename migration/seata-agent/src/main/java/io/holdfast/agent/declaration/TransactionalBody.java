@@ -49,6 +49,12 @@ final class TransactionalBody {
         if (transaction != null && xid == null) {
             return null;
         }
+        if (transaction != null && Propagation.of(transaction) != Propagation.SUPPORTS && Seata.mode() != Seata.Mode.AT
+                && Seata.mode() != Seata.Mode.XA) {
+            throw new IllegalStateException(
+                    Veto.refuse(method + " has @GlobalTransactional, but within an action or a state, its writes commit"
+                            + " locally and no rollback undoes them. Call a method with one local transaction"));
+        }
         // Under the annotation of a class, a method may catch the exception of another of its own.
         boolean isBoundary = isLauncher || !declaration.isImplicit;
         return () -> {

@@ -15,7 +15,6 @@ public final class Spring {
 
     private static final @Nullable Class<?> CONTEXT = find("transaction.support.TransactionSynchronizationManager");
     private static final @Nullable Class<?> ASYNC = find("scheduling.annotation.Async");
-    private static final @Nullable Class<?> TRANSACTIONAL = find("transaction.annotation.Transactional");
     private static final @Nullable Class<?> PROXIES = find("aop.support.AopUtils");
     private static final @Nullable Class<?> ANNOTATIONS = find("core.annotation.AnnotatedElementUtils");
 
@@ -49,23 +48,19 @@ public final class Spring {
         return connections;
     }
 
+    public static Class<?> targetClassOf(Object bean) {
+        return PROXIES == null ? bean.getClass() : (Class<?>) Members.get(PROXIES, "getTargetClass", bean);
+    }
+
     /** Whether {@code @Async} applies to a method of a bean or of its proxy. */
     public static boolean isAsynchronous(Object bean, Method method) {
-        return applies(ASYNC, bean, method);
-    }
-
-    public static boolean isTransactional(Object bean, Method method) {
-        return applies(TRANSACTIONAL, bean, method);
-    }
-
-    private static boolean applies(@Nullable Class<?> annotation, Object bean, Method method) {
-        if (annotation == null || PROXIES == null || ANNOTATIONS == null) {
+        if (ASYNC == null || PROXIES == null || ANNOTATIONS == null) {
             return false;
         }
-        Object type = Members.get(PROXIES, "getTargetClass", bean);
-        return (Boolean) Members.get(ANNOTATIONS, "hasAnnotation", type, annotation)
+        Class<?> type = targetClassOf(bean);
+        return (Boolean) Members.get(ANNOTATIONS, "hasAnnotation", type, ASYNC)
                 || (Boolean) Members.get(ANNOTATIONS, "hasAnnotation",
-                        Members.get(PROXIES, "getMostSpecificMethod", method, type), annotation);
+                        Members.get(PROXIES, "getMostSpecificMethod", method, type), ASYNC);
     }
 
     private static @Nullable Class<?> find(String name) {

@@ -94,7 +94,7 @@ final class BoundSessions {
                 .contains(String.valueOf(Members.field(transaction, "status")));
     }
 
-    private static void flushEntities() {
+    static void flushEntities() {
         persistenceContexts().stream().filter(context -> (Boolean) Members.get(context, "isJoinedToTransaction"))
                 .forEach(context -> Members.call(context, "flush"));
     }

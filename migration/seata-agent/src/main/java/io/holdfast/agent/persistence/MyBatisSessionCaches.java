@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expires the results that a session has cached before a locking read, a fence's boundary, or the binding of an xid. Simple values are read
+ * Expires the results that a session has cached before a locking read or the binding of an xid, or only because of a fence. Simple values are read
  * again. Objects are refused, because the application may have changed them, and a second copy would lose that change.
  */
 final class MyBatisSessionCaches {
@@ -62,16 +62,19 @@ final class MyBatisSessionCaches {
                         named("query").and(takesArguments(6)).or(named("queryCursor")), MyBatisSessionCaches::query));
     }
 
-    static void expireAll() {
+    private static void expireAll() {
         LOCKED.remove();
         expireUnlocked();
     }
 
-    static void expireUnlocked() {
+    private static void expireUnlocked() {
         EXPIRED.set(Collections.newSetFromMap(new WeakHashMap<>()));
     }
 
     private static @Nullable Completion query(Call call) {
+        if (FencedSessions.areUndeclared()) {
+            expireAll();
+        }
         Object executor = call.target();
         // Nested selects need the cache to resolve circular references.
         if (EXPIRED.get() == null || !Objects.equals(Members.field(executor, "queryStack"), 0)
@@ -113,7 +116,8 @@ final class MyBatisSessionCaches {
 
     private static IllegalStateException refusal() {
         return new IllegalStateException(
-                Veto.refuse("MyBatis would return an object that it has cached before a lock or another transaction."
-                        + " Keep the first result, or give the query flushCache=true"));
+                Veto.refuse(
+                        "MyBatis would return an object that it has cached before a lock or an xid, or in a fenced method without @Transactional."
+                                + " Keep the first result, or give the query flushCache=true"));
     }
 }

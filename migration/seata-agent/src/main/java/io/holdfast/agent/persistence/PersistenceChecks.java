@@ -15,7 +15,7 @@ public final class PersistenceChecks {
         return Stream
                 .of(BoundSessions.hooks(), MyBatisBatches.hooks(), MyBatisCaches.hooks(), MyBatisSessionCaches.hooks(),
                         HibernateCaches.hooks(), StaleEntities.hooks(), CurrentRows.hooks(), EntityUpdates.hooks(),
-                        UnchangedMerges.hooks())
+                        UnchangedMerges.hooks(), FencedSessions.hooks())
                 .flatMap(List::stream).collect(Collectors.toList());
     }
 }

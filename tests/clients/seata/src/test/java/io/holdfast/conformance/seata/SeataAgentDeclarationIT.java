@@ -62,7 +62,7 @@ class SeataAgentDeclarationIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"proxied", "joined", "separate", "separateFailure", "suspended", "locked", "tolerated",
-            "completed", "lifecycle"})
+            "completed", "lifecycle", "hookAfterInnerFailure"})
     void correctMethodCommits(String usage) throws Exception {
         shop.scenario("", "Declarations.run", usage, account.update(5));
 
@@ -85,6 +85,10 @@ class SeataAgentDeclarationIT {
             caughtUnproxied, must roll back
             unlisted,        business failure
             unfinished,      unfinished work
+            inAction,        within an action or a state
+            failedHook,      the client only logs
+            hookWithoutLauncher,  or never
+            hookAfterInnerCommit, business failure
             failedFuture,    failed future
             """)
     void unsafeMethodHasNoEffect(String usage, String message) {
@@ -117,6 +121,7 @@ class SeataAgentDeclarationIT {
     @CsvSource(textBlock = """
             unproxied,    has no branch,             ''
             lossy,        another value of 'extra',  ''
+            surrogate,    another value of 'extra',  ''
             enumKeys,     another value of 'extra',  ''
             smallLongs,   another value of 'extra',  ''
             nullEntry,    another value of 'extra',  ''
@@ -219,7 +224,8 @@ class SeataAgentDeclarationIT {
     @Test
     void additionInACommitCallbackReachesTheConfirm() {
         assumeTrue(HAS_FENCE);
-        assertThat(shop.scenario("", "Fenced.run", "latePut", account.update(5))).isEqualTo(account.update(5));
+        assertThat(shop.scenario("", "Fenced.runWithPartialFence", "latePut", account.update(5)))
+                .isEqualTo(account.update(5));
     }
 
     @Test
@@ -251,19 +257,32 @@ class SeataAgentDeclarationIT {
         assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("cannot commit");
     }
 
-    @Test
-    void writeDuringTheCommitOfAConfirmIsChecked() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"afterCommit", "AFTER_COMMIT", "BEFORE_COMMIT"})
+    void callbackThatAFenceWouldDeferIsRefused(String callback) throws Exception {
         assumeTrue(HAS_FENCE);
-        shop.scenario("", "Fenced.run", "flush", account.update(5), "in the first Confirm");
+        shop.scenario("", "Fenced.run", callback, account.update(5), "in the first Confirm");
+        assertThatThrownBy(() -> shop.scenario("", "Fenced.run", callback, account.update(5)))
+                .hasMessageContaining("would defer");
         assertThat(account.balance()).isEqualTo(100);
     }
 
-    @ParameterizedTest
-    @CsvSource({"afterCommit, 100", "AFTER_COMMIT, 100", "AFTER_COMPLETION, 100", "BEFORE_COMMIT, 105",
-            "AFTER_ROLLBACK, 105"})
-    void confirmCommitsOnlyWithoutWorkThatACrashWouldLose(String callback, int balance) throws Exception {
-        assumeTrue(HAS_FENCE);
-        shop.scenario("", "Fenced.run", callback, account.update(5), "in the first Confirm");
-        assertThat(account.balance()).isEqualTo(balance);
+    @Test
+    void failedHookAfterTheCommitIsAnIncident() throws Exception {
+        int start = server.output().length();
+        shop.scenario("", "Declarations.run", "failedLateHook", account.update(5));
+
+        eventually(
+                () -> assertThat(server.output().substring(start)).contains("afterCommit has thrown", ":late:refused"));
+    }
+
+    @Test
+    void failedHookOfAConfirmIsAnIncident() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
+        int start = server.output().length();
+        shop.scenario("", "TccHooks.withFailingHook", order.id());
+
+        eventually(() -> assertThat(server.output().substring(start)).contains("thrown in beforeTccCommit",
+                ":late:refused"));
     }
 }

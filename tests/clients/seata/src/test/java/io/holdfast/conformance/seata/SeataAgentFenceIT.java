@@ -67,14 +67,19 @@ class SeataAgentFenceIT {
     @Test
     void entitiesNeedOneDeclaredTransaction() throws Exception {
         assertRefused("keeps entities", "Fenced.merge", account.id(), "lockNative add", "addJdbc", "add");
-        commit("Fenced.undivided", account.id(), "lockNative add");
+        for (String attributes : List.of("PROPAGATION_SUPPORTS", "PROPAGATION_REQUIRED,readOnly")) {
+            assertRefused("keeps entities", "Fenced.declared", account.id(), "lockNative add", attributes);
+        }
+        assertRefused("exceeded its timeout", "Fenced.declared", account.id(), "addJdbc outlastASecond", "timeout_1");
+        commit("Fenced.declared", account.id(), "lockNative add", "PROPAGATION_REQUIRED");
         assertThat(account.balance()).isEqualTo(120);
     }
 
     @Test
     void myBatisCachesOnlyWithinATransaction() throws Exception {
         assertRefused("has cached before", "Fenced.merge", account.id(), "addToObject", "addToObject");
-        assertThat(commit("Fenced.merge", account.id(), "addToObject lockJdbc addToObject")).isEqualTo("120");
+        assertRefused("defers a MyBatis batch", "Fenced.merge", account.id(), "addInBatch", "addJdbc");
+        commit("Fenced.declared", account.id(), "addToObject lockJdbc addToObject", "PROPAGATION_REQUIRED");
         assertThat(commit("Fenced.merge", account.id(), "distinctIds", "distinctIds")).isEqualTo("true");
         assertThat(commit("Fenced.merge", account.id(), "lockMapper", "addJdbc", "lockMapper")).isEqualTo("110");
     }
