@@ -37,6 +37,8 @@ import org.apache.ibatis.session.ExecutorType;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.core.model.BranchType;
 import org.apache.seata.tm.TransactionManagerHolder;
+import org.apache.seata.tm.api.GlobalTransaction;
+import org.apache.seata.tm.api.GlobalTransactionContext;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Formula;
@@ -270,6 +272,11 @@ final class Entities {
             case "merge" -> entities.merge(entities.find(Account.class, id));
             case "mergePouch" -> entities.merge(pouch(id, 1));
             case "removePouch" -> done(() -> entities.remove(pouch(id, 1)));
+            case "suspend" -> {
+                GlobalTransaction global = GlobalTransactionContext.getCurrent();
+                global.resume(global.suspend());
+                yield "";
+            }
             case "clear" -> done(entities::clear);
             case "flush" -> done(entities::flush);
             case "lockNative" ->

@@ -90,7 +90,7 @@ public interface Fenced {
         return result.get();
     }
 
-    /** Takes an account, the steps of both the Try and the Confirm, and the attributes of their declared transactions. */
+    /** Takes an account, the steps of both the Try and the Confirm, the attributes of their transactions, and any later steps. */
     static Object declared(ApplicationContext beans, String... arguments) throws Exception {
         Entities entities = Entities.of(beans);
         configure(beans.getBean(Databases.class).source("orders"), entities.local);
@@ -101,7 +101,9 @@ public interface Fenced {
                     (TransactionDefinition) attributes.getValue());
             declared.setName(ClassUtils
                     .getQualifiedMethodName(ClassUtils.getMethod(Fenced.class, method, (Class<?>[]) null), Bean.class));
-            return declared.execute(status -> entities.inTransaction(arguments[0], arguments[1], "")) != null;
+            declared.execute(status -> entities.inTransaction(arguments[0], arguments[1], ""));
+            Stream.of(arguments).skip(3).forEach(steps -> entities.inTransaction(arguments[0], steps, ""));
+            return true;
         };
         beans.getBean(Fenced.class).reserve(() -> work.test("reserve"));
         NEXT_CONFIRM.set(() -> work.test("commit"));

@@ -75,7 +75,8 @@ final class FencedWork {
                 ElementMatchers.named("org.springframework.transaction.support.TransactionSynchronizationUtils"),
                 ElementMatchers.named("triggerBeforeCommit"), call -> {
                     FencedWork current = running();
-                    if (current != null) {
+                    if (current != null && current.joined == 0) {
+                        current.sessions.beforeFenceCommits();
                         current.requireNoTimeout();
                         current.requireNoCallbacks(call.type().getClassLoader());
                     }
@@ -164,7 +165,7 @@ final class FencedWork {
 
     /** They would run after the rest of the method. After a crash, the fence would skip the retry that repeats one. */
     private void requireNoCallbacks(ClassLoader spring) throws ReflectiveOperationException {
-        if (joined == 0 && !Waiver.PARTIAL_FENCE.lists(action) && SpringCallbacks.haveApplicationWork(spring)) {
+        if (!Waiver.PARTIAL_FENCE.lists(action) && SpringCallbacks.haveApplicationWork(spring)) {
             throw new IllegalStateException(Veto.refuse("the action " + action
                     + " has a transaction listener or callback, which its fence would defer. Call it directly, or set "
                     + Waiver.PARTIAL_FENCE.property()));

@@ -115,7 +115,7 @@ final class Isolation {
         }
     }
 
-    /** Searches are allowed, because phase 2 has to find its reservations. They miss only rows that another method inserts. */
+    /** Searches are allowed, because phase 2 has to find its reservations. They miss the rows that another method inserts or makes match. */
     private @Nullable Completion checkFenced(Call call, List<String> tables, @Nullable String text, FencedWork fence)
             throws SQLException {
         String target = locksFirstOf(tables) && (effect == Effect.WRITE || fence.uses(connection))
@@ -128,16 +128,17 @@ final class Isolation {
             return null;
         }
         access.requireOwner(target, effect);
-        if (!isInsertion() && !access.isCovered(target)) {
-            fence.selectionsOf(target).add(Optional.ofNullable(text));
-        } else if (isInsertion()) {
+        if (isInsertion() || sql.is(0, "update") && !PhaseTwo.current().isPresent()) {
             for (Optional<String> selection : fence.selectionsOf(target)) {
                 if (!selection.isPresent() || !access.selectsByKey(selection.get())) {
                     throw TableAccess.refuse(target,
-                            "is searched before an insertion, which locks only the rows that match",
+                            "is searched before a write, which locks only the rows that match",
                             "Select one row by a unique key, without a function");
                 }
             }
+        }
+        if (!isInsertion() && !access.isCovered(target)) {
+            fence.selectionsOf(target).add(Optional.ofNullable(text));
         }
         return () -> {
             if (call.failure() == null && fence.uses(connection) && hasMatched(call)) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The sessions that Spring binds to a thread for longer than a local transaction. */
 final class BoundSessions {
 
+    private static final String PENDING = "JPA changes are pending while their thread changes its xid. Flush or discard them first";
     private static final String JPA = "org.springframework.orm.jpa.EntityManagerHolder";
     private static final String HIBERNATE = "org.springframework.orm.hibernate5.SessionHolder";
     private static final String MYBATIS = "org.mybatis.spring.SqlSessionHolder";
@@ -28,7 +29,8 @@ final class BoundSessions {
 
     static List<Hook> hooks() {
         return Arrays.asList(
-                Hook.onSeata("core.context.RootContext", namedOneOf("bind", "unbind"), BoundSessions::flush),
+                Hook.onSeata("core.context.RootContext", namedOneOf("bind", "unbind"), BoundSessions::rebind),
+                Hook.onSeata("tm.api.DefaultGlobalTransaction", "suspend", call -> suspend()),
                 Hook.onSeata("rm.GlobalLockTemplate", "execute", call -> beginGlobalLock()),
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", call -> begin()),
                 Hook.onSeata("tm.api.DefaultGlobalTransaction", namedOneOf("commit", "rollback"),
@@ -53,27 +55,51 @@ final class BoundSessions {
         return null;
     }
 
-    /** A change belongs to the xid under which it was made, not to that of a later flush. */
-    private static @Nullable Completion flush(Call call) {
+    /** Refuses while the xid is still bound, so that a caller that continues stays in its transaction. */
+    private static @Nullable Completion suspend() {
+        if (Seata.xid() != null && havePendingChanges()) {
+            throw new IllegalStateException(Veto.refuse(PENDING));
+        }
+        return null;
+    }
+
+    /** A later flush would write a change under another xid. An early one would write what the application may still discard. */
+    private static @Nullable Completion rebind(Call call) {
         String next = call.arguments().length == 0 ? null : (String) call.arguments()[0];
         String current = Seata.xid();
-        if (Objects.equals(current, next) || !Spring.isInWritingTransaction()) {
+        if (Objects.equals(current, next) || !havePendingChanges()) {
             return null;
         }
+        Veto.cast(current == null ? Objects.requireNonNull(next) : current, PENDING);
+        IllegalStateException refusal = new IllegalStateException(Veto.refuse(PENDING));
+        // Otherwise, a caller that continues could commit outside its global transaction.
+        joinedContexts().forEach(context -> Members.call(Members.get(context, "getTransaction"), "setRollbackOnly"));
+        if (next != null) {
+            throw refusal;
+        }
+        // The thread must not keep its xid.
+        return () -> {
+            throw refusal;
+        };
+    }
+
+    static boolean havePendingChanges() {
+        return Spring.isInWritingTransaction() && joinedContexts().anyMatch(BoundSessions::isDirty);
+    }
+
+    private static boolean isDirty(Object context) {
+        Object session = Members.get(context, "getDelegate");
         try {
-            flushEntities();
-            return null;
+            return !Members.has(session, "isDirty") || (Boolean) Members.get(session, "isDirty");
         } catch (RuntimeException e) {
-            Veto.cast(current == null ? Objects.requireNonNull(next) : current,
-                    "pending JPA changes have failed when their thread changed its xid");
-            if (next != null) {
-                throw e;
-            }
-            // The thread must not keep its xid.
-            return () -> {
-                throw e;
-            };
+            // A change is invalid.
+            return true;
         }
+    }
+
+    private static Stream<Object> joinedContexts() {
+        return persistenceContexts().stream()
+                .filter(context -> (Boolean) Members.get(context, "isJoinedToTransaction"));
     }
 
     private static @Nullable Completion decide(Call call) {
@@ -94,9 +120,12 @@ final class BoundSessions {
                 .contains(String.valueOf(Members.field(transaction, "status")));
     }
 
+    /** Like a commit, this skips a session in manual mode. */
     static void flushEntities() {
-        persistenceContexts().stream().filter(context -> (Boolean) Members.get(context, "isJoinedToTransaction"))
-                .forEach(context -> Members.call(context, "flush"));
+        joinedContexts().map(context -> Members.get(context, "getDelegate"))
+                .filter(session -> !Members.has(session, "getHibernateFlushMode")
+                        || !Members.get(session, "getHibernateFlushMode").toString().equals("MANUAL"))
+                .forEach(session -> Members.call(session, "flush"));
     }
 
     static void flushMyBatis() {

@@ -24,6 +24,7 @@ public final class FencedSessions {
     private final @Nullable FencedSessions outer = CURRENT.get();
     /** Spring names a declared transaction after its method. A Try begins that before its body is entered. */
     private final Set<String> transactions = new HashSet<>();
+    private boolean isCommitting;
     private @Nullable String method;
 
     private FencedSessions() {
@@ -71,11 +72,22 @@ public final class FencedSessions {
             BoundSessions.flushMyBatis();
             BoundSessions.flushEntities();
         }
+        transactions.clear();
+    }
+
+    /** Hibernate may still verify versions and write audit rows afterwards. */
+    public void beforeFenceCommits() {
+        if (BoundSessions.havePendingChanges()) {
+            throw new IllegalStateException(Veto
+                    .refuse("a fence would store an entity that has changed outside the @Transactional of its method."
+                            + " Give the method that annotation, and end it with flush() and clear()"));
+        }
+        isCommitting = true;
     }
 
     static boolean areUndeclared() {
         FencedSessions current = CURRENT.get();
-        return current != null && !current.isDeclared();
+        return current != null && !current.isDeclared() && !current.isCommitting;
     }
 
     private boolean isDeclared() {

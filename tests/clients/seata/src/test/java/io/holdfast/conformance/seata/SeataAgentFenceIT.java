@@ -70,6 +70,8 @@ class SeataAgentFenceIT {
         for (String attributes : List.of("PROPAGATION_SUPPORTS", "PROPAGATION_REQUIRED,readOnly")) {
             assertRefused("keeps entities", "Fenced.declared", account.id(), "lockNative add", attributes);
         }
+        assertRefused("has changed outside", "Fenced.declared", account.id(), "lockNative add", "PROPAGATION_REQUIRED",
+                "add");
         assertRefused("exceeded its timeout", "Fenced.declared", account.id(), "addJdbc outlastASecond", "timeout_1");
         commit("Fenced.declared", account.id(), "lockNative add", "PROPAGATION_REQUIRED");
         assertThat(account.balance()).isEqualTo(120);
@@ -95,10 +97,12 @@ class SeataAgentFenceIT {
     }
 
     @Test
-    void searchDoesNotProtectAnInsertion() throws Exception {
+    void searchDoesNotProtectAWrite() throws Exception {
         String insert = "insert into allotment values ('" + account.id() + "', 'a')";
         String search = "select id from allotment where owner = 'a' for update";
-        assertRefused("is searched before an insertion", "Fenced.execute", account.update(5), search, insert);
+        for (String write : List.of(insert, "update allotment set owner = 'a' where id = ''")) {
+            assertRefused("is searched before a write", "Fenced.execute", account.update(5), search, write);
+        }
         commit("Fenced.execute", "select id from allotment where id = '" + account.id() + "' for update", insert);
         commit("Fenced.execute", search, "delete from allotment where owner = 'a'", account.update(5));
         assertThat(account.balance()).isEqualTo(105);

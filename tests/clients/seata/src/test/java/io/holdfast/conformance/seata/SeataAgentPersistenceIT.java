@@ -172,8 +172,10 @@ class SeataAgentPersistenceIT {
     }
 
     @Test
-    void changeThatIsPendingAtASuspensionIsUndone() throws Exception {
-        assertThat(run("begin changeAndSuspend rollback")).contains("changeAndSuspend=101").doesNotContain("failed");
+    void changeThatIsPendingAtASuspensionIsRefused() throws Exception {
+        assertThat(run("begin changeAndSuspend rollback")).contains("Flush or discard them first");
+        assertRefused("Flush or discard them first", "lockNative add suspend clear");
+        commit("lockNative add clear suspend");
         assertThat(account.balance()).isEqualTo(100);
     }
 
