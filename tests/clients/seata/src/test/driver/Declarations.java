@@ -53,6 +53,10 @@ public final class Declarations {
                 bean.separate(RootContext::getXID);
                 failing.run();
             });
+            case "refusedSuspended" -> bean.required(() -> {
+                write.run();
+                discard(() -> bean.suspended(() -> unproxied.required(write)));
+            });
             case "hookWithoutLauncher" -> afterCommit(write);
             case "failedLateHook" -> bean.required(() -> afterCommit(failing));
             case "failedHook" -> bean.required(() -> TransactionHookManager.registerHook(new TransactionHookAdapter() {

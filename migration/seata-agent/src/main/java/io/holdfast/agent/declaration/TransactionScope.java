@@ -87,7 +87,18 @@ final class TransactionScope {
 
     private Completion enter() {
         CURRENT.set(this);
-        return () -> CURRENT.set(outer);
+        Runnable stop = Veto.observe(this::vetoSuspended);
+        return () -> {
+            stop.run();
+            CURRENT.set(outer);
+        };
+    }
+
+    /** A refusal finds no xid to veto while the template has suspended it. */
+    private void vetoSuspended(String reason) {
+        if (outerXid != null && launchedXid == null && Seata.xid() == null) {
+            Veto.cast(outerXid, reason);
+        }
     }
 
     private void noteBegin() {

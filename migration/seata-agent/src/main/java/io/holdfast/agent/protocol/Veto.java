@@ -40,7 +40,7 @@ public final class Veto {
     /** Passes the reason of each refusal on this thread to the observer, until the returned code has run. */
     public static Runnable observe(Consumer<String> observer) {
         Consumer<String> outer = OBSERVER.get();
-        OBSERVER.set(observer);
+        OBSERVER.set(outer == null ? observer : observer.andThen(outer));
         return () -> OBSERVER.set(outer);
     }
 

@@ -87,6 +87,7 @@ class SeataAgentDeclarationIT {
             unfinished,      unfinished work
             inAction,        within an action or a state
             failedHook,      the client only logs
+            refusedSuspended,     cannot commit
             hookWithoutLauncher,  or never
             hookAfterInnerCommit, business failure
             failedFuture,    failed future
