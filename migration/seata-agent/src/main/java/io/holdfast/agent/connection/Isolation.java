@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Isolation {
 
-    private static final String CONSTRAINT_VIOLATION = "23";
+    /** Includes a number out of range, by which an unsigned column rejects an overdraft. */
+    private static final String CONSTRAINT_VIOLATION = "23...|22003|22001";
 
     private final Connection connection;
     private final TableAccess access;
@@ -185,7 +186,7 @@ final class Isolation {
         Throwable failure = call.failure();
         if (failure != null) {
             if (!isProtected && failure instanceof SQLException
-                    && String.valueOf(((SQLException) failure).getSQLState()).startsWith(CONSTRAINT_VIOLATION)) {
+                    && String.valueOf(((SQLException) failure).getSQLState()).matches(CONSTRAINT_VIOLATION)) {
                 afterViolation(table, failure);
             }
         } else if (hasMatched(call)) {

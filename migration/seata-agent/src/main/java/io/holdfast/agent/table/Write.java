@@ -17,7 +17,7 @@ final class Write {
 
     private static final ThreadLocal<Write> CURRENT = new ThreadLocal<>();
 
-    private enum Kind {
+    enum Kind {
         INSERT, DELETE, UPDATE;
 
         static Kind of(Object recognizer) {
@@ -56,7 +56,7 @@ final class Write {
                 "getConnectionProxy");
         if (!(Boolean) Members.get(Members.get(proxy, "getContext"), "inGlobalTransaction")) {
             // A write under @GlobalLock is never undone.
-            return null;
+            return KeyLocks.enter(proxy, call.target());
         }
         Session session = Session.of(proxy);
         if (!Session.isSupported(session.dataSource)) {
@@ -65,15 +65,25 @@ final class Write {
         }
         Rollback.requireValidation();
         RollbackLocations.require(session);
-        return Scope.enter(CURRENT, new Write(session, call.target()));
+        Write write = new Write(session, call.target());
+        Completion leaveLocks = KeyLocks.enter(proxy, call.target());
+        Completion leave = Scope.enter(CURRENT, write);
+        return leaveLocks == null ? leave : () -> {
+            leave.run();
+            leaveLocks.run();
+        };
     }
 
-    static @Nullable Completion onImage(Call call) {
+    static Completion onImage(Call call) {
         Write write = CURRENT.get();
-        return write == null ? null : () -> {
+        return () -> {
             Object records = call.result();
             if (records != null) {
-                write.verify(new Image(records));
+                Image image = new Image(records);
+                if (write != null) {
+                    write.verify(image);
+                }
+                KeyLocks.read(image);
             }
         };
     }

@@ -258,4 +258,47 @@ class SeataAgentIsolationIT {
                 .hasMessageContaining("has no fence");
         assertRefused("both in AT mode and", "mode: TCC", account.select());
     }
+
+    @Test
+    void constraintAcceptsNoWriteBecauseOfAnUndecidedOne() throws Exception {
+        start("at");
+        deployment.orders.execute(
+                "create table remittance (id int primary key, shop int, code varchar(9), note int, unique (shop, code))",
+                "create table parcel (id int primary key, paid int, note int, foreign key (paid) references remittance (id))",
+                "insert into remittance values (1, 1, 'a', 0), (2, 1, 'b', 0), (3, 1, null, 0)",
+                "insert into parcel values (11, 1, 0), (12, null, 0)");
+        Map<String, List<String>> dependents = Map.of(
+                "insert into remittance (id) values (4)",
+                List.of("insert into parcel (id, paid) values (13, 4)", "update parcel set paid = 4 where id = 12"),
+                "delete from parcel where id = 11", List.of("delete from remittance where id = 1"),
+                "update remittance set code = 'c' where id = 2",
+                List.of("insert into remittance (id, shop, code) values (5, 1, 'B')"));
+        dependents.forEach((first, writes) -> {
+            String undecided = shop.begin(Step.at(deployment.orders, first));
+            for (String dependent : writes) {
+                String xid = shop.begin();
+                assertThat(shop.scenario(xid, "Sessions.proxied", dependent)).as(dependent)
+                        .containsIgnoringCase("lock");
+                shop.rollback(xid);
+            }
+            assertThat(shop.scenario("", "Sessions.locked", writes.getFirst())).containsIgnoringCase("lock");
+            assertThat(shop.rollback(undecided)).isEqualTo("Rollbacked");
+        });
+        assertThat(deployment.orders.column("select id from remittance order by id")).containsExactly("1", "2", "3");
+
+        String unrelated = shop.begin(
+                Step.at(deployment.orders, "update remittance set note = 1, code = 'a' where id = 1"),
+                Step.at(deployment.orders, "delete from remittance where id = 3"));
+        assertCommits("insert into parcel (id, paid) values (14, 1)", "insert into remittance (id, shop) values (6, 1)",
+                "insert into parcel (id, paid) values (15, 6)");
+        shop.rollback(unrelated);
+        assertThat(deployment.orders.column("select id from parcel where paid > 0 order by id")).containsExactly("11",
+                "14", "15");
+    }
+
+    @Test
+    void overflowCountsAsAViolation() throws Exception {
+        start("at");
+        assertRefused("has rejected a write", account.update(Integer.MAX_VALUE));
+    }
 }

@@ -1,0 +1,82 @@
+package io.holdfast.agent.table;
+
+import io.holdfast.agent.sql.Queries;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A secondary unique key, or one side of a foreign key: values by which the database accepts or rejects the writes of other rows. Immutable. */
+final class KeyConstraint {
+    /** Each row has the constraint, the table and column of its key, and the value of that column in the written table. */
+    private static final String POSTGRES = "with t(id) as (select ?::regclass) select k.id, relname, part, 'lower(rtrim((' || value || ')::text))' from ("
+            + "select indexrelid::text, indrelid, pg_get_indexdef(indexrelid, n, true), 'case when '"
+            + " || coalesce(pg_get_expr(indpred, indrelid), 'true') || ' then ' || pg_get_indexdef(indexrelid, n, true) || ' end'"
+            + " from t join pg_index on indrelid = id, generate_series(1, indnkeyatts) n where indisunique and not indisprimary"
+            + " union select f.oid || side, confrelid, quote_ident(p.attname), quote_ident(w.attname) from t, pg_constraint f,"
+            + " lateral (values ('c', conrelid, conkey), ('p', confrelid, confkey)) s(side, rel, cols), generate_subscripts(cols, 1) n,"
+            + " pg_attribute p, pg_attribute w where contype = 'f' and rel = id"
+            + " and (p.attrelid, p.attnum, w.attrelid, w.attnum) = (confrelid, confkey[n], rel, cols[n])"
+            + ") k(id, rel, part, value) join pg_class c on c.oid = coalesce(pg_partition_root(rel), rel)";
+    /** Texts that are equal under their collation have equal weights. */
+    private static final String MYSQL = "select id, rel, part, concat(if(collation_name is null, 'concat(', 'hex(weight_string(rtrim('),"
+            + " 'left(`', replace(name, '`', '``'), '`, ', coalesce(prefix, 65535), if(collation_name is null, '))', '))))')) from ("
+            + "select concat('u', index_name) id, table_name rel, column_name part, column_name name, sub_part prefix"
+            + " from information_schema.statistics where table_schema = ? and table_name = ? and non_unique = 0 and index_name <> 'PRIMARY'"
+            + " union select concat('c', constraint_name), referenced_table_name, referenced_column_name, column_name, null"
+            + " from information_schema.key_column_usage where table_schema = ? and table_name = ? and referenced_table_name is not null"
+            + " union select concat('p', table_schema, table_name, constraint_name), referenced_table_name, referenced_column_name,"
+            + " referenced_column_name, null from information_schema.key_column_usage where referenced_table_schema = ? and referenced_table_name = ?"
+            + ") k join information_schema.columns on column_name = name where table_schema = ? and table_name = ?";
+
+    /** The table that has the key, in lower case. */
+    final String keyTable;
+    /** By the column of the key, so that both sides of a foreign key agree on the order. */
+    private final Map<String, String> expressions = new TreeMap<>();
+
+    private KeyConstraint(List<List<String>> rows) {
+        keyTable = rows.get(0).get(1).toLowerCase(Locale.ROOT);
+        rows.forEach(row -> expressions.put(row.get(2).toLowerCase(Locale.ROOT), row.get(3)));
+    }
+
+    static List<KeyConstraint> allOf(Session session, Table table) throws SQLException {
+        List<List<String>> rows = session.catalog.isPostgres()
+                ? Queries.rows(session.connection, POSTGRES, Collections.singletonList(table.sql))
+                : Queries.rows(session.connection, MYSQL, Arrays.asList(table.schema, table.name, table.schema,
+                        table.name, table.schema, table.name, table.schema, table.name));
+        return rows.stream().collect(Collectors.groupingBy(row -> row.get(0))).values().stream().map(KeyConstraint::new)
+                .collect(Collectors.toList());
+    }
+
+    Stream<String> expressions() {
+        return expressions.values().stream();
+    }
+
+    boolean mayUse(String column) {
+        return expressions().anyMatch(sql -> sql.toLowerCase(Locale.ROOT).contains(column.toLowerCase(Locale.ROOT)));
+    }
+
+    /** Consumes the results of its expressions. A key with a null conflicts with nothing. */
+    Optional<String> lockKey(Iterator<Optional<String>> results) {
+        Map<String, Optional<String>> values = new TreeMap<>();
+        expressions.keySet().forEach(column -> values.put(column,
+                results.next().map(text -> text.replaceFirst("\\.0*$|(\\.\\d*?)0+$", "$1"))));
+        if (values.containsValue(Optional.empty())) {
+            return Optional.empty();
+        }
+        StringBuilder text = new StringBuilder(keyTable);
+        values.forEach((column, value) -> text.append('\0').append(column).append('\0').append(value.get()));
+        // Lock keys do not escape their separators.
+        return Optional.of(keyTable.replaceAll("[:;,]", "") + "$key:k"
+                + UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8)).toString().replace("-", ""));
+    }
+}

@@ -1,0 +1,115 @@
+package io.holdfast.agent.table;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.Queries;
+import io.holdfast.agent.sql.RecentVerdicts;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a global lock on each unique or referenced value that an AT statement adds or removes. The client locks only primary keys, so a
+ * constraint would accept a write because of an undecided one. Confined to its thread.
+ */
+final class KeyLocks {
+    private static final ThreadLocal<KeyLocks> CURRENT = new ThreadLocal<>();
+    private static final RecentVerdicts<List<KeyConstraint>> CONSTRAINTS = new RecentVerdicts<>();
+
+    private final Object proxy;
+    private final Session session;
+    private final String tableInSql;
+    private final boolean isUpdate;
+    private final List<KeyConstraint> constraints;
+    /** For each image, pairs of a row and one of its lock keys. */
+    private final IdentityHashMap<Object, Set<List<String>>> found = new IdentityHashMap<>();
+
+    private KeyLocks(Object proxy, Session session, Object recognizer) throws SQLException {
+        this.proxy = proxy;
+        this.session = session;
+        tableInSql = (String) Members.get(recognizer, "getTableName");
+        isUpdate = Write.Kind.of(recognizer) == Write.Kind.UPDATE;
+        constraints = new ArrayList<>(CONSTRAINTS.get(Arrays.asList(session.resourceId(), tableInSql),
+                () -> KeyConstraint.allOf(session, Table.resolve(session.catalog, tableInSql))));
+        constraints.removeIf(constraint -> Waiver.UNLOCKED_TABLES.lists(constraint.keyTable));
+    }
+
+    static @Nullable Completion enter(Object proxy, Object executor) throws SQLException {
+        if (Waiver.UNLOCKED_TABLES.listsAll()) {
+            return null;
+        }
+        Session session = Session.of(proxy);
+        return Session.isSupported(session.dataSource)
+                ? Scope.enter(CURRENT,
+                        new KeyLocks(proxy, session, Objects.requireNonNull(Members.field(executor, "sqlRecognizer"))))
+                : null;
+    }
+
+    /** The rows still have the values of the image, which can omit some of their columns. */
+    static void read(Image image) throws SQLException {
+        KeyLocks locks = CURRENT.get();
+        if (locks != null && !locks.constraints.isEmpty()) {
+            Set<List<String>> keys = new HashSet<>();
+            for (List<Cell> row : image.rows()) {
+                if (locks.mayAffect(row)) {
+                    locks.collect(row.stream().filter(Cell::isKey).sorted(Comparator.comparing(Cell::column))
+                            .collect(Collectors.toList()), keys);
+                }
+            }
+            locks.found.put(image.records, keys);
+        }
+    }
+
+    static @Nullable Completion onUndoItem(Call call) {
+        KeyLocks locks = CURRENT.get();
+        if (locks != null) {
+            Set<List<String>> before = locks.found.getOrDefault(call.argument(0), Collections.emptySet());
+            Set<List<String>> after = locks.found.getOrDefault(call.argument(1), Collections.emptySet());
+            Stream.concat(before.stream(), after.stream()).filter(key -> before.contains(key) != after.contains(key))
+                    .forEach(key -> Members.call(locks.proxy, "appendLockKey", key.get(1)));
+        }
+        return null;
+    }
+
+    private boolean mayAffect(List<Cell> row) {
+        return !isUpdate || row.stream()
+                .anyMatch(cell -> !cell.isKey() && constraints.stream().anyMatch(each -> each.mayUse(cell.column())));
+    }
+
+    private void collect(List<Cell> primaryKey, Set<List<String>> keys) throws SQLException {
+        List<?> row = primaryKey.stream().map(Cell::value).collect(Collectors.toList());
+        // The prefix distinguishes any text from a null.
+        String prefixed = session.catalog.isPostgres() ? "'=' || %s" : "concat('=', %s)";
+        List<List<String>> rows = Queries.rows(session.connection,
+                "select "
+                        + constraints.stream().flatMap(KeyConstraint::expressions)
+                                .map(sql -> String.format(prefixed, sql)).collect(Collectors.joining(", "))
+                        + " from " + tableInSql + " where "
+                        + primaryKey.stream().map(cell -> session.catalog.quote(cell.column()) + " = ?")
+                                .collect(Collectors.joining(" and "))
+                        + " for update",
+                row);
+        if (rows.size() != 1) {
+            throw new Refusal("a row of " + tableInSql
+                    + " cannot be found by the key that the client has read; change the type of that key");
+        }
+        Iterator<Optional<String>> results = rows.get(0).stream()
+                .map(text -> Optional.of(text).filter(each -> each.startsWith("="))).iterator();
+        constraints.forEach(constraint -> constraint.lockKey(results)
+                .ifPresent(key -> keys.add(Arrays.asList(row.toString(), key))));
+    }
+}
