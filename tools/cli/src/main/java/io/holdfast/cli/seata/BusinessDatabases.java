@@ -60,7 +60,8 @@ final class BusinessDatabases {
 
     List<Finding> checkBranches() {
         return inspect(database -> UndoLogs.check(database, undoTable),
-                database -> concat(FenceLogs.check(database, fenceTable), List.of(PreparedBranches.check(database))));
+                database -> concat(concat(FenceLogs.check(database, fenceTable), StateLogs.check(database)),
+                        List.of(PreparedBranches.check(database))));
     }
 
     private List<Finding> inspect(Database.Inspection ofAt, Database.Inspection ofAny) {

@@ -44,13 +44,18 @@ record Database(DatabaseUrl url, Connection connection) {
 
     /** One finding per table of this name. On PostgreSQL, each schema can have its own. */
     List<Finding> findXids(String name, String condition, String what) throws SQLException {
+        return findXids(name, "xid", condition, what);
+    }
+
+    List<Finding> findXids(String name, String xidColumn, String condition, String what) throws SQLException {
         List<Finding> findings = new ArrayList<>();
         for (String table : url.isPostgres() ? inEverySchema(name) : List.of("`" + name + "`")) {
             if (url.isPostgres() && !column("select 1 where row_security_active(?::text)", table).isEmpty()) {
                 throw new SQLException("row security may hide rows of " + table + "; use a user that bypasses it");
             }
-            findings.add(Finding.ofXids(url + " " + table.replace("`", ""), what, column("select distinct xid from "
-                    + table + " where " + condition + " order by xid limit " + (Finding.MAX_EXAMPLES + 1))));
+            findings.add(Finding.ofXids(url + " " + table.replace("`", ""), what,
+                    column("select distinct " + xidColumn + " from "
+                            + table + " where " + condition + " order by 1 limit " + (Finding.MAX_EXAMPLES + 1))));
         }
         return findings;
     }

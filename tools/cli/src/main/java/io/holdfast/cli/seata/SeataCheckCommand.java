@@ -159,8 +159,8 @@ final class SeataCheckCommand implements Callable<Integer> {
         boolean seesAllModes = target == Target.SEATA || storeUrl != null;
         if (!seesAllModes) {
             out.println(new Finding(Status.NOTE,
-                    "Unfenced TCC and Saga transactions were not checked: they show only in Seata's"
-                            + " store. Add --seata-store, or look in Seata's console")
+                    "Unfenced TCC and Saga actions were not checked, nor state machines outside these databases'"
+                            + " seata_state_machine_inst. Add --seata-store, or look in Seata's console")
                     .line());
         }
         Status worst = Finding.worst(findings);

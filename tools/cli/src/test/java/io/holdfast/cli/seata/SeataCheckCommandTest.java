@@ -47,7 +47,7 @@ class SeataCheckCommandTest {
         CheckRun run = CheckRun.of("--to holdfast --wait 1h --old-server " + closed + " --database " + database);
         assertThat(run.code()).isEqualTo(3);
         assertThat(run.output()).contains("OK      " + closed + ": refuses", "ERROR   " + closed + "/shop", "Unknown:",
-                "TCC and Saga transactions were not checked").doesNotContain("Safe", "s3cret");
+                "TCC and Saga actions were not checked").doesNotContain("Safe", "s3cret");
     }
 
     @Test

@@ -128,6 +128,7 @@ class SeataCheckIT {
     private void checksTablesAndServers() throws Exception {
         checksUndoLogs();
         checksFences();
+        checksStateMachines();
         expectCascade();
         expectUnsafe("children", "create table item (id int primary key, code int not null unique)",
                 "create table part (id int primary key, foreign key (id) references item (code) on update cascade)");
@@ -208,6 +209,14 @@ class SeataCheckIT {
         expect(1, "await phase 2: tried\n", "");
         addMissingKey("tcc_fence_log");
         execute("drop table tcc_fence_log");
+    }
+
+    private void checksStateMachines() throws Exception {
+        execute("create table seata_state_machine_inst (id varchar(128), is_running boolean, status text, compensation_status text)",
+                "insert into seata_state_machine_inst values ('running', true, 'RU', null), ('failed', false, 'UN', null),"
+                        + " ('compensating', false, 'UN', 'UN'), ('compensated', false, 'UN', 'SU'), ('done', false, 'SU', null)");
+        expect(1, "unfinished state machines: compensating, failed, running\n", "");
+        execute("drop table seata_state_machine_inst");
     }
 
     private void checksHiddenFence() throws Exception {
