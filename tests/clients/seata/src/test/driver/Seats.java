@@ -16,6 +16,7 @@ import org.apache.seata.rm.tcc.api.BusinessActionContextParameter;
 import org.apache.seata.rm.tcc.api.LocalTCC;
 import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
 import org.apache.seata.tm.api.transaction.Propagation;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -100,6 +101,8 @@ public final class Seats {
             case "subclass" -> seat.reserve(null, order, new Subclassed(), context -> true);
             case "capped" ->
                 seat.reserve(null, order, new Details(item), context -> (item.price = BigDecimal.ONE) != null);
+            case "reassigned" -> seat.reserve(null, order, plain, context -> (plain.extra = 5) != null);
+            case "proxy" -> seat.reserve(null, order, new ProxyFactory(plain).getProxy(), context -> true);
             case "reserved" -> seat.reserve(null, order, new Reserved(), context -> true);
             case "local" -> new TransactionTemplate(new DataSourceTransactionManager(Databases.pool("orders")))
                     .execute(status -> seat.reserve(null, order, plain, context -> true));
@@ -140,11 +143,11 @@ public final class Seats {
         }, task -> new Thread(task).start()).join();
     }
 
-    static final class Details {
+    static class Details {
         @BusinessActionContextParameter
         final String value = "A";
         @BusinessActionContextParameter
-        final Object extra;
+        Object extra;
 
         Details(Object extra) {
             this.extra = extra;

@@ -8,8 +8,10 @@ import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.persistence.FencedSessions;
 import io.holdfast.agent.setting.Waiver;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that the body of an action runs once, for a branch of its own. */
@@ -51,11 +53,16 @@ final class ActionBody {
     }
 
     private static Completion enterLocal(Call call, Declaration declaration, ActionCall action) {
-        start(call, declaration, action.context());
+        Map<String, Object> parameters = start(call, declaration, action.context());
+        if (!action.context().values().entrySet().containsAll(parameters.entrySet())) {
+            throw new RefusedActionException(action.name,
+                    "has received other arguments than its context has. Change them before the call, not in an aspect");
+        }
         FencedSessions.enterMethod(call.target(), call.name());
         return () -> {
             // Here, the local transaction of a fence or of @Transactional can still roll back.
             finish(call, action.context());
+            requireUnchanged(call, declaration, action.name, parameters);
             if (call.failure() == null && Results.isRejection(Results.requireFinished(call.result(), action.name))) {
                 action.fence.discardTry();
             }
@@ -64,13 +71,16 @@ final class ActionBody {
 
     /** The consumer of an RPC has registered the branch. */
     private static Completion enterRemote(Call call, Declaration declaration, ActionContext context) {
-        start(call, declaration, context);
+        Map<String, Object> parameters = start(call, declaration, context);
         ActionResource.named(context.name()).ifPresent(ActionResource::requireOwnPhaseTwo);
         if (Objects.equals(context.values().get("useTCCFence"), true)) {
             RefusedActionException.throwUnless(Waiver.PARTIAL_FENCE, context.name(),
                     "has its fence in the transaction of its caller. Let the provider register it, with @LocalTCC");
         }
-        return () -> finish(call, context);
+        return () -> {
+            finish(call, context);
+            requireUnchanged(call, declaration, context.name(), parameters);
+        };
     }
 
     private static void finish(Call call, ActionContext context) throws InterruptedException {
@@ -81,17 +91,34 @@ final class ActionBody {
         }
     }
 
-    private static void start(Call call, Declaration declaration, ActionContext context) {
+    /** Returns the values that the arguments have for phase 2. */
+    private static Map<String, Object> start(Call call, Declaration declaration, ActionContext context) {
         // With the class in the key, a body can call the method that it overrides or decorates.
         if (!STARTED.add(context.xid() + " " + context.branchId() + " " + call.type().getName(), true)) {
             throw new RefusedActionException(context.name(), "was called twice for one branch. Turn off retries");
         }
-        declaration.methods().flatMap(method -> ContextEntry.of(method, call.arguments()).stream()).forEach(entry -> {
-            if (!context.values().containsKey(entry.key)) {
-                throw new RefusedActionException(context.name(), "has no '" + entry.key
+        Map<String, Object> parameters = parametersOf(call, declaration);
+        for (String key : parameters.keySet()) {
+            if (!context.values().containsKey(key)) {
+                throw new RefusedActionException(context.name(), "has no '" + key
                         + "' in its context. Annotate the parameter in both the interface and the implementation");
             }
-        });
+        }
+        return parameters;
+    }
+
+    /** The context has only the selected fields and elements, so it cannot notice their replacement. */
+    private static void requireUnchanged(Call call, Declaration declaration, String action,
+            Map<String, Object> parameters) {
+        if (!parameters.equals(parametersOf(call, declaration))) {
+            throw new RefusedActionException(action,
+                    "has modified its parameter, which phase 2 needs. Compute it before the call");
+        }
+    }
+
+    private static Map<String, Object> parametersOf(Call call, Declaration declaration) {
+        return declaration.methods().flatMap(method -> ContextEntry.of(method, call.arguments()).stream())
+                .collect(Collectors.toMap(entry -> entry.key, entry -> entry.value, (first, repeated) -> first));
     }
 
     static void checkOutcome(String xid, String name, @Nullable Object result, @Nullable Throwable failure)

@@ -1,6 +1,7 @@
 package io.holdfast.agent.declaration;
 
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.Veto;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -48,6 +49,11 @@ final class ContextEntry {
             return;
         }
         if ((Boolean) Members.get(annotation, "isParamInProperty")) {
+            if (Types.isGenerated(value.getClass()) || value.getClass().getName().contains("$HibernateProxy")) {
+                throw new IllegalStateException(
+                        Veto.refuse("isParamInProperty would store the empty fields of the proxy "
+                                + value.getClass().getName() + ". Pass a plain object"));
+            }
             for (Field field : Types.instanceFieldsOf(value.getClass())) {
                 Stream.of(field.getAnnotations()).filter(Marker.PARAMETER::is)
                         .forEach(

@@ -135,6 +135,8 @@ class SeataAgentDeclarationIT {
             false,        has returned false,        try cancel
             throws,       has thrown,                try cancel
             modified,     modified its parameter,    try cancel
+            reassigned,   modified its parameter,    try cancel
+            proxy,        fields of the proxy,       ''
             capped,       modified its parameter,    try cancel
             subclass,     loses the subclass,        ''
             twice,        twice for one branch,      try cancel
