@@ -135,6 +135,11 @@ public final class Machines {
         return RootContext.getXID() + "/" + RootContext.unbindBranchType();
     }
 
+    /** Takes the state machine, the tenant and the order. */
+    static Object startForTenant(ApplicationContext beans, String... arguments) {
+        return outcome(engine().start(arguments[0], arguments[1], parameters(arguments[2], "item", null)));
+    }
+
     static Object skip(ApplicationContext beans, String... xid) {
         return outcome(engine().skipAndForward(xid[0], null));
     }

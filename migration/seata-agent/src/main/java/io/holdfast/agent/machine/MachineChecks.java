@@ -4,8 +4,9 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.protocol.Veto;
-import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import net.bytebuddy.matcher.ElementMatchers;
 
 /** The hooks of this package. Since 2.1, the engine in {@code io.seata} delegates to the same methods. */
@@ -18,7 +19,7 @@ public final class MachineChecks {
     }
 
     public static List<Hook> hooks() {
-        return Arrays.asList(
+        return Stream.concat(MachineNames.hooks(), Stream.of(
                 Hook.onSeata(ENGINE, "startInternal", Start::enter),
                 Hook.onSeata(ENGINE, "createMachineInstance", call -> afterReturn(call, () -> Start.admit(call))),
                 Hook.onSeata(ENGINE, ElementMatchers.nameStartsWith("skipAndForward"), call -> {
@@ -40,7 +41,8 @@ public final class MachineChecks {
                         call -> afterReturn(call, () -> Outcomes.ofCompensation(call))),
                 Hook.onSeata("saga.engine.store.db.AbstractStore",
                         ElementMatchers.named("executeUpdate").and(ElementMatchers.takesArguments(3)), LogWrite::enter),
-                Hook.onSeata(EngineSettings.STORE, "branchReport", EngineSettings::skipUnregisteredState));
+                Hook.onSeata(EngineSettings.STORE, "branchReport", EngineSettings::skipUnregisteredState)))
+                .collect(Collectors.toList());
     }
 
     private static Completion afterReturn(Call call, Completion completion) {

@@ -115,6 +115,17 @@ class SeataAgentMachineIT {
     }
 
     @Test
+    void ambiguousNameIsRefused() throws Exception {
+        deploy("database", SALE.replace("sale", "sale_return"));
+        assertThatThrownBy(() -> call("startForTenant", "sale", "return_000001", order.id()))
+                .hasMessageContaining("confuses");
+        assertThat(order.effects()).isEmpty();
+        Files.writeString(directory.resolve("copy.json"), CARELESS.replace("sale", "sale_return"));
+        assertThatThrownBy(() -> call("deploy", "database", directory.toUri() + "*.json"))
+                .hasMessageContaining("two files define");
+    }
+
+    @Test
     void refusedResultIsCompensatedWhateverTheStatusMapping() throws Exception {
         deploy("database", CARELESS.replace("sale", "waived").replace("pay", "opaque"));
 
