@@ -57,6 +57,20 @@ public final class Declarations {
                 write.run();
                 discard(() -> bean.suspended(() -> unproxied.required(write)));
             });
+            case "inlineTask" -> bean.required(() -> {
+                discard(() -> {
+                    try {
+                        RootContext.bind(RootContext.getXID());
+                    } finally {
+                        RootContext.unbind();
+                    }
+                });
+                write.run();
+            });
+            case "dropped" -> bean.required(() -> {
+                write.run();
+                RootContext.unbind();
+            });
             case "hookWithoutLauncher" -> afterCommit(write);
             case "failedLateHook" -> bean.required(() -> afterCommit(failing));
             case "failedHook" -> bean.required(() -> TransactionHookManager.registerHook(new TransactionHookAdapter() {

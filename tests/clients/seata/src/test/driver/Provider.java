@@ -45,6 +45,12 @@ public record Provider(Databases databases, String steps) {
         return RootContext.inGlobalTransaction();
     }
 
+    /** Dispatches a request within the current one. */
+    static void include() throws Exception {
+        MockMvcBuilders.standaloneSetup(new Provider(null, "")).build()
+                .perform(MockMvcRequestBuilders.post("/included"));
+    }
+
     /** Probes for Spring MVC as Spring Boot does, in a class loader without the servlet API. */
     static Object probe(ApplicationContext beans, String... none) throws Exception {
         URL jar = FrameworkServlet.class.getProtectionDomain().getCodeSource().getLocation();
@@ -62,5 +68,11 @@ public record Provider(Databases databases, String steps) {
     public CompletableFuture<String> defer() throws Exception {
         handle();
         return new CompletableFuture<>();
+    }
+
+    /** Ends as Seata's interceptor does. */
+    @PostMapping("/included")
+    public void unbind() {
+        RootContext.unbind();
     }
 }

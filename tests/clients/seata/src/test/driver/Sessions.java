@@ -147,6 +147,7 @@ final class Sessions {
             case "unwrap" -> connection = connection.createStatement().getConnection();
             case "wrap" -> connection = original;
             case "bind" -> RootContext.bind(argument);
+            case "include" -> Provider.include();
             case "unbind" -> RootContext.unbind();
             case "suspend" -> GlobalTransactionContext.getCurrentOrCreate().suspend();
             case "resume" -> GlobalTransactionContext.getCurrentOrCreate().resume(new SuspendedResourcesHolder(xid));

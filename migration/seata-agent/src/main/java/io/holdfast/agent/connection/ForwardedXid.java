@@ -59,8 +59,13 @@ final class ForwardedXid {
 
     private static Completion dispatch(Object request) {
         Completion leave = enter(request);
+        String outerXid = CURRENT.get() != null ? Seata.xid() : null;
         return () -> {
             try {
+                if (outerXid != null && Seata.xid() == null) {
+                    // Seata's interceptor also unbinds after an include or a forward, whose caller continues.
+                    Members.call(Seata.context(), "bind", outerXid);
+                }
                 if (CURRENT.get() != null && (Boolean) Members.get(request, "isAsyncStarted")) {
                     LostXid.vetoPendingTasks(
                             "an asynchronous controller would continue without its xid. Return a finished result, or do not send TX_XID");

@@ -26,6 +26,8 @@ public final class GlobalBoundaries {
     /** The xids whose commit this process checks, with any reason to refuse it. The launcher's transaction object keeps each alive. */
     private static final Map<String, Optional<String>> LAUNCHED = Collections.synchronizedMap(new WeakHashMap<>());
     private static final Recent<Boolean> VETOED = new Recent<>();
+    /** The xid that this thread has last unbound, unless the client has suspended or ended its transaction. */
+    private static final ThreadLocal<@Nullable String> DROPPED = new ThreadLocal<>();
 
     private GlobalBoundaries() {
     }
@@ -82,7 +84,19 @@ public final class GlobalBoundaries {
         return null;
     }
 
+    /** For the end of a transactional method. It is too late to refuse the work that it has done without its xid. */
+    public static void reportIfDropped(String xid, String method) {
+        if (Seata.xid() == null && xid.equals(DROPPED.get())) {
+            DROPPED.remove();
+            Veto.castInPhaseTwo(xid, method
+                    + " has ended without its xid, so no rollback undoes its later writes. Bind the xid again after an unbind");
+        }
+    }
+
     private static void unbound(@Nullable String xid) {
+        if (xid != null) {
+            DROPPED.set(Scope.SUSPENSION.isInnermost() ? null : xid);
+        }
         if (xid != null && !Scope.SUSPENSION.isInnermost() && !LAUNCHED.containsKey(xid)
                 && LocalTransaction.abandon(xid, Thread.currentThread()::equals)) {
             Veto.cast(xid, "a local transaction with AT writes is still open when its service unbinds the xid."

@@ -1,5 +1,6 @@
 package io.holdfast.agent.declaration;
 
+import io.holdfast.agent.connection.GlobalBoundaries;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Seata;
@@ -58,6 +59,9 @@ final class TransactionalBody {
         // Under the annotation of a class, a method may catch the exception of another of its own.
         boolean isBoundary = isLauncher || !declaration.isImplicit;
         return () -> {
+            if (xid != null) {
+                GlobalBoundaries.reportIfDropped(xid, method);
+            }
             Throwable failure = call.failure();
             if (failure == null) {
                 Results.requireFinished(call.result(), method);

@@ -7,6 +7,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +21,39 @@ final class Bindings {
         return Stream.of(
                 Hook.onSeata("core.context.RootContext", namedOneOf("bind", "unbind"),
                         call -> () -> ThreadOrigins.current().rebind(Seata.xid())),
+                Hook.onSeata("core.context.RootContext", "bind", Bindings::refuseSecondBind),
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", call -> () -> {
                     if (call.result() != null) {
                         Origin.launch((String) call.result());
                     }
                 }),
                 Hook.onSeata("tm.DefaultTransactionManager", namedOneOf("commit", "rollback", "globalReport"), call -> {
+                    ThreadOrigins.current().liftRestriction((String) call.argument(0));
                     Origin.decide((String) call.argument(0));
                     return null;
                 }),
                 Hook.onSeata("tm.api.GlobalTransactionContext", "getCurrentOrCreate", call -> refuseBegin()),
                 Hook.onSeata("tm.api.TransactionalTemplate", "execute", Bindings::propagate));
+    }
+
+    /** A task can run on the thread that has submitted it. Its unbind would then take the xid from the rest of the transaction. */
+    private static @Nullable Completion refuseSecondBind(Call call) {
+        String xid = Seata.xid();
+        if (xid != null && xid.equals(call.arguments()[0]) && Seata.mode() != Seata.Mode.SAGA
+                && !isCalledByFramework()) {
+            String reason = "this thread already has its xid, and would lose it with the matching unbind."
+                    + " Bind and unbind only if RootContext.getXID() is null";
+            ThreadOrigins.current().vetoAndRestrict(reason);
+            throw new IllegalStateException(Veto.refuse(reason));
+        }
+        return null;
+    }
+
+    /** Stacked RPC filters and the Saga engine repeat a bind without harm. */
+    private static boolean isCalledByFramework() {
+        return Stream.of(new Throwable().getStackTrace()).map(StackTraceElement::getClassName)
+                .filter(name -> !name.startsWith("io.holdfast.agent.") && !name.endsWith(".RootContext")).limit(1)
+                .anyMatch(caller -> Stream.of("org.apache.", "io.seata.", "com.alibaba.").anyMatch(caller::startsWith));
     }
 
     private static @Nullable Completion propagate(Call call) {

@@ -79,6 +79,10 @@ final class Origin {
         vetoing.unlock();
     }
 
+    boolean isOf(String other) {
+        return xid.equals(other);
+    }
+
     boolean restrictsTasks() {
         return !hasEnded || isVetoed && System.nanoTime() - vetoNanos < AFTER_VETO_NANOS;
     }

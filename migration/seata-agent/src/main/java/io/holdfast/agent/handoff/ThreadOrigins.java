@@ -12,6 +12,7 @@ final class ThreadOrigins {
     private @Nullable Origin bound;
     private @Nullable Origin inherited = STARTED.get(Thread.currentThread());
     private @Nullable Origin fence;
+    private boolean isUnbindUnintended;
     private int withholdings;
     private final Runnable stopWithholding = () -> withholdings--;
     private final Runnable forget = () -> inherited = null;
@@ -36,8 +37,22 @@ final class ThreadOrigins {
         Origin previous = bound;
         bound = xid == null ? null : Origin.hold(xid);
         if (previous != null) {
-            inherited = null;
+            inherited = isUnbindUnintended && xid == null ? previous : null;
+            isUnbindUnintended &= previous.equals(bound);
             previous.release();
+        }
+    }
+
+    /** If a {@code finally} block unbinds the xid after the refusal, this thread counts as a task of its transaction. */
+    void vetoAndRestrict(String reason) {
+        isUnbindUnintended = bound != null && bound.veto(reason);
+    }
+
+    /** For the end of a transaction. */
+    void liftRestriction(String xid) {
+        isUnbindUnintended = false;
+        if (inherited != null && inherited.isOf(xid)) {
+            inherited = null;
         }
     }
 

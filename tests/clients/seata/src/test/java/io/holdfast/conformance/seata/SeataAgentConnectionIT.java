@@ -283,6 +283,14 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void handlerKeepsItsXidAfterAnInclude() throws Exception {
+        String xid = shop.begin();
+        assertThat(shop.scenario("", "Provider.call", xid, "bind: " + xid + "\ninclude\n" + write)).isEmpty();
+        shop.rollback(xid);
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
     void filterWritesOnlyUnmanagedTablesBeforeTheXidIsBound() {
         String xid = shop.begin();
         assertThat(shop.scenario("", "Provider.filter", xid, "delete from unmanaged where id = 0")).isEmpty();

@@ -88,6 +88,8 @@ class SeataAgentDeclarationIT {
             inAction,        within an action or a state
             failedHook,      the client only logs
             refusedSuspended,     cannot commit
+            inlineTask,           would survive a rollback
+            dropped,              ended without its xid
             hookWithoutLauncher,  or never
             hookAfterInnerCommit, business failure
             failedFuture,    failed future
