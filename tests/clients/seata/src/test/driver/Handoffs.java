@@ -21,6 +21,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import javax.persistence.Entity;
+import javax.persistence.Id;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.core.model.BranchType;
 import org.apache.seata.tm.api.GlobalTransactionContext;
@@ -28,15 +30,28 @@ import org.apache.seata.tm.api.TransactionalExecutor;
 import org.apache.seata.tm.api.TransactionalTemplate;
 import org.apache.seata.tm.api.transaction.Propagation;
 import org.apache.seata.tm.api.transaction.TransactionInfo;
+import org.hibernate.SessionFactory;
+import org.hibernate.cfg.Configuration;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Passes work along a route of threads and propagations, and returns its result or its swallowed failure. */
 final class Handoffs {
+
+    /** Is never flushed. */
+    @Entity
+    public static class Draft {
+        @Id
+        int id = 1;
+    }
 
     private static final Executor POOL = Executors.newSingleThreadExecutor();
     private static final ScheduledExecutorService SCHEDULER = Executors.newScheduledThreadPool(1);
@@ -78,7 +93,18 @@ final class Handoffs {
             case "read" -> databases.read("orders", sql);
             case "rest" -> Propagators.rest(step[1], step[2], urlOf(step));
             case "feign" -> Propagators.feign(step[1], step[2], urlOf(step));
-            case "dubbo" -> Propagators.dubbo(step[1]);
+            case "dubbo", "grpc" -> {
+                // Only SeataAgentRpcIT has these classes.
+                Callable<String> handler = () -> follow(List.of(step).subList(3, step.length));
+                ReflectionTestUtils.invokeMethod(
+                        Class.forName(step[0].equals("dubbo") ? "driver.rpc.DubboCalls" : "driver.rpc.GrpcCalls"),
+                        "call", step[1], step[2], handler);
+            }
+            case "context" -> {
+                return RootContext.getXID() + " " + RootContext.getBranchType();
+            }
+            case "pendingEntity" ->
+                withPendingEntity(() -> follow(List.of(String.join(":", List.of(step).subList(1, step.length)))));
             case "http" -> HttpLibraries.send(step[1], step[2], step[3], step[4]);
             case "TCC", "SAGA" -> {
                 RootContext.bindBranchType(BranchType.valueOf(step[0]));
@@ -117,6 +143,18 @@ final class Handoffs {
             }
         }
         return rest.call();
+    }
+
+    private void withPendingEntity(Runnable work) {
+        Configuration mapping = new Configuration().addAnnotatedClass(Draft.class);
+        mapping.getProperties().put("hibernate.connection.datasource", databases.source("orders"));
+        try (SessionFactory factory = mapping.buildSessionFactory()) {
+            new TransactionTemplate(new JpaTransactionManager(factory)).executeWithoutResult(local -> {
+                SharedEntityManagerCreator.createSharedEntityManager(factory).persist(new Draft());
+                work.run();
+                local.setRollbackOnly();
+            });
+        }
     }
 
     private static String urlOf(String[] step) {

@@ -3,7 +3,6 @@ package driver;
 import static org.springframework.test.util.ReflectionTestUtils.invokeMethod;
 
 import java.io.File;
-import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -37,33 +36,13 @@ final class Propagators {
         invokeMethod(create("com.alibaba.cloud.seata.feign.SeataFeignRequestInterceptor"), "apply", request);
     }
 
-    static void dubbo(String attachment) throws Exception {
-        Object invocation = create("org.apache.dubbo.rpc.RpcInvocation");
-        invokeMethod(invocation, "setAttachment", attachment, "value");
-        Object invoker = Proxy.newProxyInstance(libraries,
-                new Class<?>[]{libraries.loadClass("org.apache.dubbo.rpc.Invoker")},
-                (proxy, method, arguments) -> method.getName().equals("getInterface") ? Action.class : null);
-        invokeMethod(create("org.apache.dubbo.seata.SeataTransactionPropagationConsumerFilter"), "invoke", invoker,
-                invocation);
-    }
-
     private static synchronized Object create(String className) throws Exception {
         if (libraries == null) {
             List<URL> jars = new ArrayList<>();
             for (String jar : System.getProperty("driver.propagators").split(File.pathSeparator)) {
                 jars.add(new File(jar).toURI().toURL());
             }
-            libraries = new URLClassLoader(jars.toArray(URL[]::new)) {
-                @Override
-                public Class<?> loadClass(String name) throws ClassNotFoundException {
-                    try {
-                        return super.loadClass(name);
-                    } catch (NoClassDefFoundError e) {
-                        // The client has its own copy of the filter, but no Dubbo.
-                        return findClass(name);
-                    }
-                }
-            };
+            libraries = new URLClassLoader(jars.toArray(URL[]::new));
         }
         return libraries.loadClass(className).getConstructor().newInstance();
     }

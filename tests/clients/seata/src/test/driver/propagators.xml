@@ -4,15 +4,11 @@
   <groupId>io.holdfast</groupId>
   <artifactId>holdfast-seata-propagators</artifactId>
   <version>0</version>
-  <description>Libraries that forward an xid. They get their own class loader, because Seata's client would detect Dubbo</description>
+  <description>Libraries that forward an xid</description>
   <dependencies>
     <dependency><groupId>com.alibaba.cloud</groupId><artifactId>spring-cloud-starter-alibaba-seata</artifactId><version>2025.0.0.0</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>io.github.openfeign</groupId><artifactId>feign-core</artifactId><version>13.6</version>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>org.apache.dubbo</groupId><artifactId>dubbo</artifactId><version>3.3.7</version>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>org.apache.dubbo.extensions</groupId><artifactId>dubbo-filter-seata</artifactId><version>1.0.2</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
   </dependencies>
 </project>

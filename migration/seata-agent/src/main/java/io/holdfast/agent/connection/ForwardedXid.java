@@ -1,5 +1,6 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.handoff.InProcessCalls;
 import io.holdfast.agent.handoff.LostXid;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -59,12 +60,12 @@ final class ForwardedXid {
 
     private static Completion dispatch(Object request) {
         Completion leave = enter(request);
-        String outerXid = CURRENT.get() != null ? Seata.xid() : null;
+        // Seata's interceptor also unbinds after an include or a forward, whose caller continues.
+        Completion restore = CURRENT.get() != null && Seata.xid() != null ? InProcessCalls.keepContext() : null;
         return () -> {
             try {
-                if (outerXid != null && Seata.xid() == null) {
-                    // Seata's interceptor also unbinds after an include or a forward, whose caller continues.
-                    Members.call(Seata.context(), "bind", outerXid);
+                if (restore != null) {
+                    restore.run();
                 }
                 if (CURRENT.get() != null && (Boolean) Members.get(request, "isAsyncStarted")) {
                     LostXid.vetoPendingTasks(

@@ -49,7 +49,7 @@ final class Bindings {
         return null;
     }
 
-    /** Stacked RPC filters and the Saga engine repeat a bind without harm. */
+    /** Stacked RPC filters and the Saga engine repeat a bind without harm. {@link InProcessCalls} covers a filter on its caller's thread. */
     private static boolean isCalledByFramework() {
         return Stream.of(new Throwable().getStackTrace()).map(StackTraceElement::getClassName)
                 .filter(name -> !name.startsWith("io.holdfast.agent.") && !name.endsWith(".RootContext")).limit(1)

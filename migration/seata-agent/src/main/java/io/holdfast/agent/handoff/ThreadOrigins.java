@@ -100,6 +100,11 @@ final class ThreadOrigins {
         return outer == null ? forget : () -> inherited = outer;
     }
 
+    /** Returns the code that undoes the effect of an unbind on the current task. */
+    Runnable keepInherited() {
+        return enter(inherited);
+    }
+
     /** Returns the code that ends the origin. */
     Runnable enterFence(Origin origin) {
         Origin outer = fence;

@@ -62,7 +62,9 @@ record ClientVersion(String number) {
         Path classes = directory.resolve("classes");
         List<String> arguments = new ArrayList<>(
                 List.of("--release", "17", "-proc:none", "-nowarn", "-d", classes.toString(), "-cp", libraries));
-        try (DirectoryStream<Path> sources = Files.newDirectoryStream(Workspace.DRIVER, glob)) {
+        int fileName = glob.lastIndexOf('/') + 1;
+        try (DirectoryStream<Path> sources = Files
+                .newDirectoryStream(Workspace.DRIVER.resolve(glob.substring(0, fileName)), glob.substring(fileName))) {
             for (Path source : sources) {
                 String name = source.getFileName().toString();
                 if (isAtLeast(FIRST_VERSIONS.getOrDefault(name, "0"))) {

@@ -87,7 +87,7 @@ class SeataAgentHandoffIT {
             "stage write", "stream write", "thread write", "virtual write", "perTask write", "async write",
             "virtual pool future thread write", "decorated thread write", "pool hikari", "pool SUPPORTS write",
             "pool REQUIRED write", "thread begin write", "pool rest:POST:Other", "pool feign:PUT:Other",
-            "pool dubbo:other", "named write", "namedList write", "namedVirtual write", "pool named write"})
+            "named write", "namedList write", "namedVirtual write", "pool named write"})
     void workWithoutTheXidIsRefused(String route) throws Exception {
         assertThat(run(shop, route)).contains(REFUSED);
         assertVetoed();
@@ -123,7 +123,7 @@ class SeataAgentHandoffIT {
     @Test
     void readsAndCallsWithAnXidAreAllowed() throws Exception {
         assertThat(shop.scenario(xid, "Handoffs.run",
-                "pool read hikari rest:GET:Other feign:HEAD:Other rest:POST:TX_XID feign:POST:TX_XID dubbo:TX_XID",
+                "pool read hikari rest:GET:Other feign:HEAD:Other rest:POST:TX_XID feign:POST:TX_XID",
                 account.select())).isEqualTo(DONE);
         assertCommits(100);
     }

@@ -1,0 +1,85 @@
+package driver.rpc;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.apache.dubbo.config.ApplicationConfig;
+import org.apache.dubbo.config.ProtocolConfig;
+import org.apache.dubbo.config.ReferenceConfig;
+import org.apache.dubbo.config.RegistryConfig;
+import org.apache.dubbo.config.ServiceConfig;
+import org.apache.dubbo.rpc.RpcContext;
+import org.apache.dubbo.rpc.service.EchoService;
+import org.apache.seata.core.context.RootContext;
+
+/** Calls a Dubbo provider in this process, one call at a time. */
+public final class DubboCalls {
+
+    public interface Stock {
+        String reserve() throws Exception;
+    }
+
+    public static final class Provider implements Stock {
+        @Override
+        public String reserve() throws Exception {
+            return handler.call();
+        }
+    }
+
+    private static final ApplicationConfig APPLICATION = new ApplicationConfig("driver");
+    private static final Map<String, Integer> PORTS = new HashMap<>();
+
+    private static volatile Callable<String> handler;
+
+    private DubboCalls() {
+    }
+
+    static void call(String protocol, String propagation, Callable<String> work) throws Exception {
+        handler = work;
+        if (PORTS.isEmpty()) {
+            export();
+        }
+        ReferenceConfig<Stock> reference = new ReferenceConfig<>();
+        reference.setInterface(Stock.class);
+        reference.setTimeout(30_000);
+        switch (protocol) {
+            case "injvm" -> reference.setScope("local");
+            case "unmanaged" -> reference.setUrl("dubbo://127.0.0.2:" + PORTS.get("dubbo"));
+            default -> reference.setUrl(protocol + "://127.0.0.1:" + PORTS.get(protocol));
+        }
+        if (!propagation.equals("seata")) {
+            reference.setFilter("-default");
+        }
+        Stock stock = reference.get();
+        try {
+            if (propagation.equalsIgnoreCase(RootContext.KEY_XID)) {
+                RpcContext.getContext().setAttachment(propagation, "value");
+            }
+            Object result = propagation.equals("echo") ? ((EchoService) stock).$echo("done") : stock.reserve();
+            if (!result.equals("done")) {
+                throw new IllegalStateException("the provider has returned " + result);
+            }
+        } finally {
+            RpcContext.removeContext();
+        }
+    }
+
+    private static void export() throws Exception {
+        APPLICATION.setQosEnable(false);
+        ServiceConfig<Stock> service = new ServiceConfig<>();
+        service.setApplication(APPLICATION);
+        service.setRegistry(new RegistryConfig(RegistryConfig.NO_AVAILABLE));
+        for (String protocol : new String[]{"dubbo", "tri"}) {
+            try (ServerSocket free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+                PORTS.put(protocol, free.getLocalPort());
+            }
+        }
+        service.setProtocols(
+                PORTS.entrySet().stream().map(port -> new ProtocolConfig(port.getKey(), port.getValue())).toList());
+        service.setInterface(Stock.class);
+        service.setRef(new Provider());
+        service.export();
+    }
+}

@@ -1,0 +1,114 @@
+package driver.rpc;
+
+import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.ServerCalls;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Scanner;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.apache.seata.integration.grpc.interceptor.client.ClientTransactionInterceptor;
+import org.apache.seata.integration.grpc.interceptor.server.ServerTransactionInterceptor;
+
+/** Calls a new gRPC server in this process, which has Seata's interceptor. */
+final class GrpcCalls {
+
+    private static final MethodDescriptor.Marshaller<String> TEXT = new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(String value) {
+            return new ByteArrayInputStream(value.getBytes(StandardCharsets.UTF_8));
+        }
+
+        @Override
+        public String parse(InputStream stream) {
+            return new Scanner(stream, StandardCharsets.UTF_8).nextLine();
+        }
+    };
+
+    private GrpcCalls() {
+    }
+
+    /** @param options a list with commas, or the full name of the method */
+    static void call(String transport, String options, Callable<String> handler) throws Exception {
+        MethodDescriptor<String, String> method = MethodDescriptor.newBuilder(TEXT, TEXT)
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(options.contains("/") ? options : "shop.Stock/Reserve")
+                .setSafe(options.equals("safe")).build();
+        boolean isDirect = transport.equals("direct");
+        String name = InProcessServerBuilder.generateName();
+        Server server = serve(isDirect
+                ? InProcessServerBuilder.forName(name).directExecutor()
+                : NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)), method, handler);
+        ManagedChannelBuilder<?> builder = isDirect
+                ? InProcessChannelBuilder.forName(name).directExecutor()
+                : ManagedChannelBuilder.forAddress("127.0.0.1", server.getPort()).usePlaintext();
+        CallOptions call = CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS);
+        for (String option : options.split(",")) {
+            switch (option) {
+                case "seata" -> builder.intercept(new ClientTransactionInterceptor());
+                case "header" -> builder.intercept(MetadataUtils.newAttachHeadersInterceptor(header("TX_XID")));
+                case "credentials" -> call = call.withCallCredentials(credentials("Other"));
+                case "xidCredentials" -> call = call.withCallCredentials(credentials("TX_XID"));
+                case "unmanaged" -> builder.overrideAuthority("127.0.0.2");
+                default -> {
+                }
+            }
+        }
+        ManagedChannel channel = builder.build();
+        try {
+            String result = ClientCalls.blockingUnaryCall(channel, method, call, "request");
+            if (!result.equals("done")) {
+                throw new IllegalStateException("the handler has returned " + result);
+            }
+        } finally {
+            channel.shutdownNow();
+            server.shutdownNow();
+        }
+    }
+
+    private static Server serve(ServerBuilder<?> builder, MethodDescriptor<String, String> method,
+            Callable<String> handler) throws Exception {
+        return builder.intercept(new ServerTransactionInterceptor())
+                .addService(ServerServiceDefinition.builder(method.getServiceName())
+                        .addMethod(method, ServerCalls.asyncUnaryCall((request, response) -> {
+                            try {
+                                response.onNext(handler.call());
+                                response.onCompleted();
+                            } catch (Exception e) {
+                                response.onError(e);
+                            }
+                        })).build())
+                .build().start();
+    }
+
+    private static CallCredentials credentials(String name) {
+        return new CallCredentials() {
+            @Override
+            public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier applier) {
+                executor.execute(() -> applier.apply(header(name)));
+            }
+        };
+    }
+
+    private static Metadata header(String name) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), "value");
+        return headers;
+    }
+}

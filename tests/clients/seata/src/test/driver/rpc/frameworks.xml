@@ -1,0 +1,14 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>io.holdfast</groupId>
+  <artifactId>holdfast-seata-rpc</artifactId>
+  <version>0</version>
+  <description>RPC frameworks. They precede the libraries of the driver, because Seata's filters must share their class loader</description>
+  <dependencies>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId><version>1.83.1</version></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><version>1.83.1</version></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>1.83.1</version></dependency>
+    <dependency><groupId>org.apache.dubbo</groupId><artifactId>dubbo</artifactId><version>3.3.7</version></dependency>
+  </dependencies>
+</project>

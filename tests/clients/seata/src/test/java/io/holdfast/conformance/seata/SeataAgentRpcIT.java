@@ -1,0 +1,105 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The agent with Dubbo and gRPC. A call is {@code FRAMEWORK:TRANSPORT:OPTIONS}, followed by the steps of its handler. */
+@Tag("nightly")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SeataAgentRpcIT {
+
+    static final List<String> IN_PROCESS = List.of("dubbo:injvm:seata", "dubbo:injvm:none", "dubbo:injvm:TX_XID",
+            "grpc:direct:seata", "grpc:direct:unmanaged", "grpc:direct:header");
+
+    private static final String REFUSED = "would survive a rollback";
+    private static final String DONE = "done";
+
+    private final Deployment deployment = Deployment.on(Dialect.POSTGRESQL);
+    private final Application shop = deployment.shop();
+    private final Application service = deployment.start("rpc-service", Application.WITH_AGENT, "driver.mode=at",
+            "holdfast.agent.unmanagedHosts=127.0.0.2", "--class-path=" + compileCalls());
+    private Account account;
+    private String xid;
+
+    SeataAgentRpcIT() throws Exception {
+    }
+
+    private static String compileCalls() throws Exception {
+        ClientVersion client = ClientVersion.SELECTED;
+        Path directory = Files.createDirectories(Workspace.BUILD.resolve("rpc").resolve(client.number()));
+        String libraries = String.join(File.pathSeparator,
+                Libraries.resolve("rpc/frameworks.xml", directory.resolveSibling("classpath.txt")), client.classPath(),
+                Workspace.DRIVER.toString());
+        return client.compile(directory, libraries, "rpc/*.java", source -> source) + File.pathSeparator + libraries;
+    }
+
+    @BeforeEach
+    void begin() throws Exception {
+        account = deployment.orders.newAccount();
+        xid = shop.begin();
+    }
+
+    @AfterAll
+    void stop() {
+        service.close();
+    }
+
+    private String run(String route) {
+        return service.scenario(xid, "Handoffs.run", route, account.update(1));
+    }
+
+    private void assertVetoed() throws Exception {
+        // Older clients return a status instead of throwing.
+        var _ = catchThrowable(() -> shop.commit(xid));
+        assertThat(shop.status(xid)).contains("Rollback");
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo:injvm:seata", "dubbo:injvm:none", "grpc:direct:seata", "dubbo:dubbo:seata",
+            "dubbo:tri:seata", "grpc:netty:seata"})
+    void writesInAndAfterACallAreRolledBack(String call) throws Exception {
+        assertThat(run(call + ":write write")).isEqualTo(DONE);
+        assertThat(account.balance()).isEqualTo(102);
+        shop.rollback(xid);
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    @ParameterizedTest
+    @FieldSource("IN_PROCESS")
+    void theCallerKeepsItsContext(String call) {
+        assertThat(run(call + " context")).isEqualTo(xid + " AT");
+        assertThat(run("TCC " + call + " context")).isEqualTo(xid + " TCC");
+        assertThat(run("NOT_SUPPORTED " + call + " context")).isEqualTo("null null");
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"forget:gate:write dubbo:injvm:seata release",
+            "forget:gate:write grpc:direct:seata release", "thread dubbo:injvm:TX_XID write",
+            "thread grpc:direct:header write"})
+    void tasksAreStillFollowedAfterAnInProcessCall(String route) throws Exception {
+        assertThat(run(route)).contains(REFUSED);
+        assertVetoed();
+    }
+
+    @Test
+    void theCallerKeepsItsXidAfterARefusedUnbind() throws Exception {
+        assertThat(run("pendingEntity:dubbo:injvm:seata context")).isEqualTo(xid + " AT");
+        assertVetoed();
+    }
+}
