@@ -2,6 +2,8 @@ package driver.http;
 
 import com.alibaba.nacos.common.http.HttpClientBeanHolder;
 import com.alibaba.nacos.common.http.param.Header;
+import com.alibaba.nacos.common.http.param.Query;
+import com.alibaba.nacos.common.model.RestResult;
 import feign.Feign;
 import feign.RequestLine;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
@@ -22,17 +24,24 @@ import okhttp3.FormBody;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
 import okhttp3.Response;
+import org.apache.hc.client5.http.async.methods.SimpleRequestBuilder;
+import org.apache.hc.client5.http.impl.async.CloseableHttpAsyncClient;
+import org.apache.hc.client5.http.impl.async.HttpAsyncClients;
 import org.apache.hc.client5.http.impl.classic.HttpClients;
 import org.apache.http.HttpRequestInterceptor;
 import org.apache.http.client.methods.RequestBuilder;
 import org.apache.http.impl.client.HttpClientBuilder;
+import org.apache.http.impl.nio.client.HttpAsyncClientBuilder;
 import org.slf4j.helpers.NOPLogger;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
+import org.springframework.http.client.JettyClientHttpRequestFactory;
 import org.springframework.http.client.ReactorClientHttpRequestFactory;
+import org.springframework.http.client.reactive.HttpComponentsClientHttpConnector;
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
+import org.springframework.http.client.reactive.JettyClientHttpConnector;
 import org.springframework.http.client.reactive.ReactorClientHttpConnector;
 import org.springframework.security.oauth2.client.endpoint.OAuth2ClientCredentialsGrantRequest;
 import org.springframework.security.oauth2.client.endpoint.RestClientClientCredentialsTokenResponseClient;
@@ -42,6 +51,8 @@ import org.springframework.security.oauth2.core.AuthorizationGrantType;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
+import reactor.netty.http.HttpProtocol;
+import reactor.netty.http.server.HttpServer;
 import zipkin2.reporter.urlconnection.URLConnectionSender;
 
 /** Sends one request to a local port. Where a client has interceptors, a late one adds the header. */
@@ -103,6 +114,35 @@ public final class Clients {
             case "apache5" -> restClient(new HttpComponentsClientHttpRequestFactory(HttpClients.custom()
                     .addRequestInterceptorLast((request, body, context) -> request.addHeader(header, VALUE)).build()),
                     "Other");
+            case "apache4Async" -> {
+                try (var apache = HttpAsyncClientBuilder.create()
+                        .addInterceptorLast(
+                                (HttpRequestInterceptor) (request, context) -> request.addHeader(header, VALUE))
+                        .build()) {
+                    apache.start();
+                    apache.execute(RequestBuilder.create(method).setUri(url).build(), null).get();
+                }
+            }
+            case "apache5Async" -> sendAsync(apache5Async(), "Other");
+            case "apache5Minimal" -> sendAsync(HttpAsyncClients.createMinimal(), header);
+            case "apache5H2" -> {
+                var server = HttpServer.create().host("127.0.0.1").protocol(HttpProtocol.H2C)
+                        .handle((request, response) -> reactor().get().uri(url).response().then()).bindNow();
+                try {
+                    new Clients(method, header, String.valueOf(server.port()))
+                            .sendAsync(HttpAsyncClients.createHttp2Default(), header);
+                } finally {
+                    server.disposeNow();
+                }
+            }
+            case "webClientApache" ->
+                webClient(WebClient.builder().clientConnector(new HttpComponentsClientHttpConnector(apache5Async())))
+                        .bodyValue("body").retrieve().toBodilessEntity().block();
+            case "jetty" -> jetty().newRequest(url).method(method).send();
+            case "restClientJetty" -> restClient(new JettyClientHttpRequestFactory(jetty()), "Other");
+            case "webClientJetty" ->
+                webClient(WebClient.builder().clientConnector(new JettyClientHttpConnector(jetty()))).bodyValue("body")
+                        .retrieve().toBodilessEntity().block();
             case "restClientJdk" -> restClient(new JdkClientHttpRequestFactory(), header);
             case "restClientReactor" -> restClient(new ReactorClientHttpRequestFactory(reactor()), "Other");
             case "webClient" -> webClient(WebClient.builder().defaultHeader(header, VALUE)).bodyValue("body").retrieve()
@@ -138,11 +178,34 @@ public final class Clients {
                 new WebClientReactiveClientCredentialsTokenResponseClient().getTokenResponse(grant(client)).block();
             case "nacos" -> HttpClientBeanHolder.getNacosRestTemplate(NOPLogger.NOP_LOGGER)
                     .postForm(url, Header.newInstance(), Map.of("name", VALUE), String.class);
+            case "nacosAsync" -> nacosAsync().get();
             case "otlp" ->
                 OtlpHttpSpanExporter.builder().setEndpoint(url).build().export(List.of()).join(1, TimeUnit.MINUTES);
             case "zipkin" -> URLConnectionSender.create(url).send(List.of());
             default -> throw new IllegalArgumentException("unknown client " + client);
         }
+    }
+
+    private CompletableFuture<Void> nacosAsync() {
+        CompletableFuture<Void> outcome = new CompletableFuture<>();
+        HttpClientBeanHolder.getNacosAsyncRestTemplate(NOPLogger.NOP_LOGGER).post(url, Header.newInstance(),
+                Query.EMPTY, VALUE, String.class, new com.alibaba.nacos.common.http.Callback<String>() {
+                    @Override
+                    public void onReceive(RestResult<String> result) {
+                        outcome.complete(null);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        outcome.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCancel() {
+                        outcome.cancel(false);
+                    }
+                });
+        return outcome;
     }
 
     private OAuth2ClientCredentialsGrantRequest grant(String path) {
@@ -163,6 +226,27 @@ public final class Clients {
     private reactor.netty.http.client.HttpClient reactor() {
         return reactor.netty.http.client.HttpClient.create()
                 .doOnRequest((request, connection) -> request.header(header, VALUE));
+    }
+
+    private CloseableHttpAsyncClient apache5Async() {
+        return HttpAsyncClients.custom()
+                .addRequestInterceptorLast((request, body, context) -> request.addHeader(header, VALUE)).build();
+    }
+
+    private void sendAsync(CloseableHttpAsyncClient client, String ownHeader) throws Exception {
+        try (client) {
+            client.start();
+            client.execute(SimpleRequestBuilder.create(method).setUri(url).addHeader(ownHeader, VALUE).build(), null)
+                    .get();
+        }
+    }
+
+    private org.eclipse.jetty.client.HttpClient jetty() throws Exception {
+        var client = new org.eclipse.jetty.client.HttpClient();
+        client.getRequestListeners()
+                .addHeadersListener(request -> request.headers(fields -> fields.put(header, VALUE)));
+        client.start();
+        return client;
     }
 
     private Call okHttp(OkHttpClient.Builder builder) {

@@ -17,7 +17,9 @@ public final class HandoffChecks {
     public static List<Hook> hooks() {
         return Stream.of(Bindings.hooks(), ThreadTasks.hooks(), SharedWorkers.hooks(), OutboundCalls.hooks(),
                 HttpClients.hooks(), OkHttpTasks.hooks(), ReactorRequests.hooks(), Infrastructure.hooks(),
-                InProcessCalls.hooks())
+                InProcessCalls.hooks(),
+                JettyRequests.hooks(), ApacheAsyncRequests.hooks(),
+                GrpcCalls.hooks(), DubboCalls.hooks())
                 .flatMap(Function.identity()).collect(Collectors.toList());
     }
 

@@ -12,6 +12,7 @@ import io.holdfast.agent.hook.Members;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.ProtocolException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import net.bytebuddy.description.method.MethodDescription;
@@ -39,9 +40,12 @@ final class HttpClients {
     static Stream<Hook> hooks() {
         return Stream.of(
                 client("okhttp3.internal.http.CallServerInterceptor", named("intercept"), HttpClients::checkOkHttp),
-                client("org.apache.http.protocol.HttpRequestExecutor", named("execute"), HttpClients::checkApache4),
+                client("org.apache.http.protocol.HttpRequestExecutor", named("execute"),
+                        (origin, call) -> checkApache4(origin, call.argument(0), call.argument(2))),
+                client("org.apache.http.impl.nio.client.AbstractClientExchangeHandler", named("requestConnection"),
+                        HttpClients::checkApache4Async),
                 client("org.apache.hc.core5.http.impl.io.HttpRequestExecutor", named("execute").and(takesArguments(4)),
-                        HttpClients::checkApache5));
+                        (origin, call) -> checkApache5(origin, call.argument(0))));
     }
 
     private static Hook client(String className, ElementMatcher<? super MethodDescription> methods, Adapter adapter) {
@@ -87,14 +91,20 @@ final class HttpClients {
                 Members.call(request, "header", XID), ProtocolException::new);
     }
 
-    private static void checkApache4(Origin origin, Call call) {
-        Object request = call.argument(0);
-        HttpRule.check(origin, Members.get(Members.get(request, "getRequestLine"), "getMethod"),
-                String.valueOf(Members.call(call.argument(2), "getAttribute", "http.target_host")), apacheXid(request));
+    private static void checkApache4Async(Origin origin, Call call) {
+        Object request = Members.call(call.target(), "getCurrentRequest");
+        // A pipeline generates its requests later.
+        if (request != null) {
+            checkApache4(origin, request, Objects.requireNonNull(Members.field(call.target(), "localContext")));
+        }
     }
 
-    private static void checkApache5(Origin origin, Call call) {
-        Object request = call.argument(0);
+    private static void checkApache4(Origin origin, Object request, Object context) {
+        HttpRule.check(origin, Members.get(Members.get(request, "getRequestLine"), "getMethod"),
+                String.valueOf(Members.call(context, "getAttribute", "http.target_host")), apacheXid(request));
+    }
+
+    static void checkApache5(Origin origin, Object request) {
         HttpRule.check(origin, Members.get(request, "getMethod"),
                 Members.call(request, "getScheme") + "://" + Members.call(request, "getAuthority"), apacheXid(request));
     }

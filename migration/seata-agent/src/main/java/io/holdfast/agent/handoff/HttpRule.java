@@ -7,10 +7,11 @@ import java.net.URL;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An HTTP request of a transaction must carry the xid if it can write. */
+/** An HTTP request or an RPC of a transaction must carry the xid if it can write. */
 final class HttpRule {
 
     static final String XID = "TX_XID";
@@ -21,6 +22,11 @@ final class HttpRule {
     private HttpRule() {
     }
 
+    /** The transaction of a request that is checked later, when its caller has left the stack. */
+    static Optional<Origin> caller() {
+        return Optional.ofNullable(ThreadOrigins.current().transaction()).filter(origin -> !Infrastructure.isCalling());
+    }
+
     static void check(Origin origin, Object method, Object url, @Nullable Object xid) {
         check(origin, method, url, xid, IllegalStateException::new);
     }
@@ -29,12 +35,27 @@ final class HttpRule {
     static <E extends Exception> void check(Origin origin, Object method, Object url, @Nullable Object xid,
             Function<String, E> refusal) throws E {
         if (isViolated(method, url, xid)) {
-            String reason = describe(method, url) + " would survive a rollback, because it has no " + XID
-                    + " header. Set the header to the xid. If the call only reads or is independent, use the propagation"
-                    + " NOT_SUPPORTED, or list the host in " + Waiver.UNMANAGED_HOSTS.property();
-            if (origin.veto(reason)) {
-                throw refusal.apply(Veto.refuse(reason));
-            }
+            refuse(origin, describe(method, url), "Set the header to the xid", refusal);
+        }
+    }
+
+    /** An RPC does not tell whether it writes, so it counts as a {@code POST}. */
+    static void checkRpc(Origin origin, String protocol, String service, Object authority, @Nullable Object xid) {
+        String url = "https://" + authority;
+        if (!Infrastructure.isService(service) && isViolated("POST", url, xid)) {
+            refuse(origin, "a " + protocol + " call of " + service + " at " + addressOf(url),
+                    "Add Seata's " + protocol + " integration to the client, and call it on a thread that has the xid",
+                    IllegalStateException::new);
+        }
+    }
+
+    private static <E extends Exception> void refuse(Origin origin, String call, String remedy,
+            Function<String, E> refusal) throws E {
+        String reason = call + " would survive a rollback, because it has no " + XID + " header. " + remedy
+                + ". If the call only reads or is independent, use the propagation NOT_SUPPORTED, or list the host in "
+                + Waiver.UNMANAGED_HOSTS.property();
+        if (origin.veto(reason)) {
+            throw refusal.apply(Veto.refuse(reason));
         }
     }
 

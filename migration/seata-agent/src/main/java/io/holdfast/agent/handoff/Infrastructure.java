@@ -7,6 +7,7 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Recognizes requests that use the thread of a transaction, but are not its work. */
@@ -18,6 +19,10 @@ final class Infrastructure {
             "org.apache.seata.discovery.", "org.apache.seata.config.", "com.alibaba.nacos.common.http.",
             "com.netflix.discovery.", TOKEN_CLIENTS, "io.opentelemetry.exporter.", "zipkin2.reporter.",
             "sun.security.provider.certpath.", SharedWorkers.BEAN_FACTORY);
+    /** The clients of these gRPC and Dubbo services also call from their own pools. The first two are those of Nacos. */
+    private static final Pattern SERVICES = Pattern.compile("Request|BiRequestStream"
+            + "|(etcdserverpb|v3lockpb|v3electionpb|opentelemetry\\.proto\\.collector|envoy\\.service"
+            + "|grpc\\.(health|reflection)|(org\\.apache|com\\.alibaba)\\.dubbo\\.(metadata|registry|monitor))\\..+");
     private static final Recent<Boolean> TOKEN_ENDPOINTS = new Recent<>();
 
     private Infrastructure() {
@@ -38,6 +43,10 @@ final class Infrastructure {
 
     static boolean isTokenEndpoint(String url) {
         return TOKEN_ENDPOINTS.get(url) != null;
+    }
+
+    static boolean isService(String name) {
+        return SERVICES.matcher(name).matches();
     }
 
     static boolean isCalling() {

@@ -23,12 +23,7 @@ final class OutboundCalls {
         return Stream.of(
                 propagator("apply", OutboundCalls::checkFeign, CLOUD + "feign.SeataFeignRequestInterceptor"),
                 propagator("execute", OutboundCalls::checkFeign, CLOUD + "feign.SeataFeignClient"),
-                propagator("intercept", OutboundCalls::checkRest, CLOUD + "rest.SeataRestTemplateInterceptor"),
-                propagator("invoke", OutboundCalls::checkDubbo,
-                        "org.apache.dubbo.seata.SeataTransactionPropagationConsumerFilter",
-                        "io.seata.integration.dubbo.ApacheDubboTransactionPropagationFilter",
-                        "io.seata.integration.dubbo.alibaba.AlibabaDubboTransactionPropagationFilter",
-                        "org.apache.seata.integration.dubbo.alibaba.AlibabaDubboTransactionConsumerFilter"));
+                propagator("intercept", OutboundCalls::checkRest, CLOUD + "rest.SeataRestTemplateInterceptor"));
     }
 
     private static Hook propagator(String method, Consumer<Call> check, String... classNames) {
@@ -61,15 +56,6 @@ final class OutboundCalls {
     private static void checkHttp(String method, Object url, @Nullable Object xid) {
         if (HttpRule.isViolated(method, url, xid)) {
             LostXid.refuse(HttpRule.describe(method, url), IllegalStateException::new);
-        }
-    }
-
-    private static void checkDubbo(Call call) {
-        String service = ((Class<?>) Members.get(call.argument(0), "getInterface")).getName();
-        // Dubbo itself fetches metadata in the background when a reference is first used.
-        if (!service.startsWith("org.apache.dubbo.metadata.")
-                && Members.call(call.argument(1), "getAttachment", XID) == null) {
-            LostXid.refuse("a Dubbo call of " + service, IllegalStateException::new);
         }
     }
 }

@@ -9,7 +9,6 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import net.bytebuddy.description.type.TypeDescription;
@@ -34,21 +33,17 @@ final class ReactorRequests {
                 Hook.on(named(SPRING + "reactive.ReactorClientHttpRequest"), named("applyHeaders"),
                         call -> checkAfter(call, request -> Objects.requireNonNull(Members.field(request, "request")))),
                 Hook.on(blocking, named("executeInternal"), call -> {
-                    caller().ifPresent(origin -> ORIGINS.attach(call.target(), origin));
+                    HttpRule.caller().ifPresent(origin -> ORIGINS.attach(call.target(), origin));
                     return null;
                 }),
                 Hook.on(blocking, named("send").and(takesArguments(4)),
                         call -> checkAfter(call, request -> call.argument(2))));
     }
 
-    private static Optional<Origin> caller() {
-        return Optional.ofNullable(ThreadOrigins.current().transaction()).filter(origin -> !Infrastructure.isCalling());
-    }
-
     @SuppressWarnings("unchecked")
     private static @Nullable Completion connect(Call call) {
         Function<Object, Object> writer = (Function<Object, Object>) call.argument(2);
-        caller().ifPresent(origin -> call.arguments()[2] = writer.compose(request -> {
+        HttpRule.caller().ifPresent(origin -> call.arguments()[2] = writer.compose(request -> {
             ORIGINS.attach(request, origin);
             return request;
         }));

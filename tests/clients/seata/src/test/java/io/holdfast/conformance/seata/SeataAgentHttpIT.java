@@ -86,7 +86,9 @@ class SeataAgentHttpIT {
 
     static List<String> clients() {
         return List.of("urlConnection", "jdk", "restTemplate", "feign", "apache4", "apache5", "restClientJdk",
-                "restClientReactor", "webClient", "webClientReactor", "webClientJdk", "okHttp", "okHttpAsync");
+                "restClientReactor", "webClient", "webClientReactor", "webClientJdk", "okHttp", "okHttpAsync",
+                "apache4Async", "apache5Async", "apache5Minimal", "webClientApache", "jetty", "restClientJetty",
+                "webClientJetty");
     }
 
     private String run(Application application, String route, HttpServer receiver) {
@@ -128,22 +130,32 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"http:restTemplate:DELETE", "pool http:jdk:PUT", "named http:webClient:PATCH"})
+    @ValueSource(strings = {"http:restTemplate:DELETE", "pool http:jdk:PUT", "named http:webClient:PATCH",
+            "pool http:jetty:PUT", "pool http:apache4Async:PUT", "pool http:apache5Async:PUT"})
     void aServiceAndItsTasksVetoTheCommit(String route) {
         assertRefused(service, route + ":Other");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"http:restTemplate:GET", "http:jdk:OPTIONS", "NOT_SUPPORTED http:webClient:POST",
-            "pool NOT_SUPPORTED http:jdk:POST", "TCC http:jdk:POST", "TCC pool http:jdk:POST", "SAGA http:jdk:POST"})
+            "pool NOT_SUPPORTED http:jdk:POST", "TCC http:jdk:POST", "TCC pool http:jdk:POST", "SAGA http:jdk:POST",
+            "http:jetty:GET", "http:apache5Async:GET", "NOT_SUPPORTED http:jetty:POST", "TCC http:apache5Async:POST"})
     void readsAndIndependentCallsAreAllowed(String route) {
         assertAllowed(route + ":Other", managed, 1);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"token", "reactiveToken", "nacos", "otlp", "zipkin"})
+    @ValueSource(strings = {"token", "reactiveToken", "nacos", "nacosAsync", "otlp", "zipkin"})
     void infrastructureIsAllowed(String client) {
         assertAllowed("http:" + client + ":POST:Other", managed, 1);
+    }
+
+    /** The driver has an HTTP/2 server of its own, which calls the receiver. */
+    @Test
+    void apacheIsCheckedOnHttp2() {
+        assertThat(run(shop, "http:apache5H2:POST:TX_XID http:apache5H2:POST:Other", managed))
+                .contains("no TX_XID header");
+        assertThat(received).hasValue(1);
     }
 
     @Test

@@ -102,4 +102,26 @@ class SeataAgentRpcIT {
         assertThat(run("pendingEntity:dubbo:injvm:seata context")).isEqualTo(xid + " AT");
         assertVetoed();
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo:dubbo:none", "dubbo:tri:none", "pool dubbo:dubbo:seata", "grpc:netty:none",
+            "grpc:direct:none", "grpc:netty:credentials", "pool grpc:netty:seata", "grpc:netty:RequestService/Create"})
+    void aCallWithoutTheXidIsNotSent(String route) throws Exception {
+        assertThat(run(route + ":write")).contains(REFUSED, "no TX_XID header");
+        assertVetoed();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo:dubbo:TX_XID", "dubbo:tri:tx_xid", "pool dubbo:dubbo:TX_XID", "dubbo:dubbo:echo",
+            "dubbo:unmanaged:none", "pool dubbo:unmanaged:seata", "NOT_SUPPORTED dubbo:dubbo:none",
+            "TCC dubbo:dubbo:none",
+            "grpc:netty:seata,credentials", "grpc:netty:xidCredentials", "pool grpc:netty:header",
+            "grpc:netty:unmanaged", "grpc:direct:safe", "NOT_SUPPORTED grpc:netty:none", "SAGA grpc:netty:none",
+            "grpc:netty:Request/request", "pool grpc:netty:etcdserverpb.KV/Put",
+            "grpc:netty:grpc.health.v1.Health/Check",
+            "grpc:netty:opentelemetry.proto.collector.trace.v1.TraceService/Export"})
+    void callsWithTheXidAndExemptCallsAreAllowed(String route) {
+        assertThat(run(route)).isEqualTo(DONE);
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+    }
 }

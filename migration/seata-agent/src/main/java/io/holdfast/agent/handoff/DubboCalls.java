@@ -1,0 +1,48 @@
+package io.holdfast.agent.handoff;
+
+import static net.bytebuddy.matcher.ElementMatchers.hasSuperType;
+import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.not;
+import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the {@link HttpRule} to Dubbo's protocols, after all filters. Dubbo does not retry after an exception at that point. */
+final class DubboCalls {
+
+    private DubboCalls() {
+    }
+
+    /** An injvm provider runs on the thread of its caller, or in a task that is followed. */
+    static Stream<Hook> hooks() {
+        return Stream.of("org.apache.dubbo.rpc.protocol.", "com.alibaba.dubbo.rpc.protocol.").map(protocols -> Hook.on(
+                nameStartsWith(protocols).and(not(nameStartsWith(protocols + "injvm.")))
+                        .and(hasSuperType(named(protocols + "AbstractInvoker"))),
+                named("doInvoke").and(takesArguments(1)), DubboCalls::check));
+    }
+
+    private static @Nullable Completion check(Call call) {
+        ThreadOrigins thread = ThreadOrigins.current();
+        // This includes the tasks of a fenced method.
+        Origin origin = Optional.ofNullable(thread.lost()).orElseGet(thread::transaction);
+        Object invocation = call.argument(0);
+        if (origin != null && !"$echo".equals(Members.call(invocation, "getMethodName"))) {
+            Object url = Members.get(call.target(), "getUrl");
+            Object xid = Members.call(invocation, "getAttachment", HttpRule.XID);
+            HttpRule.checkRpc(origin, "Dubbo", String.valueOf(Members.call(url, "getServiceInterface")),
+                    Members.get(url, "getAddress"),
+                    xid != null
+                            ? xid
+                            : Members.call(invocation, "getAttachment", HttpRule.XID.toLowerCase(Locale.ROOT)));
+        }
+        return null;
+    }
+}

@@ -1,0 +1,86 @@
+package io.holdfast.agent.handoff;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the {@link HttpRule} to a gRPC call, after its interceptors and its credentials have added their headers. */
+final class GrpcCalls {
+
+    private static final String INTERNAL = "io.grpc.internal.";
+    /** Each check receives the xid. Its key is the call, or with credentials the call's own copy of its method descriptor. */
+    private static final TaskMap<Consumer<@Nullable Object>> CHECKS = new TaskMap<>();
+
+    private GrpcCalls() {
+    }
+
+    static Stream<Hook> hooks() {
+        return Stream.of(
+                Hook.on(named(INTERNAL + "ManagedChannelImpl$RealChannel"), named("newCall"), GrpcCalls::create),
+                Hook.on(namedOneOf(INTERNAL + "ClientCallImpl", INTERNAL + "DelayedClientCall",
+                        INTERNAL + "ManagedChannelImpl$ConfigSelectingClientCall"),
+                        named("start"), GrpcCalls::start),
+                Hook.on(named(INTERNAL + "MetadataApplierImpl"), named("apply"), GrpcCalls::applyCredentials));
+    }
+
+    private static @Nullable Completion create(Call call) {
+        Origin origin = HttpRule.caller().orElse(null);
+        Object method = call.argument(0);
+        if (origin == null || (Boolean) Members.get(method, "isSafe")) {
+            return null;
+        }
+        String service = ((String) Members.get(method, "getFullMethodName")).split("/", -1)[0];
+        Object authority = Members.get(call.target(), "authority");
+        Consumer<@Nullable Object> check = xid -> HttpRule.checkRpc(origin, "gRPC", service, authority, xid);
+        if (Members.call(call.argument(1), "getCredentials") == null) {
+            return () -> Optional.ofNullable(call.result()).ifPresent(created -> CHECKS.attach(created, check));
+        }
+        call.arguments()[0] = Members.get(Members.get(method, "toBuilder"), "build");
+        CHECKS.attach(call.argument(0), check);
+        return null;
+    }
+
+    private static @Nullable Completion start(Call call) throws ClassNotFoundException {
+        Consumer<@Nullable Object> check = CHECKS.get(call.target());
+        if (check != null) {
+            check.accept(xidOf(call.argument(1)));
+        }
+        return null;
+    }
+
+    private static @Nullable Completion applyCredentials(Call call) throws ClassNotFoundException {
+        Consumer<@Nullable Object> check = CHECKS.get(Members.field(call.target(), "method"));
+        if (check != null) {
+            Object added = xidOf(call.argument(0));
+            try {
+                check.accept(added != null
+                        ? added
+                        : xidOf(Objects.requireNonNull(Members.field(call.target(), "origHeaders"))));
+            } catch (IllegalStateException refusal) {
+                // An exception on this thread would not reach the caller.
+                Object status = Members.get(Class.forName("io.grpc.Status", true, call.type().getClassLoader()),
+                        "fromThrowable", refusal);
+                Members.call(call.target(), "fail", Members.get(status, "withDescription", refusal.getMessage()));
+                call.returnInstead(null);
+            }
+        }
+        return null;
+    }
+
+    /** Dubbo's gRPC protocol adds a prefix to its attachments. */
+    private static @Nullable Object xidOf(Object headers) throws ClassNotFoundException {
+        Class<?> keys = Class.forName("io.grpc.Metadata$Key", true, headers.getClass().getClassLoader());
+        Object text = Members.field(headers, "ASCII_STRING_MARSHALLER");
+        Object xid = Members.call(headers, "get", Members.get(keys, "of", HttpRule.XID, text));
+        return xid != null ? xid : Members.call(headers, "get", Members.get(keys, "of", "D-" + HttpRule.XID, text));
+    }
+}

@@ -1,0 +1,55 @@
+package io.holdfast.agent.handoff;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import java.util.stream.Stream;
+
+/** Applies the {@link HttpRule} to Jetty's client, whose listeners can add headers on any thread until a request is sent. */
+final class JettyRequests {
+
+    private static final String CLIENT = "org.eclipse.jetty.client.";
+    private static final TaskMap<Origin> ORIGINS = new TaskMap<>();
+
+    private JettyRequests() {
+    }
+
+    /** Of each two names, the second is that of version 12. */
+    static Stream<Hook> hooks() {
+        return Stream.of(
+                Hook.on(namedOneOf(CLIENT + "HttpRequest", CLIENT + "transport.HttpRequest"),
+                        namedOneOf("send", "sendAsync"), call -> {
+                            if (ORIGINS.get(call.target()) == null) {
+                                HttpRule.caller().ifPresent(origin -> ORIGINS.attach(call.target(), origin));
+                            }
+                            return null;
+                        }),
+                Hook.on(namedOneOf(CLIENT + "HttpSender", CLIENT + "transport.HttpSender"), named("beginToHeaders"),
+                        call -> () -> check(call)));
+    }
+
+    private static void check(Call call) {
+        Object request = Members.get(call.argument(0), "getRequest");
+        Origin origin = ORIGINS.get(request);
+        if (origin == null || !Boolean.TRUE.equals(call.result())) {
+            return;
+        }
+        try {
+            // A request has no URI if its path is not valid in one.
+            Object uri = Members.call(request, "getURI");
+            // The stream of a body would throw an unchecked or I/O exception twice, and Spring would then fail to suppress it.
+            HttpRule.check(origin, Members.get(request, "getMethod"),
+                    uri != null
+                            ? uri
+                            : "http://" + Members.get(request, "getHost") + ":" + Members.get(request, "getPort"),
+                    Members.call(Members.get(request, "getHeaders"), "get", HttpRule.XID), Exception::new);
+        } catch (Exception refusal) {
+            // An exception on this thread would not reach the caller.
+            Members.call(request, "abort", refusal);
+            call.returnInstead(false);
+        }
+    }
+}
