@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Scanner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apache.seata.integration.grpc.interceptor.client.ClientTransactionInterceptor;
 import org.apache.seata.integration.grpc.interceptor.server.ServerTransactionInterceptor;
@@ -29,6 +30,7 @@ import org.apache.seata.integration.grpc.interceptor.server.ServerTransactionInt
 /** Calls a new gRPC server in this process, which has Seata's interceptor. */
 final class GrpcCalls {
 
+    private static final Executor SERVER_THREAD = Executors.newSingleThreadExecutor();
     private static final MethodDescriptor.Marshaller<String> TEXT = new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(String value) {
@@ -54,7 +56,8 @@ final class GrpcCalls {
         String name = InProcessServerBuilder.generateName();
         Server server = serve(isDirect
                 ? InProcessServerBuilder.forName(name).directExecutor()
-                : NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)), method, handler);
+                : NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).executor(SERVER_THREAD), method,
+                handler);
         ManagedChannelBuilder<?> builder = isDirect
                 ? InProcessChannelBuilder.forName(name).directExecutor()
                 : ManagedChannelBuilder.forAddress("127.0.0.1", server.getPort()).usePlaintext();

@@ -4,6 +4,7 @@ import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
+import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
@@ -22,9 +23,20 @@ public final class InProcessCalls {
         return Stream.of(
                 Hook.on(nameEndsWith(".dubbo.rpc.protocol.injvm.InjvmInvoker"), named("doInvoke"),
                         call -> keepContext()),
-                Hook.on(nameEndsWith(".seata.integration.grpc.interceptor.server.ServerListenerProxy"),
+                Hook.onSeata("integration.grpc.interceptor.server.ServerListenerProxy",
                         namedOneOf("onHalfClose", "onComplete", "onCancel"),
-                        call -> isCalledByInProcessGrpc() ? keepContext() : null));
+                        InProcessCalls::enterGrpcListener));
+    }
+
+    private static @Nullable Completion enterGrpcListener(Call call) {
+        if (isCalledByInProcessGrpc()) {
+            return keepContext();
+        }
+        if (call.name().equals("onHalfClose")) {
+            // Seata leaves the TCC mode of an earlier request on the thread, so AT writes would get no undo log.
+            Members.call(Seata.context(), "unbindBranchType");
+        }
+        return null;
     }
 
     /** Returns the code that restores the xid, the branch type and the origin of this thread. */

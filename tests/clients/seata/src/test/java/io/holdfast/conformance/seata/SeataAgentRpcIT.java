@@ -98,6 +98,13 @@ class SeataAgentRpcIT {
     }
 
     @Test
+    void aGrpcServerDoesNotKeepTheModeOfAnEarlierRequest() {
+        assertThat(run("TCC grpc:netty:seata")).isEqualTo(DONE);
+        assertThat(run("NOT_SUPPORTED grpc:netty:seata")).isEqualTo(DONE);
+        assertThat(run("grpc:netty:seata:context")).endsWith(xid + " AT");
+    }
+
+    @Test
     void theCallerKeepsItsXidAfterARefusedUnbind() throws Exception {
         assertThat(run("pendingEntity:dubbo:injvm:seata context")).isEqualTo(xid + " AT");
         assertVetoed();
