@@ -81,6 +81,12 @@ final class MachineState {
         return json.path("Catch").findValuesAsText("Next");
     }
 
+    /** The class names in its Catch and Retry. */
+    Stream<String> exceptions() {
+        return Stream.of("Catch", "Retry").flatMap(attribute -> json.path(attribute).valueStream())
+                .flatMap(rule -> rule.path("Exceptions").valueStream()).map(JsonNode::asText);
+    }
+
     List<String> successors() {
         return Stream.concat(regularSuccessors().stream(), handlers().stream()).collect(Collectors.toList());
     }

@@ -1,9 +1,11 @@
 package io.holdfast.agent.machine;
 
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the rules say about a definition that the engine has loaded. Immutable. */
 final class Review {
@@ -44,10 +47,19 @@ final class Review {
         try {
             MachineDefinition definition = MachineDefinition
                     .read(Objects.toString(Members.call(machine, "getContent"), ""));
-            return new Review(name, MachineRules.violationsOf(definition), definition.states().values());
+            List<String> violations = new ArrayList<>(MachineRules.violationsOf(definition));
+            definition.states().values().forEach(state -> state.exceptions().filter(type -> !isLoadable(type))
+                    .forEach(type -> violations.add(state.name() + ": the engine would ignore the unknown exception "
+                            + type + ". Use its binary class name")));
+            return new Review(name, violations, definition.states().values());
         } catch (IOException e) {
             return new Review(name, Collections.singletonList(String.valueOf(e.getMessage())), Collections.emptyList());
         }
+    }
+
+    private static boolean isLoadable(String type) {
+        return Stream.of(Seata.context().getClassLoader(), Thread.currentThread().getContextClassLoader())
+                .anyMatch(loader -> loader != null && loader.getResource(type.replace('.', '/') + ".class") != null);
     }
 
     boolean isWaived() {

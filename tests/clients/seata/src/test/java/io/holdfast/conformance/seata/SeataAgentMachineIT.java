@@ -115,6 +115,14 @@ class SeataAgentMachineIT {
     }
 
     @Test
+    void unknownExceptionClassIsRefused() throws Exception {
+        deploy("database", SALE.replace("[\"java.lang.Throwable", "[\"java.lang.Throwble"));
+
+        assertThatThrownBy(() -> start("sale")).hasMessageContaining("unknown exception java.lang.Throwble");
+        assertThat(order.effects()).isEmpty();
+    }
+
+    @Test
     void ambiguousNameIsRefused() throws Exception {
         deploy("database", SALE.replace("sale", "sale_return"));
         assertThatThrownBy(() -> call("startForTenant", "sale", "return_000001", order.id()))
