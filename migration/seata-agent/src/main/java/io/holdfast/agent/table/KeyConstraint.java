@@ -1,5 +1,7 @@
 package io.holdfast.agent.table;
 
+import io.holdfast.agent.setting.Waiver;
+
 import io.holdfast.agent.sql.Queries;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -49,12 +51,33 @@ final class KeyConstraint {
     }
 
     static List<KeyConstraint> allOf(Session session, Table table) throws SQLException {
+        requireLockable(session.catalog, table);
         List<List<String>> rows = session.catalog.isPostgres()
                 ? Queries.rows(session.connection, POSTGRES, Collections.singletonList(table.sql))
                 : Queries.rows(session.connection, MYSQL, Arrays.asList(table.schema, table.name, table.schema,
                         table.name, table.schema, table.name, table.schema, table.name));
         return rows.stream().collect(Collectors.groupingBy(row -> row.get(0))).values().stream().map(KeyConstraint::new)
                 .collect(Collectors.toList());
+    }
+
+    /** The conflicts of these constraints have no single value to lock. */
+    private static void requireLockable(Catalog catalog, Table table) throws SQLException {
+        if (Waiver.UNLOCKED_TABLES.lists(table.name) || Waiver.ownerOf(table.name).isPresent()) {
+            return;
+        }
+        List<String> names = catalog.isPostgres()
+                ? catalog.column("select indexrelid::regclass from pg_index where indrelid = ?::regclass"
+                        + " and (indisexclusion or pg_get_indexdef(indexrelid) like '% NULLS NOT DISTINCT%')",
+                        table.sql)
+                : catalog.column(
+                        "select index_name from information_schema.statistics where table_schema = ? and table_name = ?"
+                                + " and non_unique = 0 and column_name is null",
+                        table.schema, table.name);
+        if (!names.isEmpty()) {
+            throw new Refusal("the constraint " + names.get(0)
+                    + " could accept a write because of an undecided one. List " + table.name + " in "
+                    + Waiver.OWNED_TABLES.property() + " or " + Waiver.UNLOCKED_TABLES.property());
+        }
     }
 
     Stream<String> expressions() {

@@ -301,4 +301,32 @@ class SeataAgentIsolationIT {
         start("at");
         assertRefused("has rejected a write", account.update(Integer.MAX_VALUE));
     }
+
+    @Test
+    void constraintWithoutALockableValueNeedsADeclaration() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        start("at");
+        deployment.orders.execute(
+                "create table tenancy (id int primary key, since int, till int, exclude using gist (int4range(since, till) with &&))",
+                "create table nickname (id int primary key, code int unique nulls not distinct)");
+
+        assertRefused("could accept a write", "insert into tenancy (id, since, till) values (1, 1, 2)");
+        assertRefused("could accept a write", "insert into nickname (id) values (1)");
+    }
+
+    @Test
+    void partialExpressionAndPrefixKeysAreLocked() throws Exception {
+        start("at");
+        deployment.orders.execute("create table handle (id int primary key, code varchar(9), active int)",
+                "create unique index handle_code on handle "
+                        + (dialect == Dialect.POSTGRESQL ? "(left(code, 2)) where active = 1" : "(code(2))"),
+                "insert into handle values (1, 'abc', 1)");
+        String undecided = shop.begin(Step.at(deployment.orders, "delete from handle where id = 1"));
+
+        assertThat(shop.scenario("", "Sessions.locked", "insert into handle (id, code, active) values (2, 'abd', 1)"))
+                .containsIgnoringCase("lock");
+        assertCommits("insert into handle (id, code, active) values (3, 'acd', 1)");
+        assertThat(shop.rollback(undecided)).isEqualTo("Rollbacked");
+        assertThat(deployment.orders.column("select id from handle order by id")).containsExactly("1", "3");
+    }
 }
