@@ -18,12 +18,16 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.apache.seata.core.context.RootContext;
+import org.apache.seata.core.model.BranchType;
+import org.apache.seata.rm.DefaultResourceManager;
 import org.apache.seata.rm.datasource.xa.ConnectionProxyXA;
 import org.apache.seata.rm.datasource.xa.DataSourceProxyXA;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** JDBC calls on an XA connection that stays open between scenarios. Each pool has one connection, so the next user meets whatever is left on it. */
@@ -144,5 +148,20 @@ final class XaScripts {
             }
             return results;
         }
+    }
+
+    /** Runs the statement in a local transaction that has a listener. */
+    static Object withListener(ApplicationContext beans, String... sql) {
+        return new TransactionTemplate(new DataSourceTransactionManager(source)).execute(status -> {
+            TransactionalApplicationListener.<String>forPayload(System.err::println)
+                    .onApplicationEvent(new PayloadApplicationEvent<>(beans, "committed"));
+            return new JdbcTemplate(source).update(sql[0]);
+        });
+    }
+
+    /** Takes an xid and a branch id, and commits that branch as for a call whose response is lost. */
+    static Object commitBranch(ApplicationContext beans, String... ids) throws Exception {
+        return DefaultResourceManager.get().branchCommit(BranchType.XA, ids[0], Long.parseLong(ids[1]),
+                ((DataSourceProxyXA) source).getResourceId(), null).name();
     }
 }

@@ -8,7 +8,9 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a failure that Spring only logs, such as that of a transaction listener. */
+/** Reports a failure that Spring only logs, such as that of a transaction listener, and refuses listeners that would run too early. */
 final class SpringCallbacks {
 
     private static final String SYNCHRONIZATION = "org.springframework.transaction.support.TransactionSynchronization";
@@ -40,6 +42,7 @@ final class SpringCallbacks {
                                 "an afterCommit callback of phase 2 has failed, and a fence skips it in the retry. Do its work before the commit"));
                     }
                 }),
+                Hook.on(named(SYNCHRONIZATION + "Utils"), named("triggerBeforeCommit"), call -> () -> refuseInXa(call)),
                 Hook.on(named(SYNCHRONIZATION + "Utils"), named("triggerBeforeCompletion"), call -> {
                     IS_COMPLETING.set(true);
                     return IS_COMPLETING::remove;
@@ -57,6 +60,16 @@ final class SpringCallbacks {
         return ((List<?>) Members.get(Class.forName(SYNCHRONIZATION + "Manager", false, spring), "getSynchronizations"))
                 .stream()
                 .anyMatch(callback -> !FRAMEWORKS.matcher(callback.getClass().getName()).lookingAt());
+    }
+
+    private static void refuseInXa(Call call) throws ClassNotFoundException {
+        if (call.failure() == null && Participation.current() == Participation.XA && Spring.isInWritingTransaction()
+                && !Waiver.XA_LISTENERS.isSet() && haveApplicationWork(call.type().getClassLoader())) {
+            throw new IllegalStateException(Veto.refuse(
+                    "a transaction listener or callback would run when its XA branch is only prepared, and its writes are invisible."
+                            + " Start that work after the global transaction, or set "
+                            + Waiver.XA_LISTENERS.property()));
+        }
     }
 
     /** Without a global transaction to veto, only the caller can learn that the agent has stopped a listener. */

@@ -1,5 +1,7 @@
 package io.holdfast.agent.setting;
 
+import java.util.AbstractMap;
+
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,6 +23,7 @@ public enum Waiver {
     NON_DURABLE_COMMITS("acceptNonDurableCommits"),
     LOCAL_ROLLBACKS("acceptLocalRollbacks"),
     ROUTED_ACTIONS("acceptRoutedActions"),
+    XA_LISTENERS("acceptXaListeners"),
     NO_BRANCH("actionsWithoutBranch"),
     LOCAL_TRANSACTION("actionsInLocalTransactions"),
     SHARED_METHODS("actionsWithSharedMethods"),
@@ -30,8 +33,8 @@ public enum Waiver {
 
     private static final String ALL = "*";
     private static final String PREFIX = "holdfast.agent.";
-    /** By the text of a property, which can change at run time. */
-    private static final Map<String, List<String>> ENTRIES = new ConcurrentHashMap<>();
+    /** The latest text of each property, which can change at run time, with its entries. */
+    private static final Map<Waiver, Map.Entry<String, List<String>>> ENTRIES = new ConcurrentHashMap<>();
 
     private final String property;
 
@@ -107,9 +110,12 @@ public enum Waiver {
 
     private Stream<String> entries() {
         String text = System.getProperty(property, "");
-        // On Java 8, computeIfAbsent locks even if the key is present.
-        List<String> entries = ENTRIES.get(text);
-        return (entries == null ? ENTRIES.computeIfAbsent(text, Waiver::split) : entries).stream();
+        Map.Entry<String, List<String>> known = ENTRIES.get(this);
+        if (known == null || !known.getKey().equals(text)) {
+            known = new AbstractMap.SimpleImmutableEntry<>(text, split(text));
+            ENTRIES.put(this, known);
+        }
+        return known.getValue().stream();
     }
 
     private static List<String> split(String text) {

@@ -14,6 +14,11 @@ interface DatabaseRules {
     @Nullable
     String objectionTo(String sql) throws SQLException;
 
+    /** Whether a statement reads the time at which its branch began. */
+    default boolean readsStartTime(String sql) {
+        return false;
+    }
+
     default boolean keepsPreparedBranch() {
         return false;
     }

@@ -1,17 +1,22 @@
 package io.holdfast.agent.xa;
 
+import io.holdfast.agent.cache.Recent;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a global decision to the branches that still occupy a connection. The client completes all others. */
 final class DecisionHooks {
 
     private static final String LAUNCHER = "tm.DefaultTransactionManager";
+
+    /** The statuses of the branches that this process has completed, by decision, xid and branch id. */
+    private static final Recent<Object> COMPLETED = new Recent<>();
 
     private DecisionHooks() {
     }
@@ -50,6 +55,19 @@ final class DecisionHooks {
                         : isCommit ? "PhaseTwo_CommitFailed_Retryable" : "PhaseTwo_RollbackFailed_Retryable"));
             }
         }
-        return null;
+        // On MariaDB, the server repeats a rollback on purpose: only the absence of the branch proves that it is durable.
+        boolean isFinal = isCommit || String.valueOf(call.argument(4)).startsWith("jdbc:postgresql:");
+        return isFinal ? () -> rememberOrRecall(call) : null;
+    }
+
+    /** A new leader repeats a call whose response was lost. The database cannot tell that branch from one that was never prepared. */
+    private static void rememberOrRecall(Call call) {
+        String key = call.argument(0) + " " + call.argument(2) + " " + call.argument(3);
+        String status = String.valueOf(call.result());
+        if (status.equals("PhaseTwo_Committed") || status.equals("PhaseTwo_Rollbacked")) {
+            COMPLETED.add(key, Branch.status(status));
+        } else if (status.contains("XAER_NOTA")) {
+            Optional.ofNullable(COMPLETED.get(key)).ifPresent(call::returnInstead);
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** PostgreSQL treats a branch as an ordinary transaction until its prepare. */
@@ -26,6 +27,13 @@ final class PostgresRules implements DatabaseRules {
         return Tokens.split(sql, true).stream().anyMatch(PostgresRules::endsTransaction)
                 ? "an SQL statement would end the transaction of an XA branch. Use the methods of the connection"
                 : null;
+    }
+
+    @Override
+    public boolean readsStartTime(String sql) {
+        return Tokens.split(sql, true).stream().anyMatch(each -> each.contains("now", "(")
+                || Stream.of("transaction_timestamp", "current_timestamp", "current_date", "current_time",
+                        "localtimestamp", "localtime").anyMatch(each::contains));
     }
 
     /** After an error, a query fails, whereas a prepare rolls back and succeeds. */

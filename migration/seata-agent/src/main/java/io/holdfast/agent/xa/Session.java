@@ -29,6 +29,8 @@ final class Session {
     private boolean hasAutoCommitWork;
     /** Whether a statement that resets the session, such as its schema or a named lock, may have been refused or undone. */
     private volatile boolean mayHaveLostReset;
+    /** Stays set, because a prepared statement can run at any later time. */
+    private boolean readsStartTime;
     private boolean isClosed;
 
     Session(String xid, Lease lease) {
@@ -64,10 +66,15 @@ final class Session {
         if (objection != null) {
             throw fail(objection);
         }
+        readsStartTime |= lease.rules.readsStartTime(sql);
     }
 
     void execute(Runnable statement) throws SQLException {
         enlist();
+        if (hasAutoCommitWork && readsStartTime) {
+            throw fail(
+                    "auto-commit statements share an XA branch, in which now() does not advance. Use statement_timestamp(), or one local transaction");
+        }
         hasAutoCommitWork |= isAutoCommit;
         try {
             statement.run();
@@ -242,7 +249,9 @@ final class Session {
                 vacate();
             }
         } catch (SQLException | XAException | RuntimeException e) {
-            throw fail("an XA branch could not be prepared", e);
+            throw fail(
+                    "an XA branch could not be prepared. Catch no SQL error within it, and on PostgreSQL, check max_prepared_transactions",
+                    e);
         }
     }
 

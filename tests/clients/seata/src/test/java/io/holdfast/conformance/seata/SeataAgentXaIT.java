@@ -383,4 +383,28 @@ class SeataAgentXaIT {
         bank.scenario(xid, "Sessions.unproxied", account.select());
         assertVetoed("a lock in another database");
     }
+
+    @Test
+    void repeatedCommitOfABranchSucceeds() throws Exception {
+        run("open", "begin", add, "commit", "close");
+        String branch = server.get("transactions/" + xid).findPath("branchId").asText();
+        assertThat(bank.scenario("", "XaScripts.commitBranch", xid, branch)).isEqualTo("PhaseTwo_Committed");
+
+        assertCommits(101);
+    }
+
+    @Test
+    void listenerThatWouldRunAtThePrepareIsRefused() throws Exception {
+        assertThatThrownBy(() -> bank.scenario(xid, "XaScripts.withListener", add))
+                .hasMessageContaining("only prepared");
+        assertVetoed("only prepared");
+    }
+
+    @Test
+    void autoCommitStatementCannotReadTheTimeOfAnEarlierOne() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        assertThat(run("open", add, "select statement_timestamp()")).isEmpty();
+        assertThat(run("select now()", "close")).contains("does not advance");
+        assertVetoed("does not advance");
+    }
 }
