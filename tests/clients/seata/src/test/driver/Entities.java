@@ -178,6 +178,9 @@ final class Entities {
         @Update("update account set balance = balance + 10 where id = #{id}")
         int add(String id);
 
+        @Update("update account set balance = null where id = #{id}")
+        int violate(String id);
+
         @Select("select ${expression}")
         String evaluate(String expression);
 
@@ -292,6 +295,9 @@ final class Entities {
             case "lockNested" -> balances.lockWithNestedRead(id).balance;
             case "readMapper" -> balances.read(id);
             case "addInBatch" -> batch.add(id);
+            case "failInBatch" -> batch.violate(id);
+            case "readAndCatch" -> done(() -> Declarations.discard(() -> balances.read(id)));
+            case "fail" -> throw new UnsupportedOperationException("business failure");
             case "outlastASecond" ->
                 new CompletableFuture<>().completeOnTimeout("", 1_100, TimeUnit.MILLISECONDS).join();
             case "readObject" -> balances.readObject(id).balance;

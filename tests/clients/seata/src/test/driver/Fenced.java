@@ -8,11 +8,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.seata.rm.tcc.api.BusinessActionContext;
 import org.apache.seata.rm.tcc.api.BusinessActionContextParameter;
 import org.apache.seata.rm.tcc.api.BusinessActionContextUtil;
 import org.apache.seata.rm.tcc.api.LocalTCC;
 import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
+import org.springframework.aop.framework.Advised;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -20,9 +22,12 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.interceptor.MatchAlwaysTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttributeEditor;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -108,6 +113,39 @@ public interface Fenced {
         beans.getBean(Fenced.class).reserve(() -> work.test("reserve"));
         NEXT_CONFIRM.set(() -> work.test("commit"));
         return "";
+    }
+
+    /** Takes the behavior of an aspect between the fence and its Try, an account, and the steps of the Try. */
+    static Object advised(ApplicationContext beans, String... arguments) throws Exception {
+        Entities entities = Entities.of(beans);
+        configure(beans.getBean(Databases.class).source("orders"), entities.local);
+        MethodInterceptor transaction = new TransactionInterceptor(
+                (TransactionManager) entities.local.getTransactionManager(),
+                new MatchAlwaysTransactionAttributeSource());
+        MethodInterceptor aspect = call -> {
+            try {
+                return switch (arguments[0]) {
+                    case "skip" -> true;
+                    case "catchCommit" -> transaction.invoke(call);
+                    default -> call.proceed();
+                };
+            } catch (RuntimeException e) {
+                return true;
+            }
+        };
+        Fenced action = beans.getBean(Fenced.class);
+        ((Advised) action).addAdvice(aspect);
+        try {
+            return action.reserve(() -> {
+                entities.inTransaction(arguments[1], arguments[2], "");
+                if (arguments[0].equals("catch")) {
+                    throw new IllegalStateException("the Try has failed after a write");
+                }
+                return true;
+            });
+        } finally {
+            ((Advised) action).removeAdvice(aspect);
+        }
     }
 
     static Object runWithPartialFence(ApplicationContext beans, String... arguments) throws Exception {

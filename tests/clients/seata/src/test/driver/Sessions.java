@@ -16,6 +16,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -187,7 +188,7 @@ final class Sessions {
         }
     }
 
-    /** Runs the statement in a local transaction of the given mode, with a data source that a thread-local value routes. */
+    /** Runs the statement in the given mode, with a data source that a thread-local value routes. A fourth argument selects auto-commit. */
     static Object routed(ApplicationContext beans, String... arguments) {
         ThreadLocal<String> tenant = new InheritableThreadLocal<>();
         DataSource source = new DelegatingDataSource() {
@@ -199,8 +200,10 @@ final class Sessions {
         tenant.set("orders");
         RootContext.bindBranchType(BranchType.valueOf(arguments[0]));
         try {
-            return new TransactionTemplate(new DataSourceTransactionManager(source))
-                    .execute(status -> new JdbcTemplate(source).update(arguments[2]));
+            TransactionOperations local = arguments.length > 3
+                    ? TransactionOperations.withoutTransaction()
+                    : new TransactionTemplate(new DataSourceTransactionManager(source));
+            return local.execute(status -> new JdbcTemplate(source).update(arguments[2]));
         } finally {
             RootContext.unbindBranchType();
         }

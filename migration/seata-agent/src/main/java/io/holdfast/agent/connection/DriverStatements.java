@@ -79,6 +79,7 @@ final class DriverStatements {
             }
             if (effect == Effect.WRITE && participation != Participation.AT && Seata.xid() != null) {
                 requireDurableCommits(connection, isPostgres);
+                RoutedActions.beforeWrite();
             }
             if (effect == Effect.LOCK && !isPostgres) {
                 // A streamed result would report its deadlock after this call.

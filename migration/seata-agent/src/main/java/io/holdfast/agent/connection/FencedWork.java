@@ -38,13 +38,16 @@ final class FencedWork {
 
     private final FencedSessions sessions = FencedSessions.enter();
     private final Map<String, Set<Optional<String>>> selections = new HashMap<>();
+    private final Runnable stopObserving;
+    /** Why the fence must not commit, even if the method or an aspect has caught the exception. */
+    private @Nullable String failure;
     /** That of the first write, which is the fence row. */
     private @Nullable Connection fenced;
     /** The open Spring transactions that have joined that of the fence. */
     private int joined;
     /** That of the outermost of them, which Spring ignores. */
     private int timeoutSeconds;
-    private boolean hasTimedOut;
+
     private long joinedNanos;
     private boolean hasRead;
     /** Whether the outermost of them has begun with the snapshot and entities of an earlier read. */
@@ -55,6 +58,7 @@ final class FencedWork {
         this.action = action;
         this.submitter = submitter;
         stopFollowingTasks = Waiver.PARTIAL_FENCE.lists(action) ? null : LostXid.followFence(xid, submitter);
+        stopObserving = Veto.observe(reason -> failure = reason);
     }
 
     static List<Hook> hooks() {
@@ -76,8 +80,8 @@ final class FencedWork {
                 ElementMatchers.named("triggerBeforeCommit"), call -> {
                     FencedWork current = running();
                     if (current != null && current.joined == 0) {
+                        current.requireCompleteMethod();
                         current.sessions.beforeFenceCommits();
-                        current.requireNoTimeout();
                         current.requireNoCallbacks(call.type().getClassLoader());
                     }
                     return null;
@@ -128,6 +132,7 @@ final class FencedWork {
     private void leave() {
         CURRENT.set(outer);
         sessions.leave();
+        stopObserving.run();
         if (stopFollowingTasks != null) {
             stopFollowingTasks.run();
         }
@@ -140,9 +145,19 @@ final class FencedWork {
             }
         } else if (--joined == 0 && call.name().equals("commit") && call.failure() == null
                 && !(Boolean) Members.get(call.argument(0), "isLocalRollbackOnly")) {
-            hasTimedOut |= timeoutSeconds > 0
-                    && System.nanoTime() - joinedNanos > TimeUnit.SECONDS.toNanos(timeoutSeconds);
+            commitJoined();
+        }
+    }
+
+    private void commitJoined() {
+        if (timeoutSeconds > 0 && System.nanoTime() - joinedNanos > TimeUnit.SECONDS.toNanos(timeoutSeconds)) {
+            failure = "a transaction of the action " + action + " has exceeded its timeout";
+        }
+        try {
             sessions.commit();
+        } catch (RuntimeException e) {
+            failure = "a transaction of the action " + action + " has failed to flush its writes";
+            throw e;
         }
     }
 
@@ -156,10 +171,14 @@ final class FencedWork {
         }
     }
 
-    private void requireNoTimeout() {
-        if (hasTimedOut) {
-            throw new IllegalStateException(
-                    Veto.refuse("a transaction of the action " + action + " has exceeded its timeout"));
+    private void requireCompleteMethod() {
+        if (failure != null) {
+            throw new IllegalStateException(Veto.refuse(failure));
+        }
+        if (!sessions.hasEnteredMethod() && !Waiver.PARTIAL_FENCE.lists(action)) {
+            throw new IllegalStateException(Veto.refuse(
+                    "the action " + action + " would get a phase 2 without its Try. Let no aspect or cache skip it,"
+                            + " and implement it in a class that has or inherits its annotation"));
         }
     }
 

@@ -5,6 +5,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.persistence.BoundSessions;
 import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +24,10 @@ public final class LocalRollbacks {
     static List<Hook> hooks() {
         return Arrays.asList(Hook.onSeata("rm.datasource.ConnectionProxy", "rollback", LocalRollbacks::rollBack),
                 Hook.on(ElementMatchers.named("org.springframework.transaction.support.AbstractTransactionStatus"),
-                        ElementMatchers.named("setRollbackOnly"), call -> () -> marked(call.target())));
+                        ElementMatchers.named("setRollbackOnly"), call -> () -> marked(call.target())),
+                Hook.on(ElementMatchers
+                        .named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
+                        ElementMatchers.named("processRollback"), LocalRollbacks::discardDeferredWrites));
     }
 
     /** Returns a test of whether this thread has since called {@code setRollbackOnly()} on a writing transaction, without the waiver. */
@@ -42,6 +46,17 @@ public final class LocalRollbacks {
                 ? new UndoBuffer(call.target()).pendingXid()
                 : null;
         return Scope.PROXY.enter(() -> preventCommit(xid, "a local transaction with AT writes was rolled back"));
+    }
+
+    /** No connection has seen these writes yet. */
+    private static @Nullable Completion discardDeferredWrites(Call call) {
+        String xid = Seata.xid();
+        if (xid != null && Seata.mode() != Seata.Mode.SAGA
+                && (Boolean) Members.get(call.argument(0), "isNewTransaction")
+                && BoundSessions.haveDeferredWrites(xid)) {
+            preventCommit(xid, "a local transaction with unflushed writes was rolled back");
+        }
+        return null;
     }
 
     /** The branches that have followed the savepoint would remain. */

@@ -37,6 +37,9 @@ final class RoutedActions {
     private static final List<String> PRODUCTS = Arrays.asList("PostgreSQL", "MariaDB", "MySQL");
     private static final Map<DataSource, Optional<Location>> DEFAULTS = Collections
             .synchronizedMap(new WeakHashMap<>());
+    /** The connection that an action or state has last taken outside a Spring transaction, with its source. */
+    private static final ThreadLocal<Map<DataSource, Connection>> UNBOUND = ThreadLocal
+            .withInitial(Collections::emptyMap);
     private static final ThreadPoolExecutor PROBE = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(), task -> {
                 Thread thread = new Thread(task, "holdfast-agent-probe");
@@ -56,7 +59,15 @@ final class RoutedActions {
                         RoutedActions::beforeBegin),
                 Hook.on(ElementMatchers.named(SUPPORT + "TransactionSynchronizationUtils"),
                         ElementMatchers.named("triggerBeforeCommit"),
-                        call -> applies() && !(Boolean) call.argument(0) ? RoutedActions::beforeCommit : null));
+                        call -> applies() && !(Boolean) call.argument(0)
+                                ? () -> requireDefaults(Spring.boundConnections())
+                                : null),
+                Hook.on(ElementMatchers.named("org.springframework.jdbc.datasource.DataSourceUtils"),
+                        ElementMatchers.named("doGetConnection"),
+                        call -> takeConnection(call, call.arguments()[0])),
+                Hook.on(ElementMatchers.nameEndsWith(".AbstractRoutingDataSource"),
+                        ElementMatchers.named("getConnection"),
+                        call -> takeConnection(call, call.target())));
     }
 
     /** The client's fence takes its connection before phase 2 could restore any routing. */
@@ -74,11 +85,38 @@ final class RoutedActions {
         return null;
     }
 
-    /** Spring rolls back only after an unchecked exception. */
-    private static void beforeCommit() {
+    private static @Nullable Completion takeConnection(Call call, @Nullable Object source) {
+        if (!(source instanceof DataSource) || !applies() || Spring.isInTransaction()) {
+            return null;
+        }
+        defaultOf((DataSource) source);
+        return () -> {
+            if (call.result() != null) {
+                UNBOUND.set(Collections.singletonMap((DataSource) source, (Connection) call.result()));
+            }
+        };
+    }
+
+    /** Without a Spring transaction, there is no commit to check. */
+    static void beforeWrite() throws Exception {
+        Map<DataSource, Connection> taken = UNBOUND.get();
+        if (taken.isEmpty() || !applies() || Spring.isInTransaction()) {
+            return;
+        }
+        Completion leave = Scope.INTERNAL.enter();
         try {
-            for (Map.Entry<DataSource, Connection> bound : Spring.boundConnections().entrySet()) {
-                Location actual = locationOf(bound.getValue()).orElse(null);
+            requireDefaults(taken);
+            UNBOUND.remove();
+        } finally {
+            leave.run();
+        }
+    }
+
+    /** Spring rolls back only after an unchecked exception. */
+    private static void requireDefaults(Map<DataSource, Connection> connections) {
+        try {
+            for (Map.Entry<DataSource, Connection> bound : connections.entrySet()) {
+                Location actual = bound.getValue().isClosed() ? null : locationOf(bound.getValue()).orElse(null);
                 if (actual != null && !defaultOf(bound.getKey()).filter(actual::matches).isPresent()) {
                     throw new IllegalStateException(refuse("reaches " + actual + " only from this thread"));
                 }

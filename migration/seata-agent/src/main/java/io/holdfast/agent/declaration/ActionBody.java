@@ -63,7 +63,7 @@ final class ActionBody {
             // Here, the local transaction of a fence or of @Transactional can still roll back.
             finish(call, action.context());
             requireUnchanged(call, declaration, action.name, parameters);
-            if (call.failure() == null && Results.isRejection(Results.requireFinished(call.result(), action.name))) {
+            if (call.failure() != null || Results.isRejection(Results.requireFinished(call.result(), action.name))) {
                 action.fence.discardTry();
             }
         };

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions that Spring binds to a thread for longer than a local transaction. */
-final class BoundSessions {
+public final class BoundSessions {
 
     private static final String PENDING = "JPA changes are pending while their thread changes its xid. Flush or discard them first";
     private static final String JPA = "org.springframework.orm.jpa.EntityManagerHolder";
@@ -81,6 +81,11 @@ final class BoundSessions {
         return () -> {
             throw refusal;
         };
+    }
+
+    /** Includes the MyBatis batches of the global transaction. */
+    public static boolean haveDeferredWrites(String xid) {
+        return havePendingChanges() || Spring.isInWritingTransaction() && MyBatisBatches.arePending(xid);
     }
 
     static boolean havePendingChanges() {

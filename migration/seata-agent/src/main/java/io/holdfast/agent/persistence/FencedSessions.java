@@ -58,6 +58,10 @@ public final class FencedSessions {
         }
     }
 
+    public boolean hasEnteredMethod() {
+        return method != null;
+    }
+
     /** For an outermost transaction that joins the fence. */
     public void begin(Object definition) {
         if (JOINING.contains((Integer) Members.get(definition, "getPropagationBehavior"))

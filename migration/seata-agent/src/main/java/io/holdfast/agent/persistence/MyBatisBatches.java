@@ -63,11 +63,15 @@ final class MyBatisBatches {
 
     private static @Nullable Completion commit(Call call) {
         String xid = (String) Members.call(call.target(), "getXid");
-        if (xid != null && new ArrayList<>(PENDING.values()).stream().anyMatch(owner -> xid.equals(owner.xid))
+        if (xid != null && arePending(xid)
                 && String.valueOf(Members.field(call.target(), "role")).equals("Launcher")) {
             Veto.cast(xid, REASON);
         }
         return null;
+    }
+
+    static boolean arePending(String xid) {
+        return new ArrayList<>(PENDING.values()).stream().anyMatch(owner -> xid.equals(owner.xid));
     }
 
     /** The context of the thread that has created it. */

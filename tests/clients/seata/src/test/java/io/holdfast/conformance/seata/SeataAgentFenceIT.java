@@ -112,8 +112,27 @@ class SeataAgentFenceIT {
     void actionOrStateWritesOnlyWhereOtherThreadsWouldUndoIt() throws Exception {
         for (String mode : List.of("TCC", "SAGA")) {
             assertRefused("only from this thread", "Sessions.routed", mode, "billing", account.update(5));
+            assertRefused("only from this thread", "Sessions.routed", mode, "billing", account.update(5),
+                    "auto-commit");
         }
-        commit("Sessions.routed", "TCC", "orders", account.update(5));
+        commit("Sessions.routed", "TCC", "orders", account.update(2));
+        commit("Sessions.routed", "TCC", "orders", account.update(3), "auto-commit");
         assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @Test
+    void aspectCannotHideAnIncompleteTry() throws Exception {
+        assertRefused("without its Try", "Fenced.advised", "skip", account.id(), "addJdbc");
+        assertRefused("failed to flush", "Fenced.advised", "catchCommit", account.id(), "addJdbc failInBatch");
+
+        String xid = shop.begin();
+        shop.scenario(xid, "Fenced.advised", "catch", account.id(), "addJdbc");
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("has thrown");
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void caughtRefusalRollsTheFenceBack() throws Exception {
+        assertRefused("is read without a lock", "Fenced.advised", "none", account.id(), "addJdbc readAndCatch");
     }
 }

@@ -349,4 +349,17 @@ class SeataAgentPersistenceIT {
         assertThat(commit("addToObject lockMapper lockJdbc addToObject")).isEqualTo("120");
         assertRefused("has cached before", "readObject lockJdbc readObject");
     }
+
+    @Test
+    void caughtRollbackOfUnflushedWritesVetoes() throws Exception {
+        for (String steps : List.of("lockNative add fail", "addInBatch fail")) {
+            String xid = shop.begin();
+            assertThatThrownBy(() -> runLocal(xid, steps)).hasMessageContaining("business failure");
+            assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("unflushed writes");
+        }
+        String reading = shop.begin(account.add(1));
+        assertThatThrownBy(() -> runLocal(reading, "load fail")).hasMessageContaining("business failure");
+        assertThat(shop.commit(reading)).isEqualTo("Committed");
+        assertThat(account.balance()).isEqualTo(101);
+    }
 }
