@@ -15,15 +15,18 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Scanner;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.apache.seata.core.context.RootContext;
 import org.apache.seata.integration.grpc.interceptor.client.ClientTransactionInterceptor;
 import org.apache.seata.integration.grpc.interceptor.server.ServerTransactionInterceptor;
 
@@ -49,7 +52,9 @@ final class GrpcCalls {
     /** @param options a list with commas, or the full name of the method */
     static void call(String transport, String options, Callable<String> handler) throws Exception {
         MethodDescriptor<String, String> method = MethodDescriptor.newBuilder(TEXT, TEXT)
-                .setType(MethodDescriptor.MethodType.UNARY)
+                .setType(options.endsWith("stream")
+                        ? MethodDescriptor.MethodType.CLIENT_STREAMING
+                        : MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(options.contains("/") ? options : "shop.Stock/Reserve")
                 .setSafe(options.equals("safe")).build();
         boolean isDirect = transport.equals("direct");
@@ -76,6 +81,9 @@ final class GrpcCalls {
         ManagedChannel channel = builder.build();
         try {
             String result = ClientCalls.blockingUnaryCall(channel, method, call, "request");
+            if (CompletableFuture.supplyAsync(RootContext::inGlobalTransaction, SERVER_THREAD).join()) {
+                throw new IllegalStateException("the thread of the server has kept the xid");
+            }
             if (!result.equals("done")) {
                 throw new IllegalStateException("the handler has returned " + result);
             }
@@ -87,17 +95,37 @@ final class GrpcCalls {
 
     private static Server serve(ServerBuilder<?> builder, MethodDescriptor<String, String> method,
             Callable<String> handler) throws Exception {
+        ServerCalls.UnaryMethod<String, String> body = (request, response) -> {
+            try {
+                response.onNext(handler.call());
+                response.onCompleted();
+            } catch (Exception e) {
+                response.onError(e);
+            }
+        };
         return builder.intercept(new ServerTransactionInterceptor())
                 .addService(ServerServiceDefinition.builder(method.getServiceName())
-                        .addMethod(method, ServerCalls.asyncUnaryCall((request, response) -> {
-                            try {
-                                response.onNext(handler.call());
-                                response.onCompleted();
-                            } catch (Exception e) {
-                                response.onError(e);
-                            }
-                        })).build())
+                        .addMethod(method, method.getType().clientSendsOneMessage()
+                                ? ServerCalls.asyncUnaryCall(body)
+                                : ServerCalls.asyncClientStreamingCall(response -> new Messages(body, response)))
+                        .build())
                 .build().start();
+    }
+
+    private record Messages(ServerCalls.UnaryMethod<String, String> body,
+            StreamObserver<String> response) implements StreamObserver<String> {
+        @Override
+        public void onNext(String request) {
+            body.invoke(request, response);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+        }
+
+        @Override
+        public void onCompleted() {
+        }
     }
 
     private static CallCredentials credentials(String name) {

@@ -16,9 +16,10 @@ import java.util.function.Function;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
-/** The xid in the header of a servlet request, which Seata's interceptor may bind late, never, or for too long. Confined to its thread. */
+/** The xid in the header of a servlet or gRPC request, which Seata's interceptor may bind late, never, or for too long. Confined to its thread. */
 final class ForwardedXid {
 
+    private static final String GRPC = "integration.grpc.interceptor.server.";
     private static final ThreadLocal<@Nullable ForwardedXid> CURRENT = new ThreadLocal<>();
 
     private final String xid;
@@ -35,6 +36,12 @@ final class ForwardedXid {
                         ElementMatchers.named("doFilter"), call -> enter(call.argument(0))),
                 Hook.on(ElementMatchers.named("org.springframework.web.servlet.FrameworkServlet"),
                         ElementMatchers.named("processRequest"), call -> dispatch(call.argument(0))),
+                // The handler of a stream starts and receives its messages before Seata binds the xid.
+                Hook.onSeata(GRPC + "ServerTransactionInterceptor", "interceptCall",
+                        call -> receive((String) Members.call(call.target(), "getRpcXid", call.argument(1)))),
+                Hook.onSeata(GRPC + "ServerListenerProxy",
+                        ElementMatchers.namedOneOf("onMessage", "onReady", "onHalfClose"),
+                        call -> receive((String) Members.field(call.target(), "xid"))),
                 Hook.onSeata("core.context.RootContext", "bind", call -> {
                     Optional.ofNullable(CURRENT.get()).ifPresent(request -> request.wasBound = true);
                     return null;
@@ -42,17 +49,21 @@ final class ForwardedXid {
     }
 
     private static @Nullable Completion enter(Object request) {
-        String xid = CURRENT.get() == null && Members.has(request, "getHeader")
-                ? (String) Members.call(request, "getHeader", "TX_XID")
+        return Members.has(request, "getHeader")
+                ? receive((String) Members.call(request, "getHeader", "TX_XID"))
                 : null;
-        if (xid == null || xid.isEmpty() || Seata.xid() != null) {
+    }
+
+    private static @Nullable Completion receive(@Nullable String xid) {
+        if (xid == null || xid.isEmpty() || CURRENT.get() != null || Seata.xid() != null) {
             return null;
         }
         CURRENT.set(new ForwardedXid(xid));
         return () -> {
             CURRENT.remove();
             if (xid.equals(Seata.xid())) {
-                // The next request of this thread would join that transaction instead of its own.
+                // The next request of this thread would join that transaction, or inherit its mode.
+                Members.call(Seata.context(), "unbindBranchType");
                 Members.call(Seata.context(), "unbind");
             }
         };
@@ -87,7 +98,8 @@ final class ForwardedXid {
     static <E extends Exception> void requireBound(Function<String, E> refusal) throws E {
         if (isIgnored()) {
             String reason = "this request has a TX_XID that nothing has bound yet. Write only after Seata's interceptor, which WebMvcConfigurationSupport disables,"
-                    + " or list the table in " + Waiver.UNMANAGED_TABLES.property();
+                    + " and in a gRPC stream only in onCompleted(). Or list the table in "
+                    + Waiver.UNMANAGED_TABLES.property();
             Veto.cast(Objects.requireNonNull(CURRENT.get()).xid, reason);
             throw refusal.apply(Veto.refuse(reason));
         }

@@ -4,7 +4,6 @@ import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
-import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
@@ -25,18 +24,7 @@ public final class InProcessCalls {
                         call -> keepContext()),
                 Hook.onSeata("integration.grpc.interceptor.server.ServerListenerProxy",
                         namedOneOf("onHalfClose", "onComplete", "onCancel"),
-                        InProcessCalls::enterGrpcListener));
-    }
-
-    private static @Nullable Completion enterGrpcListener(Call call) {
-        if (isCalledByInProcessGrpc()) {
-            return keepContext();
-        }
-        if (call.name().equals("onHalfClose")) {
-            // Seata leaves the TCC mode of an earlier request on the thread, so AT writes would get no undo log.
-            Members.call(Seata.context(), "unbindBranchType");
-        }
-        return null;
+                        call -> isCalledByInProcessGrpc() ? keepContext() : null));
     }
 
     /** Returns the code that restores the xid, the branch type and the origin of this thread. */

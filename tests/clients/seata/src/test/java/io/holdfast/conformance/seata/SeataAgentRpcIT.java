@@ -105,6 +105,12 @@ class SeataAgentRpcIT {
     }
 
     @Test
+    void aStreamCannotWriteBeforeItsXidIsBound() throws Exception {
+        assertThat(run("grpc:netty:seata,stream:write")).contains("nothing has bound yet");
+        assertVetoed();
+    }
+
+    @Test
     void theCallerKeepsItsXidAfterARefusedUnbind() throws Exception {
         assertThat(run("pendingEntity:dubbo:injvm:seata context")).isEqualTo(xid + " AT");
         assertVetoed();
