@@ -17,9 +17,11 @@ import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
 import org.springframework.aop.framework.Advised;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
@@ -80,6 +82,19 @@ public interface Fenced {
         return beans.getBean(Fenced.class).reserve(() -> {
             Stream.of(statements).forEach(new JdbcTemplate(pool)::execute);
             return true;
+        });
+    }
+
+    /** Runs the steps of {@link Sessions} on the connection of a Try. */
+    static Object onConnection(ApplicationContext beans, String... steps) throws Exception {
+        DataSource pool = Databases.pool("orders");
+        configure(pool, new TransactionTemplate(new DataSourceTransactionManager(pool)));
+        return beans.getBean(Fenced.class).reserve(() -> {
+            try {
+                return Sessions.run(new TransactionAwareDataSourceProxy(pool), steps) != null;
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
         });
     }
 
@@ -229,6 +244,12 @@ public interface Fenced {
                 own.setIsolationLevel(TransactionTemplate.ISOLATION_SERIALIZABLE);
             }
             (variant.equals("uncovered") ? other : own).execute(status -> database.update(arguments[1]));
+            if (variant.equals("earlyCommit")) {
+                database.execute((ConnectionCallback<?>) connection -> {
+                    connection.commit();
+                    return null;
+                });
+            }
             if (variant.equals("aborted")) {
                 Declarations.discard(() -> database.execute("select 1 / 0"));
             }

@@ -60,8 +60,8 @@ final class DriverConnections {
         if (commits && (driver.isAborted(connection) || LocalTransaction.isAborted(connection))) {
             refuseAborted(connection);
         }
-        if (commits) {
-            FencedWork.beforeCommit(connection);
+        if (!isPartial) {
+            FencedWork.beforeEnd(connection, commits);
         }
         return isPartial ? Scope.INTERNAL.enter() : Scope.INTERNAL.enter(() -> LocalTransaction.end(connection));
     }

@@ -38,6 +38,7 @@ final class FencedWork {
 
     private final FencedSessions sessions = FencedSessions.enter();
     private final Map<String, Set<Optional<String>>> selections = new HashMap<>();
+    private final FenceTransaction transaction;
     private final Runnable stopObserving;
     /** Why the fence must not commit, even if the method or an aspect has caught the exception. */
     private @Nullable String failure;
@@ -57,6 +58,7 @@ final class FencedWork {
     private FencedWork(String xid, String action, Submitter submitter) {
         this.action = action;
         this.submitter = submitter;
+        transaction = new FenceTransaction(action);
         stopFollowingTasks = Waiver.PARTIAL_FENCE.lists(action) ? null : LostXid.followFence(xid, submitter);
         stopObserving = Veto.observe(reason -> failure = reason);
     }
@@ -73,6 +75,9 @@ final class FencedWork {
                 ElementMatchers.named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
                 ElementMatchers.namedOneOf("getTransaction", "commit", "rollback"), call -> {
                     FencedWork current = running();
+                    if (current != null && current.joined == 0 && !call.name().equals("getTransaction")) {
+                        current.transaction.complete();
+                    }
                     return current == null ? null : () -> current.follow(call);
                 }));
         hooks.add(Hook.on(
@@ -121,10 +126,13 @@ final class FencedWork {
     }
 
     /** In phase 2, the checks include the final flush, but not later listeners, whose refusal would cause no retry. */
-    static void beforeCommit(Connection connection) {
+    static void beforeEnd(Connection connection, boolean commits) throws SQLException {
         FencedWork current = CURRENT.get();
-        if (current != null && current.submitter == Submitter.FENCED_PHASE_TWO && connection.equals(current.fenced)) {
-            current.leave();
+        if (current != null && current.uses(connection)) {
+            current.transaction.beforeEnd(connection, commits);
+            if (commits && current.submitter == Submitter.FENCED_PHASE_TWO && current.failure == null) {
+                current.leave();
+            }
         }
     }
 
@@ -193,6 +201,9 @@ final class FencedWork {
 
     static void check(Connection connection, Tokens sql, Effect effect, boolean isPostgres) throws SQLException {
         FencedWork current = CURRENT.get();
+        if (current != null && current.uses(connection)) {
+            current.transaction.check(sql, effect, isPostgres);
+        }
         if (current != null && effect == Effect.WRITE) {
             current.checkWrite(connection, sql);
         } else if (current != null && connection.equals(current.fenced) && Tables.isBusinessQuery(sql)) {

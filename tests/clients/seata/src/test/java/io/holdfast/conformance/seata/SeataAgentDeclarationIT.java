@@ -219,7 +219,7 @@ class SeataAgentDeclarationIT {
     @ParameterizedTest
     @CsvSource({"unlocked, is read without a lock", "task, has handed it to the thread",
             "ownConnection, on a connection that its fence",
-            "serializable, isolation level of its fence"})
+            "serializable, isolation level of its fence", "earlyCommit, ends the local transaction"})
     void confirmOutsideItsFenceIsRefusedAndRetried(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE);
         assertThat(shop.scenario("", "Fenced.run", usage, account.update(5), "in the first Confirm")).contains(message);

@@ -22,9 +22,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SeataAgentFenceIT {
     private static Application shop;
 
+    private final Dialect dialect;
     private final Account account;
 
     SeataAgentFenceIT(Dialect dialect, Hibernate hibernate) throws Exception {
+        this.dialect = dialect;
         account = dialect.database("orders").newAccount();
     }
 
@@ -40,7 +42,8 @@ class SeataAgentFenceIT {
                 "create table posting (id varchar(64) primary key)");
         shop = Deployment.on(dialect).start("fenced", Application.WITH_AGENT, hibernate.classPathOption(),
                 "driver.mode=at",
-                "driver.actions=Fenced", "holdfast.agent.unlockedTables=",
+                "driver.actions=Fenced", "holdfast.agent.proceduresWithoutCommit=credit",
+                "holdfast.agent.unlockedTables=",
                 "holdfast.agent.ownedTables=posting:account");
     }
 
@@ -134,5 +137,27 @@ class SeataAgentFenceIT {
     @Test
     void caughtRefusalRollsTheFenceBack() throws Exception {
         assertRefused("is read without a lock", "Fenced.advised", "none", account.id(), "addJdbc readAndCatch");
+    }
+
+    @Test
+    void methodCannotEndTheTransactionOfItsFence() throws Exception {
+        for (String end : List.of("commit", "autoCommit", "plain: commit", "plain: rollback", "start transaction")) {
+            assertRefused("ends the local transaction", "Fenced.onConnection", account.update(5), end,
+                    account.update(5));
+        }
+        assertRefused("ends the local transaction", "Fenced.onConnection", "rollback", "autoCommit", account.update(5));
+    }
+
+    @Test
+    void implicitCommitIsRefused() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        account.database().execute("create or replace procedure credit() " + account.update(5),
+                "create or replace procedure checkpoint() commit");
+        for (String step : List.of("call checkpoint()", "call: {call checkpoint()}",
+                "create table if not exists allotment (id int)", "lock tables account write")) {
+            assertRefused("may commit its fence", "Fenced.onConnection", account.update(5), step);
+        }
+        commit("Fenced.onConnection", "call orders.credit()", "call: {call credit()}");
+        assertThat(account.balance()).isEqualTo(110);
     }
 }

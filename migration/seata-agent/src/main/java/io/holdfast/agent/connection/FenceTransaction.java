@@ -1,0 +1,73 @@
+package io.holdfast.agent.connection;
+
+import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.Effect;
+import io.holdfast.agent.sql.Tokens;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * Keeps a fenced method from ending the local transaction of its fence. The client writes the fence row first, so an early commit records work that can
+ * still fail, and an early rollback leaves later writes without their row. Confined to its thread.
+ */
+final class FenceTransaction {
+
+    private enum State {
+        OPEN, COMPLETING, LOST
+    }
+
+    private final String action;
+    private State state = State.OPEN;
+
+    FenceTransaction(String action) {
+        this.action = action;
+    }
+
+    /** Spring is about to end it for the fence. */
+    void complete() {
+        state = State.COMPLETING;
+    }
+
+    /** A rollback proceeds, because a pool would otherwise reuse the open transaction. */
+    void beforeEnd(Connection connection, boolean commits) throws SQLException {
+        if (state != State.OPEN) {
+            return;
+        }
+        state = State.LOST;
+        SQLException refusal = refuseEnd();
+        if (commits) {
+            connection.rollback();
+            throw refusal;
+        }
+    }
+
+    void check(Tokens sql, Effect effect, boolean isPostgres) throws SQLException {
+        if (effect == Effect.END && !(sql.is(0, "rollback") && sql.contains("to"))
+                || effect == Effect.WRITE && state == State.LOST) {
+            throw refuseEnd();
+        }
+        if (effect == Effect.WRITE && !isPostgres && mayCommit(sql)) {
+            throw new SQLException(Veto.refuse("a statement of the action " + action
+                    + " may commit its fence early. Run DDL and LOCK TABLES elsewhere,"
+                    + " and list a procedure that never begins or ends a transaction in "
+                    + Waiver.PROCEDURES.property()));
+        }
+    }
+
+    private static boolean mayCommit(Tokens sql) {
+        int start = sql.is(0, "{") ? 1 : 0;
+        if (sql.is(start, "call")) {
+            int name = start + (sql.is(start + 2, ".") ? 3 : 1);
+            return !sql.isName(name) || !Waiver.PROCEDURES.lists(sql.name(name));
+        }
+        // A leading parameter receives the result of a function.
+        return !sql.is(start, "insert", "update", "delete", "replace", "with", "select", "do", "?")
+                && !(sql.is(0, "create", "drop") && sql.is(1, "temporary") && sql.is(2, "table"));
+    }
+
+    private SQLException refuseEnd() {
+        return new SQLException(Veto
+                .refuse("the action " + action + " ends the local transaction of its fence. Return or throw instead"));
+    }
+}
