@@ -249,6 +249,11 @@ public final class Machines {
         throw new AssertionError("planned error");
     }
 
+    /** Hides the inherited method from the engine. */
+    public boolean equals(String order) {
+        return true;
+    }
+
     public boolean overloaded(String order) {
         return pay(order, null);
     }

@@ -63,6 +63,19 @@ final class EngineSettings {
                 Members.get(config, timeout));
     }
 
+    /** Null unless the service is a known Spring bean. */
+    @Nullable
+    Class<?> typeOfService(@Nullable String name) {
+        Object invoker = Members.call(Members.get(config, "getServiceInvokerManager"), "getServiceInvoker",
+                "SpringBean");
+        Object beans = invoker != null && Members.has(invoker, "applicationContext")
+                ? Members.field(invoker, "applicationContext")
+                : null;
+        return name != null && beans != null && (Boolean) Members.get(beans, "containsBean", name)
+                ? (Class<?>) Members.call(beans, "getType", name)
+                : null;
+    }
+
     LogFormat logFormat() {
         Object store = store();
         return new LogFormat(store == null ? null : Members.get(store, "getParamsSerializer"));

@@ -48,6 +48,7 @@ final class Start {
                     "the start parameter '" + name + "' is missing. Pass it, if only as null"));
             settings.reportStates();
         }
+        Overloads.requireUnambiguous(instance, settings);
         review.require(Members.call(instance.target, "getParentId") == null,
                 "remove the parent id from its start parameters, or it begins no transaction");
         instance.startParameters().forEach((name, value) -> {

@@ -122,6 +122,17 @@ class SeataAgentMachineIT {
         assertThat(order.effects()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"database", "io.seata"})
+    void overloadOfAnInheritedMethodNeedsParameterTypes(String engine) throws Exception {
+        deploy(engine, SALE.replace("refund", "equals"));
+        assertThatThrownBy(() -> start("sale")).hasMessageContaining("Refund: its method is overloaded");
+        assertThat(order.effects()).isEmpty();
+
+        deploy(engine, SALE.replace("\"refund\"", "\"equals\", \"ParameterTypes\": [\"java.lang.String\"]"));
+        assertThat(start("sale")).isEqualTo(SUCCEEDED);
+    }
+
     @Test
     void ambiguousNameIsRefused() throws Exception {
         deploy("database", SALE.replace("sale", "sale_return"));
