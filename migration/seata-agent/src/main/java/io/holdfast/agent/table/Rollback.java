@@ -25,6 +25,8 @@ final class Rollback {
     private final Object dataSource;
     private final Set<String> inspectedTables = new HashSet<>();
     private Map<?, ?> context = Collections.emptyMap();
+    /** That of the current undo item, if it has several rows. */
+    private @Nullable UndoOrder order;
 
     private Rollback(Object dataSource) {
         this.dataSource = dataSource;
@@ -71,7 +73,11 @@ final class Rollback {
         Session session = new Session(rollback.dataSource, (Connection) call.argument(0));
         RollbackLocations.require(session);
         TimeZones.requireThoseOfWriter(session, rollback.context);
+        rollback.order = null;
         return () -> {
+            if (rollback.order != null && UndoOrder.isViolation(call.failure()) && rollback.order.retry()) {
+                call.returnInstead(null);
+            }
             Object item = Members.get(call.target(), "getSqlUndoLog");
             if (call.failure() == null && changesRows(item)
                     && !Image.before(item)
@@ -91,6 +97,10 @@ final class Rollback {
             Rollback rollback = CURRENT.get();
             if (rollback != null && Boolean.TRUE.equals(call.result())) {
                 rollback.requireNoSideEffects((Connection) call.argument(0), item);
+                if (UndoOrder.matters(call.target())) {
+                    rollback.order = new UndoOrder(call.target(),
+                            new Session(rollback.dataSource, (Connection) call.argument(0)));
+                }
             }
         };
     }
