@@ -1,6 +1,7 @@
 package driver;
 
 import com.zaxxer.hikari.HikariDataSource;
+import java.io.ByteArrayInputStream;
 import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -166,6 +167,7 @@ final class Sessions {
             case "call" -> connection.prepareCall(argument).execute();
             case "copy" -> connection.unwrap(PGConnection.class).getCopyAPI().copyIn("copy account from stdin",
                     new StringReader(argument));
+            case "blob" -> connection.prepareStatement("select ?").setBlob(1, new ByteArrayInputStream(new byte[1]));
             case "stream" -> {
                 try (Statement statement = connection.createStatement()) {
                     statement.setFetchSize(Integer.MIN_VALUE);

@@ -33,6 +33,7 @@ public final class ConnectionChecks {
                 ApplicationStatement.hook(),
                 HiddenFailures.hook(),
                 HiddenFailures.hookOnTccHooks(),
+                LargeObjects.hook(),
                 PhaseTwo.hookOn("rm.tcc.TCCResourceManager"),
                 PhaseTwo.hookOn("saga.rm.SagaAnnotationResourceManager"),
                 pool("com.zaxxer.hikari.pool.PoolBase", "setupConnection", "isConnectionAlive", "isConnectionDead"),

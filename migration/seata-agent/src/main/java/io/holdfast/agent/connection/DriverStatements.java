@@ -140,6 +140,9 @@ final class DriverStatements {
             return;
         }
         if (effect == Effect.END) {
+            if (participation == Participation.XA && sql.is(0, "set") && Scope.XA_TEMPLATE.isEntered()) {
+                throw new SQLException(Veto.refuse("SET autocommit would outlast its XA branch. Call setAutoCommit()"));
+            }
             if (Scope.XA_TEMPLATE.isEntered() && sql.is(0, "rollback")) {
                 LocalRollbacks.toSavepoint();
             }

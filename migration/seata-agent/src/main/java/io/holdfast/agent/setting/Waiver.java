@@ -24,6 +24,7 @@ public enum Waiver {
     LOCAL_ROLLBACKS("acceptLocalRollbacks"),
     ROUTED_ACTIONS("acceptRoutedActions"),
     XA_LISTENERS("acceptXaListeners"),
+    SHARED_XA_BRANCHES("acceptSharedXaBranches"),
     PROCEDURES("proceduresWithoutCommit"),
     NO_BRANCH("actionsWithoutBranch"),
     LOCAL_TRANSACTION("actionsInLocalTransactions"),

@@ -18,7 +18,7 @@ public final class WritingFunctions {
 
     /** Selects their object ids in PostgreSQL. */
     public static final String POSTGRES_IDS = "select p.oid from pg_proc p join pg_language l on l.oid = p.prolang"
-            + " where provolatile = 'v' and (proname ~ '^(dblink|lowrite|lo_(?!get))'"
+            + " where provolatile = 'v' and (proname ~ '^(dblink|pg_notify|pg_logical_emit|lowrite|lo_(?!get))'"
             + " or lanname not in ('c', 'internal') and pronamespace <> 'pg_catalog'::regnamespace)";
 
     /** Selects the functions that PostgreSQL can also call like a column, as {@code t.name}. */

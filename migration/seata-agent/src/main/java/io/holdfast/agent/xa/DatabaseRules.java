@@ -14,9 +14,9 @@ interface DatabaseRules {
     @Nullable
     String objectionTo(String sql) throws SQLException;
 
-    /** Whether a statement reads the time at which its branch began. */
-    default boolean readsStartTime(String sql) {
-        return false;
+    /** Whether auto-commit statements keep their meaning within one transaction. */
+    default boolean canShareBranch() {
+        return true;
     }
 
     default boolean keepsPreparedBranch() {

@@ -1,11 +1,12 @@
 package io.holdfast.agent.xa;
 
+import io.holdfast.agent.setting.Waiver;
+
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** PostgreSQL treats a branch as an ordinary transaction until its prepare. */
@@ -29,11 +30,10 @@ final class PostgresRules implements DatabaseRules {
                 : null;
     }
 
+    /** The time, local settings and deferred constraints belong to the transaction. */
     @Override
-    public boolean readsStartTime(String sql) {
-        return Tokens.split(sql, true).stream().anyMatch(each -> each.contains("now", "(")
-                || Stream.of("transaction_timestamp", "current_timestamp", "current_date", "current_time",
-                        "localtimestamp", "localtime").anyMatch(each::contains));
+    public boolean canShareBranch() {
+        return Waiver.SHARED_XA_BRANCHES.isSet();
     }
 
     /** After an error, a query fails, whereas a prepare rolls back and succeeds. */

@@ -2,6 +2,7 @@ package io.holdfast.agent.xa;
 
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
 import java.sql.SQLException;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.transaction.xa.XAException;
@@ -29,8 +30,6 @@ final class Session {
     private boolean hasAutoCommitWork;
     /** Whether a statement that resets the session, such as its schema or a named lock, may have been refused or undone. */
     private volatile boolean mayHaveLostReset;
-    /** Stays set, because a prepared statement can run at any later time. */
-    private boolean readsStartTime;
     private boolean isClosed;
 
     Session(String xid, Lease lease) {
@@ -66,14 +65,15 @@ final class Session {
         if (objection != null) {
             throw fail(objection);
         }
-        readsStartTime |= lease.rules.readsStartTime(sql);
+
     }
 
     void execute(Runnable statement) throws SQLException {
         enlist();
-        if (hasAutoCommitWork && readsStartTime) {
+        if (hasAutoCommitWork && !lease.rules.canShareBranch()) {
             throw fail(
-                    "auto-commit statements share an XA branch, in which now() does not advance. Use statement_timestamp(), or one local transaction");
+                    "a statement would share the XA branch of an auto-commit statement, with its time and local settings. Use one local transaction, or set "
+                            + Waiver.SHARED_XA_BRANCHES.property());
         }
         hasAutoCommitWork |= isAutoCommit;
         try {
@@ -95,7 +95,7 @@ final class Session {
     }
 
     void rollback() throws SQLException {
-        if (!isAutoCommit && running() != null) {
+        if (running() != null) {
             requireReversible();
             discard("the local transaction of an XA branch was rolled back");
         }
@@ -250,7 +250,7 @@ final class Session {
             }
         } catch (SQLException | XAException | RuntimeException e) {
             throw fail(
-                    "an XA branch could not be prepared. Catch no SQL error within it, and on PostgreSQL, check max_prepared_transactions",
+                    "an XA branch could not be prepared. Look for a caught SQL error, a deferred constraint, or a low max_prepared_transactions",
                     e);
         }
     }

@@ -52,7 +52,7 @@ class SeataAgentIsolationIT {
             SHOPS.put(key,
                     deployment.start("isolated-" + mode, Application.WITH_AGENT, "driver.mode=" + mode,
                             "driver.actions=Scripted",
-                            "holdfast.agent.unlockedTables=region", "holdfast.agent.ownedTables=Entry:Account",
+                            "holdfast.agent.unlockedTables=region,heading", "holdfast.agent.ownedTables=Entry:Account",
                             "holdfast.agent.actionsWithoutFence="));
         }
         shop = SHOPS.get(key);
@@ -328,5 +328,39 @@ class SeataAgentIsolationIT {
         assertCommits("insert into handle (id, code, active) values (3, 'acd', 1)");
         assertThat(shop.rollback(undecided)).isEqualTo("Rollbacked");
         assertThat(deployment.orders.column("select id from handle order by id")).containsExactly("1", "3");
+    }
+
+    @Test
+    void rowsThatDependOnEachOtherAreRolledBack() throws Exception {
+        start("at");
+        deployment.orders.execute(
+                "create table heading (id int primary key, parent int, place int unique, foreign key (parent) references heading (id))",
+                "insert into heading values (1, null, 1), (2, null, 2), (3, null, 3)");
+        String xid = shop.begin(Step.at(deployment.orders, "update heading set place = place - 1 where id < 4"),
+                Step.at(deployment.orders,
+                        "insert into heading (id, parent, place) values (6, null, 6), (4, 6, 4), (7, 4, 7), (5, 7, 5)"));
+
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(deployment.orders.column("select place from heading order by id")).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void transactionalEffectsWithoutAnUndoLogAreRefused() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        start("at");
+        assertRefused("function pg_notify", "begin", write, "select pg_notify('orders', 'paid')", "commit");
+        assertRefused("large object", "begin", write, "blob", "commit");
+    }
+
+    @Test
+    void autoCommitStatementDoesNotPassOnTheStateOfItsTransaction() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        try (Application strict = deployment.start("unshared-xa", Application.WITH_AGENT, "driver.mode=xa",
+                "holdfast.agent.acceptSharedXaBranches=")) {
+            shop = strict;
+            assertRefused("would share the XA branch", "select set_config('shop.rate', '7', true)", write);
+            assertRefused("would share the XA branch", write, "begin", "select now()", "commit");
+            assertCommits(write);
+        }
     }
 }

@@ -401,10 +401,16 @@ class SeataAgentXaIT {
     }
 
     @Test
-    void autoCommitStatementCannotReadTheTimeOfAnEarlierOne() throws Exception {
-        assumeTrue(dialect == Dialect.POSTGRESQL);
-        assertThat(run("open", add, "select statement_timestamp()")).isEmpty();
-        assertThat(run("select now()", "close")).contains("does not advance");
-        assertVetoed("does not advance");
+    void rollbackOfAnAutoCommitStatementVetoes() throws Exception {
+        run("open", add, "rollback", "close");
+        assertVetoed("was rolled back");
+    }
+
+    @Test
+    void autoCommitCannotBeDisabledForTheNextUser() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        assertThat(run("open", "begin", "set @@session.autocommit = 0", add, "rollback", "close"))
+                .contains("would outlast");
+        assertVetoed("would outlast");
     }
 }
