@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.holdfast.components.Python;
 import io.holdfast.router.json.Json;
+import io.holdfast.router.rules.Rules;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,13 +124,21 @@ class RulesTest {
         IntStream.range(1, 100_000).forEach(merchant -> document.append(",\"m").append(merchant).append('"'));
         Rules rules = Rules.parse(document.append("], \"upstream\": \"new\", \"weight\": 50}]}").toString());
 
-        long[] nanos = IntStream.range(0, 50_000).mapToLong(user -> {
-            long began = System.nanoTime();
-            rules.choose(SERVICE, "u" + user, "m" + user, null);
-            return System.nanoTime() - began;
-        }).sorted().toArray();
+        Rules single = Rules
+                .parse("{\"rules\": [{\"merchant_id\": [\"m99999\"], \"upstream\": \"new\", \"weight\": 50}]}");
 
-        assertThat(nanos[nanos.length * 99 / 100]).as("p99 in ns").isLessThan(50_000);
+        // A scan would take hundreds of times as long.
+        long baseline = fastestLookupNanos(single);
+        assertThat(fastestLookupNanos(rules)).isLessThan(30 * baseline);
+    }
+
+    /** Unlike a percentile, the minimum does not depend on the load of the machine. */
+    private static long fastestLookupNanos(Rules rules) {
+        return IntStream.range(0, 50_000).mapToLong(user -> {
+            long began = System.nanoTime();
+            rules.choose(SERVICE, "u" + user, "m99999", null);
+            return System.nanoTime() - began;
+        }).min().orElseThrow();
     }
 
     @ParameterizedTest
