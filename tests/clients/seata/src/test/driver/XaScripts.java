@@ -164,4 +164,10 @@ final class XaScripts {
         return DefaultResourceManager.get().branchCommit(BranchType.XA, ids[0], Long.parseLong(ids[1]),
                 ((DataSourceProxyXA) source).getResourceId(), null).name();
     }
+
+    /** The same for a rollback. */
+    static Object rollBackBranch(ApplicationContext beans, String... ids) throws Exception {
+        return DefaultResourceManager.get().branchRollback(BranchType.XA, ids[0], Long.parseLong(ids[1]),
+                ((DataSourceProxyXA) source).getResourceId(), null).name();
+    }
 }

@@ -30,6 +30,10 @@ public record BranchCall(boolean isCommit, String xid, long branchId, BranchType
         return new BranchCall(isCommit, xid, branchId, type, resourceId, data, origin, other, timeoutMillis);
     }
 
+    public BranchCall withData(byte[] other) {
+        return new BranchCall(isCommit, xid, branchId, type, resourceId, other, origin, audience, timeoutMillis);
+    }
+
     public byte[] encode() {
         return new FieldWriter().flag(isCommit).text16(xid).int64(branchId).constant(type).text32(resourceId)
                 .bytes32(data).text16(origin.application()).text16(origin.node()).text16(origin.host())

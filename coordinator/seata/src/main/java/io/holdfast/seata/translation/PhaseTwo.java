@@ -12,6 +12,7 @@ import io.holdfast.seata.codec.ResourceIds;
 import io.holdfast.seata.session.BranchCall;
 import io.holdfast.seata.session.Client;
 import io.holdfast.seata.session.Delivery;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,8 @@ public final class PhaseTwo {
     private static final long XA_POOLED_MILLIS = 5_000;
     /** InnoDB syncs its log in the background about once a second. */
     private static final Executor AFTER_SYNC = CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS);
+    /** Application data, which XA clients ignore. It keeps the agent from repeating its earlier response. */
+    private static final byte[] DURABILITY_CHECK = "holdfast:durability-check".getBytes(StandardCharsets.UTF_8);
 
     private final Function<BranchCall, CompletableFuture<Delivery>> transport;
     private final TranslationOptions options;
@@ -102,7 +105,8 @@ public final class PhaseTwo {
                 || options.accepts(Risk.UNSYNCED_XA_ROLLBACKS)) {
             return CompletableFuture.completedFuture(first);
         }
-        return CompletableFuture.completedFuture(sent).thenComposeAsync(transport, AFTER_SYNC)
+        return CompletableFuture.completedFuture(sent.withData(DURABILITY_CHECK))
+                .thenComposeAsync(transport, AFTER_SYNC)
                 .thenCompose(second -> second.status() == BranchStatus.ROLLBACK_FAILED_XAER_NOTA
                         ? CompletableFuture.completedFuture(second)
                         : record(Incident.UNSYNCED_XA_ROLLBACK, sent, call).thenApply(recorded -> second));

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class DecisionHooks {
 
     private static final String LAUNCHER = "tm.DefaultTransactionManager";
+    /** The application data of a rollback that Holdfast repeats on purpose, and that needs the response of the database. */
+    private static final String DURABILITY_CHECK = "holdfast:durability-check";
 
     /** The statuses of the branches that this process has completed, by decision, xid and branch id. */
     private static final Recent<Object> COMPLETED = new Recent<>();
@@ -55,9 +57,7 @@ final class DecisionHooks {
                         : isCommit ? "PhaseTwo_CommitFailed_Retryable" : "PhaseTwo_RollbackFailed_Retryable"));
             }
         }
-        // On MariaDB, the server repeats a rollback on purpose: only the absence of the branch proves that it is durable.
-        boolean isFinal = isCommit || String.valueOf(call.argument(4)).startsWith("jdbc:postgresql:");
-        return isFinal ? () -> rememberOrRecall(call) : null;
+        return DURABILITY_CHECK.equals(call.arguments()[5]) ? null : () -> rememberOrRecall(call);
     }
 
     /** A new leader repeats a call whose response was lost. The database cannot tell that branch from one that was never prepared. */

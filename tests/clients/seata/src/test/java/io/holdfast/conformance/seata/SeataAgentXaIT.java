@@ -32,6 +32,7 @@ class SeataAgentXaIT {
     private static Server server;
 
     private final Dialect dialect;
+    private final String name;
     private final Database database;
     private final Application bank;
     private final Account account;
@@ -40,6 +41,7 @@ class SeataAgentXaIT {
 
     SeataAgentXaIT(Dialect dialect, String name) throws Exception {
         this.dialect = dialect;
+        this.name = name;
         database = dialect.database(name);
         database.execute("create or replace view xa_view as select * from account");
         Application running = BANKS.get(dialect);
@@ -391,6 +393,27 @@ class SeataAgentXaIT {
         assertThat(bank.scenario("", "XaScripts.commitBranch", xid, branch)).isEqualTo("PhaseTwo_Committed");
 
         assertCommits(101);
+    }
+
+    @Test
+    void repeatedRollbackOfABranchSucceedsAndIsCheckedForDurability() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5") && name.equals("orders"));
+        try (Server guarded = Server.launch("seata.acceptedRisks: []");
+                Application client = new Application(ClientVersion.SELECTED, "guarded", dialect, List.of(guarded),
+                        Application.WITH_AGENT, "driver.mode=none")) {
+            client.scenario("", "XaScripts.use", name);
+            String repeated = client.begin();
+            client.scenario(repeated, "XaScripts.run", "open", "begin", add, "commit", "close");
+            String branch = guarded.get("transactions/" + repeated).findPath("branchId").asText();
+            assertThat(client.scenario("", "XaScripts.rollBackBranch", repeated, branch))
+                    .isEqualTo("PhaseTwo_Rollbacked");
+
+            client.rollback(repeated);
+
+            eventually(() -> assertThat(client.status(repeated)).isIn("Rollbacked", "Finished"));
+            assertThat(guarded.output()).doesNotContain(repeated + ":late:");
+            assertThat(account.balance()).isEqualTo(100);
+        }
     }
 
     @Test
