@@ -9,6 +9,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.apache.seata.core.context.RootContext;
+import org.apache.seata.core.model.BranchType;
 import org.apache.seata.rm.tcc.api.BusinessActionContext;
 import org.apache.seata.rm.tcc.api.BusinessActionContextParameter;
 import org.apache.seata.rm.tcc.api.BusinessActionContextUtil;
@@ -96,6 +98,18 @@ public interface Fenced {
                 throw new IllegalStateException(e);
             }
         });
+    }
+
+    /** Takes a branch type and a statement, which a task of a Try runs after it has bound the xid. */
+    static Object inBoundTask(ApplicationContext beans, String... arguments) throws Exception {
+        DataSource source = beans.getBean(Databases.class).source("orders");
+        configure(source, new TransactionTemplate(new DataSourceTransactionManager(source)));
+        String xid = RootContext.getXID();
+        return beans.getBean(Fenced.class).reserve(() -> CompletableFuture.supplyAsync(() -> {
+            RootContext.bind(xid);
+            RootContext.bindBranchType(BranchType.valueOf(arguments[0]));
+            return new JdbcTemplate(source).update(arguments[1]) > 0;
+        }, task -> new Thread(task).start()).join());
     }
 
     /** Takes an account and the steps of each local transaction of a Try; see {@link Entities}. Returns the last result. */

@@ -56,7 +56,7 @@ final class DriverStatements {
         }
         Participation participation = Participation.current();
         if (participation == Participation.NONE && !ForwardedXid.isIgnored() && !LostXid.isPresent()
-                && !canMixWithBranch(call, connection)) {
+                && !FencedWork.isOn(connection) && !canMixWithBranch(call, connection)) {
             return null;
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
@@ -160,6 +160,9 @@ final class DriverStatements {
         }
         if (ForwardedXid.isIgnored() && !Tables.areUnmanaged(sql)) {
             ForwardedXid.requireBound(SQLException::new);
+        }
+        if (effect == Effect.WRITE) {
+            LostXid.refuseUnfencedWrite(() -> Tables.areUnmanaged(sql));
         }
         if (effect == Effect.WRITE && LostXid.isPresent() && !Tables.areUnmanaged(sql)) {
             LostXid.refuse("a write" + Tables.of(sql).stream().findFirst().map(table -> " of " + table).orElse(""),

@@ -33,6 +33,8 @@ final class FencedWork {
 
     private final String action;
     private final Submitter submitter;
+    /** Null in phase 2. */
+    private final @Nullable String boundXid = Seata.xid();
     private final @Nullable FencedWork outer = CURRENT.get();
     private final @Nullable Runnable stopFollowingTasks;
 
@@ -102,6 +104,12 @@ final class FencedWork {
 
     static Optional<String> action() {
         return Optional.ofNullable(CURRENT.get()).map(current -> current.action);
+    }
+
+    /** Also while the method has suspended its global transaction. */
+    static boolean isOn(Connection connection) {
+        FencedWork current = CURRENT.get();
+        return current != null && current.uses(connection);
     }
 
     boolean uses(Connection connection) {
@@ -216,6 +224,10 @@ final class FencedWork {
         if (fenced == null) {
             fenced = connection;
             return;
+        }
+        if (uses(connection) && boundXid != null && !boundXid.equals(Seata.xid())) {
+            throw new SQLException(Veto.refuse("the action " + action + " suspends its global transaction for a write,"
+                    + " but a rollback of its fence would still undo that. Do independent work outside the action"));
         }
         if (!fenced.equals(connection) && !Tables.areUnmanaged(sql) && !Waiver.PARTIAL_FENCE.lists(action)) {
             throw new SQLException(

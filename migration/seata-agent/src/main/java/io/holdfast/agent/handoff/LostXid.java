@@ -2,6 +2,7 @@ package io.holdfast.agent.handoff;
 
 import io.holdfast.agent.protocol.Veto;
 import java.sql.SQLException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** The state of a task that lacks the xid of the transaction that submitted it. */
@@ -31,6 +32,16 @@ public final class LostXid {
     public static void refuseRead(String reason) throws SQLException {
         Origin origin = ThreadOrigins.current().lost();
         if (origin != null && origin.submitter == Submitter.TRANSACTION && origin.veto(reason)) {
+            throw new SQLException(Veto.refuse(reason));
+        }
+    }
+
+    /** Throws only in the task of a fenced method. Binding the xid would not bring its write under the fence. */
+    public static void refuseUnfencedWrite(BooleanSupplier isUnmanaged) throws SQLException {
+        Origin origin = ThreadOrigins.current().outsideFence();
+        String reason = "a write would survive a rollback, because a fenced method has handed it to another thread."
+                + " Run it on the thread of that method";
+        if (origin != null && !isUnmanaged.getAsBoolean() && origin.veto(reason)) {
             throw new SQLException(Veto.refuse(reason));
         }
     }

@@ -62,6 +62,13 @@ final class ThreadOrigins {
         return bound == null && inherited != null && inherited.restrictsTasks() ? inherited : null;
     }
 
+    /** The fenced method for which this thread works, with or without an xid, but without a fence of its own. */
+    @Nullable
+    Origin outsideFence() {
+        return fence == null && inherited != null && inherited.submitter != Submitter.TRANSACTION
+                && inherited.restrictsTasks() ? inherited : null;
+    }
+
     @Nullable
     Origin forNewTask() {
         if (withholdings > 0) {

@@ -197,7 +197,7 @@ class SeataAgentDeclarationIT {
     @CsvSource({"keyless, unique key", "routed, routing data source", "foreign, outside its local transaction",
             "serializable, isolation level of its fence", "declined, has returned false", "uncovered, does not cover",
             "aborted, has aborted", "uncommitted, isolation level of its fence", "precheck, Lock before the first read",
-            "unlocked, is read without a lock", "task, has handed it to the thread",
+            "unlocked, is read without a lock", "task, has handed it to another thread",
             "ownConnection, on a connection that its fence"})
     void ineffectiveFenceIsRefused(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE && (dialect == Dialect.POSTGRESQL || !usage.equals("aborted")));
@@ -217,7 +217,7 @@ class SeataAgentDeclarationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"unlocked, is read without a lock", "task, has handed it to the thread",
+    @CsvSource({"unlocked, is read without a lock", "task, has handed it to another thread",
             "ownConnection, on a connection that its fence",
             "serializable, isolation level of its fence", "earlyCommit, ends the local transaction"})
     void confirmOutsideItsFenceIsRefusedAndRetried(String usage, String message) throws Exception {

@@ -149,6 +149,18 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void independentWorkCannotJoinTheFence() throws Exception {
+        assertRefused("suspends its global transaction", "Fenced.onConnection", "suspend", account.update(5), "resume");
+    }
+
+    @Test
+    void taskCannotWriteEvenWithTheXid() throws Exception {
+        for (String mode : List.of("AT", "TCC")) {
+            assertRefused("a fenced method has handed it", "Fenced.inBoundTask", mode, account.update(5));
+        }
+    }
+
+    @Test
     void implicitCommitIsRefused() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
         account.database().execute("create or replace procedure credit() " + account.update(5),
