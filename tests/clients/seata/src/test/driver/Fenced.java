@@ -1,5 +1,9 @@
 package driver;
 
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -110,6 +114,31 @@ public interface Fenced {
             RootContext.bindBranchType(BranchType.valueOf(arguments[0]));
             return new JdbcTemplate(source).update(arguments[1]) > 0;
         }, task -> new Thread(task).start()).join());
+    }
+
+    /** Takes a URL, and whether a POST to it is plain, has the header, is suspended or is in a task. Both a Try and its Confirm send it. */
+    static Object post(ApplicationContext beans, String... arguments) throws Exception {
+        DataSource pool = Databases.pool("orders");
+        configure(pool, new TransactionTemplate(new DataSourceTransactionManager(pool)));
+        String xid = RootContext.getXID();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(arguments[0]))
+                .header(arguments[1].equals("header") ? "TX_XID" : "Other", xid)
+                .POST(HttpRequest.BodyPublishers.noBody()).build();
+        Runnable send = () -> HttpClient.newHttpClient().sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                .join();
+        return beans.getBean(Fenced.class).reserve(() -> {
+            switch (arguments[1]) {
+                case "task" -> CompletableFuture.runAsync(send).join();
+                case "suspended" -> {
+                    RootContext.unbind();
+                    send.run();
+                    RootContext.bind(xid);
+                }
+                default -> send.run();
+            }
+            NEXT_CONFIRM.set(send);
+            return true;
+        });
     }
 
     /** Takes an account and the steps of each local transaction of a Try; see {@link Entities}. Returns the last result. */

@@ -31,7 +31,7 @@ final class DubboCalls {
 
     private static @Nullable Completion check(Call call) {
         ThreadOrigins thread = ThreadOrigins.current();
-        // This includes the tasks of a fenced method.
+        // This includes the tasks of a fenced Confirm or Cancel.
         Origin origin = Optional.ofNullable(thread.lost()).orElseGet(thread::transaction);
         Object invocation = call.argument(0);
         if (origin != null && !"$echo".equals(Members.call(invocation, "getMethodName"))) {

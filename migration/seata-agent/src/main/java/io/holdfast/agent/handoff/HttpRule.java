@@ -53,7 +53,10 @@ final class HttpRule {
             Function<String, E> refusal) throws E {
         String reason = call + " would survive a rollback, because it has no " + XID + " header. " + remedy
                 + ". If the call only reads or is independent, use the propagation NOT_SUPPORTED, or list the host in "
-                + Waiver.UNMANAGED_HOSTS.property();
+                + Waiver.UNMANAGED_HOSTS.property()
+                + (origin.submitter == Submitter.FENCED_TRY
+                        ? ". If the Cancel undoes the call, use a fence of your own: useTCCFence skips it after a failed Try"
+                        : "");
         if (origin.veto(reason)) {
             throw refusal.apply(Veto.refuse(reason));
         }

@@ -77,11 +77,15 @@ final class ThreadOrigins {
         return owner();
     }
 
-    /** The AT or XA transaction for which this thread works, with or without its xid. */
+    /**
+    * The work of this thread whose rollback would miss a call without the xid: an AT or XA transaction, or a fenced Try, which gets no Cancel after a
+    * failure.
+    */
     @Nullable
     Origin transaction() {
         Origin origin = owner();
-        return origin != null && origin.submitter == Submitter.TRANSACTION ? origin : null;
+        boolean isSuspendedFence = fence != null && bound == null;
+        return origin == null || origin.submitter == Submitter.FENCED_PHASE_TWO || isSuspendedFence ? null : origin;
     }
 
     private @Nullable Origin owner() {

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.net.httpserver.HttpServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -157,6 +161,31 @@ class SeataAgentFenceIT {
     void taskCannotWriteEvenWithTheXid() throws Exception {
         for (String mode : List.of("AT", "TCC")) {
             assertRefused("a fenced method has handed it", "Fenced.inBoundTask", mode, account.update(5));
+        }
+    }
+
+    @Test
+    void callOfATryNeedsTheXid() throws Exception {
+        AtomicInteger received = new AtomicInteger();
+        HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/",
+                exchange -> {
+                    try (exchange) {
+                        received.incrementAndGet();
+                        exchange.sendResponseHeaders(204, -1);
+                    }
+                });
+        service.start();
+        try {
+            String url = "http://127.0.0.1:" + service.getAddress().getPort();
+            assertRefused("no TX_XID header", "Fenced.post", url, "plain");
+            assertRefused("no TX_XID header", "Fenced.post", url, "task");
+            assertThat(received).hasValue(0);
+
+            commit("Fenced.post", url, "header");
+            commit("Fenced.post", url, "suspended");
+            assertThat(received).hasValue(4);
+        } finally {
+            service.stop(0);
         }
     }
 
