@@ -15,6 +15,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.apache.seata.core.context.RootContext;
+import org.apache.seata.core.model.BranchType;
+import org.apache.seata.rm.DefaultResourceManager;
 import org.apache.seata.saga.engine.StateMachineEngine;
 import org.apache.seata.saga.engine.config.DbStateMachineConfig;
 import org.apache.seata.saga.engine.impl.DefaultStateMachineConfig;
@@ -138,6 +140,12 @@ public final class Machines {
     /** Takes the state machine, the tenant and the order. */
     static Object startForTenant(ApplicationContext beans, String... arguments) {
         return outcome(engine().start(arguments[0], arguments[1], parameters(arguments[2], "item", null)));
+    }
+
+    /** Returns the responses to both requests with which a server recovers an instance. */
+    static Object recover(ApplicationContext beans, String... xid) throws Exception {
+        return DefaultResourceManager.get().branchCommit(BranchType.SAGA, xid[0], -1, "", null).name() + " "
+                + DefaultResourceManager.get().branchRollback(BranchType.SAGA, xid[0], -1, "", null).name();
     }
 
     static Object skip(ApplicationContext beans, String... xid) {

@@ -1,6 +1,8 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.handoff.InProcessCalls;
 import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
@@ -28,12 +30,15 @@ final class PhaseTwo {
         return Hook.onSeata(className, ElementMatchers.namedOneOf("branchCommit", "branchRollback"), call -> {
             CURRENT.set(new PhaseTwo(call));
             BooleanSupplier hasRolledBack = LocalRollbacks.watchMarks();
+            // An xid that the method binds would stay on this pooled thread.
+            Completion restoreContext = InProcessCalls.keepContext();
             return () -> {
                 CURRENT.remove();
                 if (hasRolledBack.getAsBoolean() && COMPLETED.contains(String.valueOf(call.result()))) {
                     Veto.castInPhaseTwo((String) call.argument(1),
                             "phase 2 has reported success after setRollbackOnly(). Throw an exception instead");
                 }
+                restoreContext.run();
             };
         });
     }

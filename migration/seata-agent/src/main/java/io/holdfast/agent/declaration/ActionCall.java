@@ -80,6 +80,12 @@ final class ActionCall {
             throw new RefusedActionException(name,
                     "sets useFence, which does not cover compensations. Use a fence of your own");
         }
+        if (mode == Seata.Mode.SAGA_ANNOTATION
+                && !((List<?>) Members.get(Seata.type("integration.tx.api.fence.hook.TccHookManager"), "getHooks"))
+                        .isEmpty()) {
+            RefusedActionException.throwUnless(Waiver.NO_ROLLBACK_HOOKS, name,
+                    "runs a TccHook, but its compensation would not. Do the work of the hook in both methods");
+        }
         if (mode == Seata.Mode.TCC && !isFenced()) {
             RefusedActionException.throwUnless(Waiver.NO_FENCE, name,
                     "has no fence, so its phase 2 can run twice, or without its Try. Set useTCCFence");

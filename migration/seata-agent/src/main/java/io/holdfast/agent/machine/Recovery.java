@@ -3,9 +3,11 @@ package io.holdfast.agent.machine;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.value.Equivalence;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A call of {@code forward} or {@code compensate}, by the application or for the server. */
@@ -52,6 +54,11 @@ final class Recovery {
         Recovery recovery = PENDING.get();
         PENDING.remove();
         Object loaded = reload.result();
+        if (loaded == null && isForServer()) {
+            throw new IllegalStateException(
+                    Veto.refuse("the engine in StateMachineEngineHolder has no instance " + reload.argument(0)
+                            + ". Recover it with the engine whose log has it, or settle it if it never ran"));
+        }
         if (loaded != null) {
             Instance instance = new Instance(loaded);
             restoreVariables(reload.target(), instance);
@@ -59,6 +66,12 @@ final class Recovery {
                 recovery.admit(instance, EngineSettings.of(reload.target()));
             }
         }
+    }
+
+    /** The client would report an unknown instance as recovered, although the log of another engine can have it. */
+    private static boolean isForServer() {
+        return Stream.of(new Throwable().getStackTrace())
+                .anyMatch(frame -> frame.getClassName().endsWith(".seata.saga.rm.SagaResourceManager"));
     }
 
     /** Older clients omit the start parameters. After a crash, all prefer the variables of an earlier end to newer outputs. */

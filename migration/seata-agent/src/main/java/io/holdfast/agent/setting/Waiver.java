@@ -31,6 +31,8 @@ public enum Waiver {
     SHARED_METHODS("actionsWithSharedMethods"),
     NO_FENCE("actionsWithoutFence"),
     PARTIAL_FENCE("actionsWithPartialFence"),
+    /** Saga actions whose compensation needs no {@code TccHook}. */
+    NO_ROLLBACK_HOOKS("actionsWithoutRollbackHooks"),
     MACHINES("acceptedMachines");
 
     private static final String ALL = "*";

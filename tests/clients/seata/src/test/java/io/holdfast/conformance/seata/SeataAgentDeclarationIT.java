@@ -290,4 +290,22 @@ class SeataAgentDeclarationIT {
         eventually(() -> assertThat(server.output().substring(start)).contains("thrown in beforeTccCommit",
                 ":late:refused"));
     }
+
+    @Test
+    void hookThatWouldMissACompensationIsRefused() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
+        String xid = shop.begin();
+
+        assertThatThrownBy(() -> shop.scenario(xid, "TccHooks.withSagaAction", order.id()))
+                .hasMessageContaining("runs a TccHook");
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("runs a TccHook");
+        assertThat(order.effects()).isEmpty();
+    }
+
+    @Test
+    void phaseTwoLeavesNoXidOnItsThread() {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
+
+        assertThat(shop.scenario("", "TccHooks.afterBindInPhaseTwo")).isEqualTo("PhaseTwo_Rollbacked null");
+    }
 }

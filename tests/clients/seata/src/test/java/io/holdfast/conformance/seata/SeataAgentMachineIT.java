@@ -286,6 +286,12 @@ class SeataAgentMachineIT {
     }
 
     @Test
+    void instanceOfAnotherLogIsNotReportedAsRecovered() {
+        assertThat(call("recover", "127.0.0.1:1:1"))
+                .isEqualTo("PhaseTwo_CommitFailed_Retryable PhaseTwo_RollbackFailed_Retryable");
+    }
+
+    @Test
     void unsupportedInstanceFromBeforeTheAgentIsRecovered() throws Exception {
         start("sale");
         loseEnd("null");
