@@ -19,8 +19,9 @@ import java.util.stream.Stream;
 
 /** A secondary unique key, or one side of a foreign key: values by which the database accepts or rejects the writes of other rows. Immutable. */
 final class KeyConstraint {
-    /** Each row has the constraint, the table and column of its key, and the value of that column in the written table. */
-    private static final String POSTGRES = "with t(id) as (select ?::regclass) select k.id, relname, part, 'lower(rtrim((' || value || ')::text))' from ("
+    /** Each row has the constraint, the table and column of its key, and the normalized and exact value of that column in the written table. */
+    private static final String POSTGRES = "with t(id) as (select ?::regclass) select k.id, relname, part, 'lower(rtrim((' || value || ')::text))',"
+            + " '(' || value || ')::text' from ("
             + "select indexrelid::text, indrelid, pg_get_indexdef(indexrelid, n, true), 'case when '"
             + " || coalesce(pg_get_expr(indpred, indrelid), 'true') || ' then ' || pg_get_indexdef(indexrelid, n, true) || ' end'"
             + " from t join pg_index on indrelid = id, generate_series(1, indnkeyatts) n where indisunique and not indisprimary"
@@ -31,7 +32,8 @@ final class KeyConstraint {
             + ") k(id, rel, part, value) join pg_class c on c.oid = coalesce(pg_partition_root(rel), rel)";
     /** Texts that are equal under their collation have equal weights. */
     private static final String MYSQL = "select id, rel, part, concat(if(collation_name is null, 'concat(', 'hex(weight_string(rtrim('),"
-            + " 'left(`', replace(name, '`', '``'), '`, ', coalesce(prefix, 65535), if(collation_name is null, '))', '))))')) from ("
+            + " 'left(`', replace(name, '`', '``'), '`, ', coalesce(prefix, 65535), if(collation_name is null, '))', '))))')),"
+            + " concat('hex(left(`', replace(name, '`', '``'), '`, ', coalesce(prefix, 65535), '))') from ("
             + "select concat('u', index_name) id, table_name rel, column_name part, column_name name, sub_part prefix"
             + " from information_schema.statistics where table_schema = ? and table_name = ? and non_unique = 0 and index_name <> 'PRIMARY'"
             + " union select concat('c', constraint_name), referenced_table_name, referenced_column_name, column_name, null"
@@ -44,10 +46,13 @@ final class KeyConstraint {
     final String keyTable;
     /** By the column of the key, so that both sides of a foreign key agree on the order. */
     private final Map<String, String> expressions = new TreeMap<>();
+    /** Different values can share a lock key, so only these show whether a write has changed one. */
+    private final List<String> exactExpressions;
 
     private KeyConstraint(List<List<String>> rows) {
         keyTable = rows.get(0).get(1).toLowerCase(Locale.ROOT);
         rows.forEach(row -> expressions.put(row.get(2).toLowerCase(Locale.ROOT), row.get(3)));
+        exactExpressions = rows.stream().map(row -> row.get(4)).collect(Collectors.toList());
     }
 
     static List<KeyConstraint> allOf(Session session, Table table) throws SQLException {
@@ -81,14 +86,19 @@ final class KeyConstraint {
     }
 
     Stream<String> expressions() {
-        return expressions.values().stream();
+        return Stream.concat(exactExpressions.stream(), expressions.values().stream());
     }
 
     boolean mayUse(String column) {
         return expressions().anyMatch(sql -> sql.toLowerCase(Locale.ROOT).contains(column.toLowerCase(Locale.ROOT)));
     }
 
-    /** Consumes the results of its expressions. A key with a null conflicts with nothing. */
+    /** Consumes the first results of its expressions. */
+    String exactValues(Iterator<Optional<String>> results) {
+        return exactExpressions.stream().map(sql -> results.next().orElse("")).collect(Collectors.joining("\0"));
+    }
+
+    /** Consumes their remaining results. A key with a null conflicts with nothing. */
     Optional<String> lockKey(Iterator<Optional<String>> results) {
         Map<String, Optional<String>> values = new TreeMap<>();
         expressions.keySet().forEach(column -> values.put(column,

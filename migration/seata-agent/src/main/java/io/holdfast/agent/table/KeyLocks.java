@@ -35,7 +35,7 @@ final class KeyLocks {
     private final String tableInSql;
     private final boolean isUpdate;
     private final List<KeyConstraint> constraints;
-    /** For each image, pairs of a row and one of its lock keys. */
+    /** For each image, triples of a row, one of its lock keys, and the exact values of that key. */
     private final IdentityHashMap<Object, Set<List<String>>> found = new IdentityHashMap<>();
 
     private KeyLocks(Object proxy, Session session, Object recognizer) throws SQLException {
@@ -109,7 +109,9 @@ final class KeyLocks {
         }
         Iterator<Optional<String>> results = rows.get(0).stream()
                 .map(text -> Optional.of(text).filter(each -> each.startsWith("="))).iterator();
-        constraints.forEach(constraint -> constraint.lockKey(results)
-                .ifPresent(key -> keys.add(Arrays.asList(row.toString(), key))));
+        for (KeyConstraint constraint : constraints) {
+            String values = constraint.exactValues(results);
+            constraint.lockKey(results).ifPresent(key -> keys.add(Arrays.asList(row.toString(), key, values)));
+        }
     }
 }

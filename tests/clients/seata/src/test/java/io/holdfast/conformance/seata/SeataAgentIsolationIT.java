@@ -297,6 +297,23 @@ class SeataAgentIsolationIT {
     }
 
     @Test
+    void changeBetweenSimilarValuesIsLocked() throws Exception {
+        start("at");
+        deployment.orders.execute("create table edition (id int primary key, code varchar(9)"
+                + (dialect == Dialect.POSTGRESQL ? "" : " collate utf8mb4_nopad_bin") + " unique)",
+                "insert into edition values (1, 'V1.10')");
+
+        for (String similar : List.of("v1.10", "V1.1", "V1.10 ")) {
+            String undecided = shop
+                    .begin(Step.at(deployment.orders, "update edition set code = '" + similar + "' where id = 1"));
+            assertThat(shop.scenario("", "Sessions.locked", "insert into edition (id, code) values (2, 'V1.10')"))
+                    .as(similar).containsIgnoringCase("lock");
+            assertThat(shop.rollback(undecided)).isEqualTo("Rollbacked");
+        }
+        assertThat(deployment.orders.column("select code from edition")).containsExactly("V1.10");
+    }
+
+    @Test
     void overflowCountsAsAViolation() throws Exception {
         start("at");
         assertRefused("has rejected a write", account.update(Integer.MAX_VALUE));
