@@ -43,6 +43,8 @@ public final class Machines {
     private static final Set<String> DECLINED = ConcurrentHashMap.newKeySet();
 
     private static volatile Object engine;
+    /** An object that the application shares with the engine. */
+    private static final Item CART = new Item();
 
     /** A bean without {@code equals}. */
     public static class Item {
@@ -170,6 +172,10 @@ public final class Machines {
     private static Object value(String kind) {
         return switch (kind) {
             case "item" -> new Item();
+            case "cart" -> {
+                CART.count = 4;
+                yield CART;
+            }
             case "data" ->
                 new ArrayList<>(List.of(10, Long.MAX_VALUE, new BigDecimal("100"), new BigDecimal("0.10"), new Item()));
             case "whole" -> new HashMap<>(Map.of("count", 2));
@@ -217,6 +223,11 @@ public final class Machines {
     public boolean modify(String order, Item item) {
         item.count++;
         return pay(order, item);
+    }
+
+    public boolean emptyCart(String order) {
+        CART.count = 0;
+        return true;
     }
 
     public boolean discount(String order, Item item) {

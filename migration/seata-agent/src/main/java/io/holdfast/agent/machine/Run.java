@@ -3,10 +3,12 @@ package io.holdfast.agent.machine;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A view of Seata's {@code ProcessContext}, which lasts for one start, continuation or compensation. */
 final class Run {
+    private static final String SNAPSHOTS = Snapshots.class.getName();
 
     private final Object context;
 
@@ -28,6 +30,18 @@ final class Run {
 
     List<?> inputs() {
         return (List<?>) variable("VAR_NAME_INPUT_PARAMS");
+    }
+
+    /** Undoes any modification of a variable's object since the previous call, and returns the names of those variables. */
+    @SuppressWarnings("unchecked")
+    List<String> restoreVariables() {
+        Snapshots snapshots = (Snapshots) Members.call(context, "getVariable", SNAPSHOTS);
+        if (snapshots == null) {
+            snapshots = new Snapshots();
+            Members.call(context, "setVariable", SNAPSHOTS, snapshots);
+        }
+        return snapshots.restore((Map<String, Object>) variable("VAR_NAME_STATEMACHINE_CONTEXT"),
+                settings().logFormat());
     }
 
     Object instruction() {

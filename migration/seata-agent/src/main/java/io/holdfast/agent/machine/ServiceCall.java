@@ -10,6 +10,7 @@ import io.holdfast.agent.value.Equivalence;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +48,7 @@ final class ServiceCall {
     }
 
     private Completion verify(Call call) {
+        requireUnmodified(restoreVariables());
         checkArguments(call.argument(0), (Method) call.argument(1), (Object[]) call.argument(2));
         step.require(!Spring.isAsynchronous(call.argument(0), (Method) call.argument(1)),
                 "it would end before its work. Remove @Async");
@@ -56,8 +58,10 @@ final class ServiceCall {
         String before = review.isStrict() ? log.fingerprint(shared) : null;
         BooleanSupplier hasRolledBack = LocalRollbacks.watchMarks();
         return () -> {
+            List<String> modified = restoreVariables();
             step.require(before == null || before.equals(log.fingerprint(shared)),
                     "it has modified an argument, which its retry or compensation needs. Return the new value as an Output");
+            requireUnmodified(modified);
             if (call.failure() instanceof Error) {
                 // The engine casts it to Exception, and would neither record nor compensate the state.
                 throw new IllegalStateException(call.failure());
@@ -72,6 +76,15 @@ final class ServiceCall {
                         "its null result would keep the Output of an earlier attempt. Return a value");
             }
         };
+    }
+
+    private List<String> restoreVariables() {
+        return review.isStrict() ? step.run.restoreVariables() : Collections.emptyList();
+    }
+
+    private void requireUnmodified(List<String> modified) {
+        step.require(modified.isEmpty(), "the application has modified the variables " + modified
+                + ", which a compensation needs. Pass or return a copy");
     }
 
     /** The engine picks the overload with the fewest parameters, drops surplus inputs, and passes null for missing ones. */

@@ -250,7 +250,7 @@ final class Session {
             }
         } catch (SQLException | XAException | RuntimeException e) {
             throw fail(
-                    "an XA branch could not be prepared. Look for a caught SQL error, a deferred constraint, or a low max_prepared_transactions",
+                    "an XA branch could not be prepared. See the cause of this exception, such as a caught SQL error, a deferred constraint, or a low max_prepared_transactions",
                     e);
         }
     }

@@ -22,20 +22,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SeataAgentMachineIT {
 
-    static final String SALE = """
-            {"Name": "sale", "Version": "1", "StartState": "Reserve", "States": {
-              "Reserve": {TASK: "reserve", "Input": ["$.[order]"], "Output": {"ticket": "$.#root"}, "CompensateState": "Release",
-                "Status": {THROWN, "#root instanceof T(String)": "SU"}, "Next": "Free"},
-              "Free": {"Type": "Choice", "Choices": [{"Expression": "[free] == true", "Next": "Done"}], "Default": "Pay"},
-              "Pay": {TASK: "pay", "Input": ["$.[ticket]", "$.[item]"], "Output": {"paid": "$.#root"}, "CompensateState": "Refund",
-                "Status": {THROWN, "#root == true": "SU"}, "Catch": [{"Exceptions": ["java.lang.Throwable"], "Next": "Undo"}], "Next": "Done"},
-              "Release": {TASK: "release", "Input": ["$.[order]"], "Status": {THROWN, "#root == true": "SU"}},
-              "Refund": {TASK: "refund", "Input": ["$.[ticket]"], "Status": {THROWN, "#root == true": "SU"}},
-              "Undo": {"Type": "CompensationTrigger", "Next": "Failed"},
-              "Failed": {"Type": "Fail", "ErrorCode": "FAILED", "Message": "not sold"},
-              "Done": {"Type": "Succeed"}}}"""
-            .replace("TASK", "\"Type\": \"ServiceTask\", \"ServiceName\": \"shop\", \"ServiceMethod\"")
-            .replace("THROWN", "\"$Exception{java.lang.Throwable}\": \"UN\"");
+    static final String SALE = expand(
+            """
+                    {"Name": "sale", "Version": "1", "StartState": "Reserve", "States": {
+                      "Reserve": {TASK: "reserve", "Input": ["$.[order]"], "Output": {"ticket": "$.#root"}, "CompensateState": "Release",
+                        "Status": {THROWN, "#root instanceof T(String)": "SU"}, "Next": "Free"},
+                      "Free": {"Type": "Choice", "Choices": [{"Expression": "[free] == true", "Next": "Done"}], "Default": "Pay"},
+                      "Pay": {TASK: "pay", "Input": ["$.[ticket]", "$.[item]"], "Output": {"paid": "$.#root"}, "CompensateState": "Refund",
+                        "Status": {THROWN, "#root == true": "SU"}, "Catch": [{"Exceptions": ["java.lang.Throwable"], "Next": "Undo"}], "Next": "Done"},
+                      "Release": {TASK: "release", "Input": ["$.[order]"], "Status": {THROWN, "#root == true": "SU"}},
+                      "Refund": {TASK: "refund", "Input": ["$.[ticket]"], "Status": {THROWN, "#root == true": "SU"}},
+                      "Undo": {"Type": "CompensationTrigger", "Next": "Failed"},
+                      "Failed": {"Type": "Fail", "ErrorCode": "FAILED", "Message": "not sold"},
+                      "Done": {"Type": "Succeed"}}}""");
     private static final String CARELESS = SALE.replace("\"UN\"", "\"FA\"").replace("#root == true", "#root != null");
     private static final String SUCCEEDED = "SU/null null";
 
@@ -292,6 +291,27 @@ class SeataAgentMachineIT {
     }
 
     @Test
+    void compensationReceivesAVariableAsItsStateDid() throws Exception {
+        deploy("database",
+                expand("""
+                        {"Name": "sale", "Version": "1", "StartState": "Pay", "States": {
+                          "Pay": {TASK: "pay", "Input": ["$.[order]", "$.[item]"], "CompensateState": "Count",
+                            "Status": {THROWN, "#root == true": "SU"}, "Next": "Clear"},
+                          "Clear": {TASK: "emptyCart", "Input": ["$.[order]"], "CompensateState": "Release",
+                            "Status": {THROWN, "#root == true": "SU"}, "Catch": [{"Exceptions": ["java.lang.Throwable"], "Next": "Undo"}], "Next": "Undo"},
+                          "Release": {TASK: "release", "Input": ["$.[order]"], "Status": {THROWN, "#root == true": "SU"}},
+                          "Count": {TASK: "count", "Input": ["$.[order]", "$.[item]"], "Status": {THROWN, "#root == true": "SU"}},
+                          "Undo": {"Type": "CompensationTrigger", "Next": "Failed"},
+                          "Failed": {"Type": "Fail", "ErrorCode": "FAILED", "Message": "not sold"}}}"""));
+
+        assertThat(call("start", "sale", order.id(), "item", "cart"))
+                .startsWith("UN/SU");
+
+        assertThat(order.effects()).containsExactly("pay", "release", "pay 4");
+        eventually(() -> assertThat(server.output()).contains("has modified the variables [item]"));
+    }
+
+    @Test
     void unsupportedInstanceFromBeforeTheAgentIsRecovered() throws Exception {
         start("sale");
         loseEnd("null");
@@ -379,5 +399,11 @@ class SeataAgentMachineIT {
 
     private void assertUndone() throws Exception {
         assertThat(order.effects()).containsExactly("reserve", "pay", "refund", "release");
+    }
+
+    private static String expand(String definition) {
+        return definition
+                .replace("TASK", "\"Type\": \"ServiceTask\", \"ServiceName\": \"shop\", \"ServiceMethod\"")
+                .replace("THROWN", "\"$Exception{java.lang.Throwable}\": \"UN\"");
     }
 }
