@@ -230,6 +230,18 @@ public final class Machines {
         return true;
     }
 
+    public boolean unserializable(String order, Item item) {
+        pay(order, item);
+        // It refers to this service.
+        throw new IllegalStateException("planned failure") {
+        };
+    }
+
+    public boolean verbose(String order, Item item) {
+        pay(order, item);
+        throw new IllegalStateException("x".repeat(90_000));
+    }
+
     public boolean discount(String order, Item item) {
         item.discount++;
         return pay(order, item);

@@ -149,6 +149,9 @@ public final class MachineRules {
         require(task.handlers().size() == task.json().path("Catch").size() && task.handlers().stream()
                 .allMatch(next -> machine.hasType(next, Type.COMPENSATION_TRIGGER) || machine.hasType(next, Type.FAIL)),
                 task, "route each Catch to a CompensationTrigger or a Fail state");
+        require(!task.json().path("catch").isArray(), task, "rename 'catch' to 'Catch', or the engine ignores it");
+        require(task.json().path("Catch").valueStream().allMatch(rule -> rule.path("Exceptions").has(0)), task,
+                "list Exceptions in each Catch, or it never applies");
         checkEffects(task);
         checkVariables(task);
     }

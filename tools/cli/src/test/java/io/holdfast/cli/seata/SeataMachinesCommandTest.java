@@ -56,6 +56,8 @@ class SeataMachinesCommandTest {
             /States/Debit  | {"Catch": [{"Next": "Done"}]}                   | route each Catch
             /States/Debit  | {"Output": {"order": "$.#root"}}                | reads 'order'
             /States/Debit  | {"Catch": [{"Exceptions": ["java.lang.Error"]}]} | route each Catch
+            /States/Debit  | {"Catch": [{"Next": "Undo"}]}                   | list Exceptions
+            /States/Debit  | {"catch": [{"Next": "Undo"}]}                   | rename 'catch'
             /States/Debit  | {"Next": null}                                  | Done: no path leads to it
             /States/Refund | {"ServiceMethod": "debit"}                      | repeats its call
             /States/Debit  | {"Status": {}}                                  | map its return values

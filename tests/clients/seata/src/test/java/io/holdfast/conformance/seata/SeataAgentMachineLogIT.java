@@ -16,6 +16,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** State machines under the agent, with a log that truncates and transcodes text without an error. */
 @Tag("nightly")
@@ -85,6 +86,15 @@ class SeataAgentMachineLogIT {
                 "update seata_state_inst set gmt_started = '2020-01-01'");
         assertThat(shop.scenario("", "Machines.compensate", xid)).startsWith("UN/SU");
         assertThat(order.effects()).containsExactly("reserve", "release");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unserializable", "verbose"})
+    void exceptionThatDoesNotFitStillReachesItsCatch(String method) throws Exception {
+        deploy(SALE.replace("pay", method));
+
+        assertThat(start("")).startsWith("UN/SU");
+        assertThat(order.effects()).containsExactly("reserve", "pay", "refund", "release");
     }
 
     @Test
