@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 public final class Messages {
 
     /** Clients only log it. */
+    /** The agent recognizes Holdfast by its suffix. */
     private static final String SERVER_VERSION = "2.6.0-holdfast";
     /** The Go client cannot read longer errors. */
     private static final int MAX_ERROR_CHARS = 127;

@@ -26,6 +26,8 @@ public final class ProtocolHooks {
         return Arrays.asList(
                 Hook.onSeata("core.protocol.AbstractIdentifyRequest", "getExtraData",
                         call -> () -> call.returnInstead(ANNOUNCEMENT + Objects.toString(call.result(), ""))),
+                Hook.onSeata("core.rpc.netty.TmNettyRemotingClient", "onRegisterMsgSuccess", Servers::onRegistration),
+                Hook.onSeata("core.rpc.netty.RmNettyRemotingClient", "onRegisterMsgSuccess", Servers::onRegistration),
                 Hook.onSeata("core.context.RootContext", "bind", ProtocolHooks::requireSupport),
                 Hook.onSeata("rm.AbstractResourceManager", "branchRegister", ProtocolHooks::requireSupport),
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", ProtocolHooks::requireSupport),
@@ -34,6 +36,7 @@ public final class ProtocolHooks {
 
     private static @Nullable Completion requireSupport(Call call) {
         Installation.requireComplete();
+        Servers.requireHoldfast();
         String version = (String) Members.get(Seata.type("core.protocol.Version"), "getCurrent");
         if (!VERSIONS.matcher(version).matches()) {
             throw new IllegalStateException("Holdfast agent: " + call.name() + " was refused for Seata " + version

@@ -14,7 +14,7 @@ public final class Veto {
 
     public static final String MANUAL = "docs/reference/seata-agent.md";
 
-    /** Holdfast reads a report for this branch as a veto. Seata's server only rejects it. */
+    /** Holdfast reads a report for this branch as a veto. */
     private static final long BRANCH_ID = Long.MIN_VALUE;
     private static final int MAX_REASON_CHARS = 1_000;
     private static final Recent<String> REASONS = new Recent<>();

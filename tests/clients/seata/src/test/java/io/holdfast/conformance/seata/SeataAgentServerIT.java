@@ -1,0 +1,106 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The agent works only with Holdfast. Seata's own server listens on all addresses, so a proxy changes the version in the responses instead. */
+@Tag("nightly")
+class SeataAgentServerIT {
+
+    @Test
+    void otherServerIsRefusedUntilHoldfastReturns() throws Exception {
+        Account account = Dialect.MARIADB.database("orders").newAccount();
+        try (Server server = Server.launch("seata.acceptedRisks: []");
+                VersionProxy proxy = new VersionProxy(server);
+                Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB, List.of(proxy),
+                        Application.WITH_AGENT, "driver.mode=at")) {
+            String xid = shop.begin();
+
+            proxy.reconnectAs("-SNAPSHOT");
+            eventually(() -> assertThatThrownBy(shop::begin).hasMessageContaining("is not Holdfast"));
+            assertThatThrownBy(() -> shop.scenario(xid, "Sessions.proxied", account.update(1)))
+                    .hasMessageContaining("is not Holdfast");
+            assertThat(account.balance()).isEqualTo(100);
+
+            proxy.reconnectAs("-holdfast");
+            eventually(Duration.ofMinutes(2),
+                    () -> assertThatCode(() -> shop.transactional(account.add(5))).doesNotThrowAnyException());
+            assertThat(account.balance()).isEqualTo(105);
+        }
+    }
+
+    private static final class VersionProxy implements Endpoint, AutoCloseable {
+        private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        private final List<Socket> clients = new CopyOnWriteArrayList<>();
+        private final Server server;
+        private volatile String suffix = "-holdfast";
+
+        VersionProxy(Server server) throws IOException {
+            this.server = server;
+            Thread.startVirtualThread(this::accept);
+        }
+
+        /** The suffix must keep its length. */
+        void reconnectAs(String other) throws IOException {
+            suffix = other;
+            for (Socket client : clients) {
+                client.close();
+            }
+        }
+
+        private void accept() {
+            try {
+                while (true) {
+                    Socket client = listener.accept();
+                    Socket target = new Socket(InetAddress.getLoopbackAddress(), server.seataPort());
+                    clients.add(client);
+                    Thread.startVirtualThread(() -> copy(client, target));
+                    Thread.startVirtualThread(() -> copy(target, client));
+                }
+            } catch (IOException closed) {
+                // The test has ended.
+            }
+        }
+
+        private void copy(Socket from, Socket to) {
+            byte[] buffer = new byte[65_536];
+            try (from; to) {
+                for (int length; (length = from.getInputStream().read(buffer)) > 0;) {
+                    to.getOutputStream().write(new String(buffer, 0, length, StandardCharsets.ISO_8859_1)
+                            .replace(".0-holdfast", ".0" + suffix).getBytes(StandardCharsets.ISO_8859_1));
+                }
+            } catch (IOException closed) {
+                // Either side has disconnected.
+            }
+        }
+
+        @Override
+        public int seataPort() {
+            return listener.getLocalPort();
+        }
+
+        @Override
+        public VersionProxy awaitReady() {
+            server.awaitReady();
+            return this;
+        }
+
+        @Override
+        public void close() throws IOException {
+            listener.close();
+        }
+    }
+}
