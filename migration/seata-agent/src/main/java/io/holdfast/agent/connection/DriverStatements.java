@@ -136,6 +136,10 @@ final class DriverStatements {
 
     private static void check(Connection connection, Tokens sql, Effect effect, Participation participation)
             throws SQLException {
+        if (participation != Participation.NONE && sql.is(0, "set") && sql.is(1, "statement")) {
+            throw new SQLException(Veto.refuse(
+                    "SET STATEMENT hides its statement from the checks. Use a query timeout or a session variable"));
+        }
         if (effect == Effect.NONE) {
             return;
         }

@@ -73,7 +73,7 @@ final class Isolation {
             HeldLocks.release(connection);
             return null;
         }
-        if (sql.is(0, "show") || sql.is(0, "set") && !sql.contains("(")) {
+        if (sql.is(0, "show", "set") && !sql.contains("(") && !sql.contains("select")) {
             return null;
         }
         List<String> tables = TableReferences.in(sql);

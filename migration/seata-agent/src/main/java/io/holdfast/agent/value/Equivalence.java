@@ -10,18 +10,15 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Date;
-import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,6 +34,8 @@ public enum Equivalence {
     UNTYPED;
 
     private static final int MAX_DEPTH = 64;
+    private static final List<Class<?>> UNORDERED = Arrays.asList(HashMap.class, HashSet.class,
+            ConcurrentHashMap.class);
 
     /** False for a cycle, and for a key with which input data could make the JSON parser instantiate a class. */
     public static boolean isPlainData(Object value) {
@@ -161,9 +160,11 @@ public enum Equivalence {
         return value instanceof Date ? value : value instanceof Enum ? ((Enum<?>) value).name() : value.toString();
     }
 
+    /** A wrapper or a view can hide an order, so only these classes are known to have none. */
     private static boolean isOrdered(Object value) {
-        return value instanceof LinkedHashMap || value instanceof SortedMap || value instanceof EnumMap
-                || value instanceof LinkedHashSet || value instanceof SortedSet || value instanceof EnumSet;
+        boolean isUnspecified = UNORDERED.contains(value.getClass())
+                || value.getClass().getName().startsWith("java.util.ImmutableCollections$");
+        return (value instanceof Map || value instanceof Set) && !isUnspecified;
     }
 
     static boolean isSequence(Object value) {

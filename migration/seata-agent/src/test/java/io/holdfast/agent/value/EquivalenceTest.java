@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +57,19 @@ class EquivalenceTest {
         assertThat(EXACT.holds(new byte[]{1}, new byte[]{1})).isTrue();
         assertThat(EXACT.holds(new LinkedHashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1)))).isFalse();
         assertThat(EXACT.holds(new HashSet<>(List.of(1, 2)), new LinkedHashSet<>(List.of(2, 1)))).isTrue();
+    }
+
+    @Test
+    void wrapperOrViewKeepsItsOrder() {
+        Map<Integer, String> preferences = new LinkedHashMap<>();
+        preferences.put(2, "card");
+        preferences.put(1, "voucher");
+        Map<Integer, String> reordered = new HashMap<>(preferences);
+
+        assertThat(EXACT.holds(Collections.unmodifiableMap(preferences), reordered)).isFalse();
+        assertThat(EXACT.holds(preferences.keySet(), reordered.keySet())).isFalse();
+        assertThat(EXACT.holds(Collections.unmodifiableMap(preferences), preferences)).isTrue();
+        assertThat(List.of(preferences, reordered)).allMatch(copy -> EXACT.holds(Map.copyOf(preferences), copy));
     }
 
     @Test

@@ -314,6 +314,20 @@ class SeataAgentIsolationIT {
     }
 
     @Test
+    void prefixDoesNotHideASearch() throws Exception {
+        start("xa");
+        String search = write + " or id = ''";
+
+        assertRefused(UNLOCKED, "begin", (dialect == Dialect.POSTGRESQL ? "explain analyze " : "analyze ") + search,
+                "commit");
+        if (dialect != Dialect.POSTGRESQL) {
+            assertRefused("SET STATEMENT hides", "begin", "set statement max_statement_time = 5 for " + search,
+                    "commit");
+            assertRefused(UNLOCKED, "begin", write, "show tables where exists (select 1 from account)", "commit");
+        }
+    }
+
+    @Test
     void overflowCountsAsAViolation() throws Exception {
         start("at");
         assertRefused("has rejected a write", account.update(Integer.MAX_VALUE));
