@@ -9,7 +9,7 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.protocol.Veto;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +22,20 @@ final class DriverConnections {
     }
 
     static List<Hook> hooks() {
-        return Collections.singletonList(Hook.on(Driver.connections(),
-                isPublic().and(namedOneOf("commit", "setAutoCommit", "rollback", "close", "abort")),
-                DriverConnections::end));
+        return Arrays.asList(
+                Hook.on(Driver.connections(), isPublic().and(namedOneOf("commit", "rollback", "setSavepoint")),
+                        call -> () -> vetoXaFailure(call)),
+                Hook.on(Driver.connections(),
+                        isPublic().and(namedOneOf("commit", "setAutoCommit", "rollback", "close", "abort")),
+                        DriverConnections::end));
+    }
+
+    /** These calls can fail only because of the branch, and applications tend to catch their exceptions, as around optional nested work. */
+    private static void vetoXaFailure(Call call) {
+        if (call.failure() != null && !Scope.INTERNAL.isInnermost() && Participation.current() == Participation.XA) {
+            Veto.refuse("the driver has rejected " + call.name()
+                    + "() within an XA branch. Use neither savepoints nor the unwrapped connection");
+        }
     }
 
     private static @Nullable Completion end(Call call) throws SQLException {

@@ -263,6 +263,21 @@ class SeataAgentXaIT {
     }
 
     @Test
+    void rejectedRollbackOfTheUnwrappedConnectionVetoes() throws Exception {
+        assertThat(run("open", "begin", add, "rollbackUnwrapped", add, "commit", "close")).isNotEmpty();
+
+        assertVetoed("XA branch");
+    }
+
+    @Test
+    void rejectedSavepointVetoes() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        assertThat(run("open", "begin", add, "setSavepoint", "commit", "close")).isNotEmpty();
+
+        assertVetoed("has rejected setSavepoint");
+    }
+
+    @Test
     void lateIsolationLevelIsRefused() throws Exception {
         run("open", add, "serializable", "close");
         assertVetoed("isolation level");
