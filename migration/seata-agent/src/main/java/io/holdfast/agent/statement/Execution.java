@@ -5,6 +5,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.sql.Tokens;
 import java.io.InputStream;
 import java.io.Reader;
 import java.sql.Blob;
@@ -134,6 +135,8 @@ final class Execution {
         try {
             Unverifiable.require(attempt.counts.length == parameterSets.size(),
                     "the client cannot repeat a batch after a lock conflict. Run it in a local transaction");
+            Unverifiable.require(!(result instanceof Boolean) || !isReturningInsert(),
+                    "the client can consume its RETURNING rows as keys. Request the generated keys instead, or read the row FOR UPDATE");
             write.verify(attempt);
             Unverifiable.require(
                     !(result instanceof Boolean) || ((Statement) statement).getUpdateCount() == attempt.counts[0],
@@ -143,6 +146,11 @@ final class Execution {
             AbortedTransactions.abort(connection);
             throw refusal;
         }
+    }
+
+    private boolean isReturningInsert() {
+        return Tokens.split(sql, isPostgres).stream()
+                .anyMatch(each -> each.is(0, "insert") && each.contains("returning"));
     }
 
     /** The parameters that a driver can read only once. */

@@ -125,6 +125,14 @@ class SeataAgentStatementsIT {
     }
 
     @Test
+    void insertWhoseReturnedRowsWouldBeLostIsRefused() throws SQLException {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+
+        refusedStatementHasNoEffectAndPreventsTheCommit("insert into purse (id, amount) values (?, 1) returning amount",
+                "1=801 run", "its RETURNING rows");
+    }
+
+    @Test
     void commentDoesNotHideARowFromItsLockCheck() {
         String holder = shop.begin(Step.at(orders, "update purse set amount = 999 where id = 901"));
         assertThat(shop.scenario(shop.begin(), "AtStatements.run",
