@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The agent works only with Holdfast. Seata's own server listens on all addresses, so a proxy changes the version in the responses instead. */
+/** The server changes under a running agent. A proxy imitates that by the version in its responses. */
 @Tag("nightly")
 class SeataAgentServerIT {
 
