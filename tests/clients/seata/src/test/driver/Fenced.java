@@ -69,6 +69,19 @@ public interface Fenced {
     default void refund() {
     }
 
+    @TwoPhaseBusinessAction(name = "widened", commitMethod = "keep", rollbackMethod = "forget", commitArgsClasses = Object.class, rollbackArgsClasses = {})
+    boolean widened(@BusinessActionContextParameter("hash") byte[] hash);
+
+    default void keep(@BusinessActionContextParameter("hash") Object hash) {
+    }
+
+    default void forget() {
+    }
+
+    static Object callWidened(ApplicationContext beans, String... none) {
+        return beans.getBean(Fenced.class).widened(new byte[]{1});
+    }
+
     static Object callMisnamed(ApplicationContext beans, String... none) {
         return beans.getBean(Fenced.class).misnamed("1");
     }
@@ -315,6 +328,11 @@ public interface Fenced {
     class Bean implements Fenced {
 
         public Bean(Journal journal) {
+        }
+
+        @Override
+        public boolean widened(byte[] hash) {
+            return true;
         }
 
         @Override

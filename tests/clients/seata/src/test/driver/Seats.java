@@ -44,11 +44,13 @@ public final class Seats {
             case "plain" -> seat.reserve(null, order, plain, context -> true);
             case "objects" -> seat.reserve(null, order,
                     new Details(List.of(Long.MAX_VALUE, item.price, Map.of("day", "Monday"))), context -> true);
-            case "bean" -> seat.reserve(null, order, new Details(item), context -> true);
-            case "enum" -> seat.reserve(null, order, new Details(Propagation.NEVER), context -> true);
+            case "bean" -> seat.reserve(null, order, new Typed(item), context -> true);
+            case "enum" -> seat.reserve(null, order, new Typed(Propagation.NEVER), context -> true);
             case "quoted" -> seat.reserve(null, order, new Details(new File("'name'")), context -> true);
             case "surrogate" -> seat.reserve(null, order, new Details("a\uD83D"), context -> true);
-            case "long" -> seat.reserve(null, order, new Details(1L), context -> true);
+            case "long" -> seat.reserve(null, order, new Typed(1L), context -> true);
+            case "bytesAsObject" -> seat.reserve(null, order, new Details(new byte[]{1}), context -> true);
+            case "longAsObject" -> seat.reserve(null, order, new Details(1L), context -> true);
             case "enumKeys" -> seat.reserve(null, order, new Details(Map.of(Propagation.NEVER, 1)), context -> true);
             case "smallLongs" -> seat.reserve(null, order, new Details(List.of(1L)), context -> true);
             case "nullEntry" ->
@@ -94,13 +96,13 @@ public final class Seats {
                 item.hidden = 1;
                 yield seat.reserve(null, order, new Details(item), context -> true);
             }
-            case "modified" -> seat.reserve(null, order, new Details(item), context -> {
+            case "modified" -> seat.reserve(null, order, new Typed(item), context -> {
                 item.price = BigDecimal.ZERO;
                 return context.getActionContext().put("value", "B") != null;
             });
             case "subclass" -> seat.reserve(null, order, new Subclassed(), context -> true);
             case "capped" ->
-                seat.reserve(null, order, new Details(item), context -> (item.price = BigDecimal.ONE) != null);
+                seat.reserve(null, order, new Typed(item), context -> (item.price = BigDecimal.ONE) != null);
             case "reassigned" -> seat.reserve(null, order, plain, context -> (plain.extra = 5) != null);
             case "proxy" -> seat.reserve(null, order, new ProxyFactory(plain).getProxy(), context -> true);
             case "reserved" -> seat.reserve(null, order, new Reserved(), context -> true);
@@ -151,6 +153,24 @@ public final class Seats {
 
         Details(Object extra) {
             this.extra = extra;
+        }
+    }
+
+    /** Declares the class of its value. */
+    static final class Typed {
+        @BusinessActionContextParameter
+        final String value = "A";
+        @BusinessActionContextParameter
+        final Item item;
+        @BusinessActionContextParameter
+        final Propagation constant;
+        @BusinessActionContextParameter
+        final Long number;
+
+        Typed(Object extra) {
+            item = extra instanceof Item typed ? typed : null;
+            constant = extra instanceof Propagation typed ? typed : null;
+            number = extra instanceof Long typed ? typed : null;
         }
     }
 

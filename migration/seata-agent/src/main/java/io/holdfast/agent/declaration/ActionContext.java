@@ -130,5 +130,9 @@ final class ActionContext {
                         "would read another value of '" + key + "' in phase 2. Pass it as a string");
             }
         });
+        parameters.stream().filter(ContextEntry::changesAsDeclared).findAny().ifPresent(parameter -> {
+            throw new RefusedActionException(name(),
+                    "loses the class of its parameter '" + parameter.key + "'. Declare that class");
+        });
     }
 }

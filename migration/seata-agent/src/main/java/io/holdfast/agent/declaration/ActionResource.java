@@ -110,6 +110,13 @@ final class ActionResource {
                                 + " Use the same name in both phases, or read an optional value from the context");
             }
         }
+        parameters.forEach((parameter, key) -> {
+            Object value = context.get(key);
+            if (value != null && RoundTrip.changesAs(parameter.getType(), value)) {
+                throw new RefusedActionException(name,
+                        "loses the class of '" + key + "' in phase 2. Declare that class there");
+            }
+        });
     }
 
     private List<String> signatures() {

@@ -42,6 +42,10 @@ final class ContextEntry {
                 && (!declared.getName().startsWith("java.") || declared.equals(Date.class));
     }
 
+    boolean changesAsDeclared() {
+        return RoundTrip.changesAs(declared, value);
+    }
+
     private static void collect(Annotation annotation, String defaultKey, Class<?> declared, @Nullable Object annotated,
             List<ContextEntry> entries) {
         Object value = select(annotated, (Integer) Members.get(annotation, "index"));

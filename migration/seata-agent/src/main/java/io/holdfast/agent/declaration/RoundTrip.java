@@ -2,6 +2,8 @@ package io.holdfast.agent.declaration;
 
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.value.Equivalence;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,6 +49,15 @@ final class RoundTrip {
             // The library cannot convert it back.
             return false;
         }
+    }
+
+    /** The client converts nothing for a type such as {@code Object} or {@code Serializable}, which admits the value as JSON has it. */
+    static boolean changesAs(Class<?> declared, Object value) {
+        if (declared.isPrimitive() || declared == String.class || declared == Equivalence.kind(value)) {
+            return false;
+        }
+        Object read = read(write(Collections.singletonMap("value", value)), Map.class).get("value");
+        return declared.isInstance(read) && !Equivalence.EXACT.holds(value, read);
     }
 
     private static @Nullable Object convert(Object stored, Class<?> type) {

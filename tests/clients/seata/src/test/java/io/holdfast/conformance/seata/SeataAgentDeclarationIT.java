@@ -140,6 +140,8 @@ class SeataAgentDeclarationIT {
             reassigned,   modified its parameter,    try cancel
             proxy,        fields of the proxy,       ''
             capped,       modified its parameter,    try cancel
+            bytesAsObject, loses the class,          ''
+            longAsObject, loses the class,           ''
             subclass,     loses the subclass,        ''
             twice,        twice for one branch,      try cancel
             remoteRetry,  twice for one branch,      try cancel
@@ -307,5 +309,15 @@ class SeataAgentDeclarationIT {
         assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
 
         assertThat(shop.scenario("", "TccHooks.afterBindInPhaseTwo")).isEqualTo("PhaseTwo_Rollbacked null");
+    }
+
+    @Test
+    void phaseTwoParameterNeedsTheStoredClass() {
+        assumeTrue(HAS_FENCE);
+        String xid = shop.begin();
+
+        assertThatThrownBy(() -> shop.scenario(xid, "Fenced.callWidened"))
+                .hasMessageContaining("loses the class of 'hash'");
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("cannot commit");
     }
 }
