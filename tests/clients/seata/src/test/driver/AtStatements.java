@@ -16,7 +16,7 @@ final class AtStatements {
     }
 
     /**
-     * The arguments are the SQL and a script of words: {@code INDEX=VALUE}, {@code INDEX<STREAM}, {@code INDEX~ROUNDED}, {@code add}, {@code clear}, {@code batch} or {@code run}. A third
+     * The arguments are the SQL and a script of words: {@code INDEX=VALUE}, {@code INDEX<STREAM}, {@code INDEX~ROUNDED}, {@code add}, {@code clear}, {@code batch}, {@code query} or {@code run}. A third
      * selects auto-commit. Returns the messages of the failures.
      */
     static String run(ApplicationContext beans, String... arguments) {
@@ -64,6 +64,7 @@ final class AtStatements {
             case "add" -> statement.addBatch();
             case "clear" -> statement.clearBatch();
             case "batch" -> statement.executeBatch();
+            case "query" -> statement.executeQuery();
             case "run" -> statement.execute();
             default -> statement.setObject(word.charAt(0) - '0',
                     word.endsWith("null") ? null : Integer.valueOf(word.substring(2)));

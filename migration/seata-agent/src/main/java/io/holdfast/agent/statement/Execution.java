@@ -54,6 +54,8 @@ final class Execution {
                 "do not pass another text to a PreparedStatement");
         effect = Effects.of(sql, isPostgres);
         LastKeys.check(connection, sql);
+        Unverifiable.require(Effect.READ.equals(effect) || !assignsVariable(),
+                "the client can repeat it, and no rollback restores a user variable. Compute the value in the application");
         Unverifiable.require(
                 Effect.READ.equals(effect) || streamIndexes().allMatch(index -> index <= parametersBeforeCondition()),
                 "the client reads the parameters of a condition twice. Bind a string or an array instead of a stream or LOB");
@@ -146,6 +148,11 @@ final class Execution {
             AbortedTransactions.abort(connection);
             throw refusal;
         }
+    }
+
+    private boolean assignsVariable() {
+        return !isPostgres && Tokens.split(sql, false).stream()
+                .anyMatch(each -> each.contains(":", "=") || each.contains("into", "@"));
     }
 
     private boolean isReturningInsert() {

@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ final class Outcome {
             try {
                 result = method.invoke(callback, arguments);
             } catch (InvocationTargetException e) {
+                mayHaveWritten |= !isDatabaseError(e.getTargetException());
                 throw e.getTargetException();
             }
             mayHaveWritten = true;
@@ -56,6 +58,13 @@ final class Outcome {
                             : ((Statement) arguments[0]).getUpdateCount()};
             return result;
         });
+    }
+
+    /** A driver can also throw after a successful write, as when it has expected rows. */
+    private static boolean isDatabaseError(Throwable failure) {
+        return failure instanceof SQLException && (((SQLException) failure).getErrorCode() > 0
+                || Members.has(failure, "getServerErrorMessage")
+                        && Members.call(failure, "getServerErrorMessage") != null);
     }
 
     boolean mayHaveWritten() {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With the agent, an AT statement is either undone exactly, or refused without an effect. */
 @Tag("nightly")
@@ -130,6 +131,25 @@ class SeataAgentStatementsIT {
 
         refusedStatementHasNoEffectAndPreventsTheCommit("insert into purse (id, amount) values (?, 1) returning amount",
                 "1=801 run", "its RETURNING rows");
+    }
+
+    @Test
+    void writeAfterWhichTheDriverThrowsIsRolledBack() throws SQLException {
+        String xid = shop.begin();
+        // Older MariaDB drivers return an empty result instead.
+        shop.scenario(xid, "AtStatements.run", "update purse set amount = 0 where id = ?", "1=901 query");
+
+        shop.rollback(xid);
+        assertThat(rows()).isEqualTo(ORIGINAL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"select @t:=@t + amount from purse where id = 901 for update",
+            "update purse set amount = (@n := @n + 1) where id = 901"})
+    void assignmentThatARetryWouldRepeatIsRefused(String sql) throws SQLException {
+        assumeTrue(dialect == Dialect.MARIADB);
+
+        refusedStatementHasNoEffectAndPreventsTheCommit(sql, "run", "user variable");
     }
 
     @Test
