@@ -47,9 +47,17 @@ final class ClientReads {
     private static @Nullable Completion addLock(Call call) {
         if (READS_IMAGE.get() && !READS_METADATA.get() && Driver.of(call.type()) != Driver.POSTGRESQL) {
             READS_IMAGE.remove();
-            call.arguments()[0] = call.argument(0) + " FOR UPDATE";
+            call.arguments()[0] = withLocks((String) call.argument(0));
         }
         return null;
+    }
+
+    /** Recent clients join one query for each 1,000 keys, and a lock applies only to its own. */
+    private static String withLocks(String query) {
+        String[] parts = query.split(" UNION (?=SELECT )", -1);
+        return parts.length == 1
+                ? query + " FOR UPDATE"
+                : "(" + String.join(" FOR UPDATE) UNION (", parts) + " FOR UPDATE)";
     }
 
     private static @Nullable Completion omitRow(Call call) {

@@ -12,6 +12,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -403,5 +405,20 @@ class SeataAgentConnectionIT {
         assertCommits("begin", insert, deployment.orders.newAccount().update(1), "suspend", "elsewhere: " + write,
                 "resume",
                 "exists: " + account.select() + " and balance = 101", "commit");
+    }
+
+    @Test
+    void largeWritesDoNotFixTheSnapshot() throws Exception {
+        deployment.orders.execute("create table bulk_line (id int primary key, amount int)");
+        String insert = IntStream.rangeClosed(1, 1_001).mapToObj(id -> "(" + id + ", 0)")
+                .collect(Collectors.joining(", ", "insert into bulk_line (id, amount) values ", ""));
+        assertCommits("begin", insert, "update bulk_line set amount = 1 where id > 0", "suspend", "elsewhere: " + write,
+                "resume",
+                "exists: " + account.select() + " and balance = 101", "commit");
+
+        assertThat(
+                shop.rollback(shop.begin(Step.at(deployment.orders, "update bulk_line set amount = 2 where id > 0"))))
+                .isEqualTo("Rollbacked");
+        assertThat(deployment.orders.column("select sum(amount) from bulk_line")).containsExactly("1001");
     }
 }
