@@ -242,6 +242,13 @@ public final class Machines {
         throw new IllegalStateException("x".repeat(90_000));
     }
 
+    public boolean haltIfDoomed(String order) {
+        if (Boolean.getBoolean("driver.doomed")) {
+            Runtime.getRuntime().halt(1);
+        }
+        return refund(order);
+    }
+
     public boolean discount(String order, Item item) {
         item.discount++;
         return pay(order, item);

@@ -41,6 +41,8 @@ public final class MachineChecks {
                         call -> afterReturn(call, () -> Outcomes.ofCompensation(call))),
                 Hook.onSeata("saga.engine.store.db.AbstractStore",
                         ElementMatchers.named("executeUpdate").and(ElementMatchers.takesArguments(3)), LogWrite::enter),
+                Hook.onSeata(EngineSettings.STORE, "recordStateMachineRestarted",
+                        call -> afterReturn(call, () -> Cancellation.record(call))),
                 StoredExceptions.hook(),
                 Hook.onSeata(EngineSettings.STORE, "branchReport", EngineSettings::skipUnregisteredState)))
                 .collect(Collectors.toList());

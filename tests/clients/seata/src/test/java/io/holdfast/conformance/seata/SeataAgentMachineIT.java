@@ -312,6 +312,29 @@ class SeataAgentMachineIT {
     }
 
     @Test
+    void interruptedCancellationDoesNotReadAsASuccess() throws Exception {
+        deploy("database", SALE.replace("refund", "haltIfDoomed"));
+        start("sale");
+        String xid = xid();
+        try (Application doomed = new Application(ClientVersion.SELECTED, "shop", Dialect.POSTGRESQL, List.of(server),
+                Application.WITH_AGENT, "driver.doomed=true")) {
+            doomed.scenario("", "Machines.deploy", "database", directory.resolve("machine.json").toUri().toString());
+            assertThatThrownBy(() -> doomed.scenario("", "Machines.compensate", xid)).hasMessageContaining("has ended");
+        }
+
+        assertThat(database.column("select compensation_status from seata_state_machine_inst where id = '" + xid + "'"))
+                .containsExactly("RU");
+        eventually(() -> assertThat(server.output()).contains(xid + ":late:recovery"));
+
+        updateInstance("gmt_updated = '2020-01-01'");
+        database.execute(
+                "update seata_state_inst set gmt_started = gmt_started - interval '1 day' where machine_inst_id = '"
+                        + xid + "'");
+        assertThat(call("compensate", xid)).contains("/SU");
+        assertUndone();
+    }
+
+    @Test
     void unsupportedInstanceFromBeforeTheAgentIsRecovered() throws Exception {
         start("sale");
         loseEnd("null");
