@@ -11,6 +11,7 @@ import io.holdfast.agent.sql.ReadingRoutines;
 import io.holdfast.agent.sql.TableReferences;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.table.ImplicitRoutines;
+import io.holdfast.agent.table.ParentTables;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -167,6 +168,11 @@ final class Isolation {
         access.requireOwner(table, effect);
         if (access.isCovered(table)) {
             return;
+        }
+        if (mode == Participation.XA && !isPostgres && effect == Effect.WRITE) {
+            for (String parent : ParentTables.of(table, sql, connection)) {
+                access.requireParentLock(parent);
+            }
         }
         if (skipsDuplicates()
                 && (text == null || !isInsertion() || sql.contains("select") || sql.contains(")", ",", "("))) {

@@ -328,6 +328,20 @@ class SeataAgentIsolationIT {
     }
 
     @Test
+    void xaBranchLocksTheParentOfItsRow() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        start("xa");
+        deployment.orders.execute("create table depot (id int primary key)", "insert into depot values (1), (2)",
+                "create table crate (id int primary key, home int, note int, foreign key (home) references depot (id) on delete cascade)");
+        String insert = "insert into crate values (1, 1, 0)";
+
+        assertRefused("ends at the prepare", "begin", insert, "commit");
+        assertCommits("begin", "select id from depot where id = 1 for update", insert, "commit");
+        assertRefused("ends at the prepare", "begin", "update crate set `home` = 2 where id = 1", "commit");
+        assertCommits("begin", "update crate set note = 1 where id = 1 and home = 1", "commit");
+    }
+
+    @Test
     void overflowCountsAsAViolation() throws Exception {
         start("at");
         assertRefused("has rejected a write", account.update(Integer.MAX_VALUE));
