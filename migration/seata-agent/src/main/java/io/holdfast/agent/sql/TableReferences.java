@@ -96,7 +96,7 @@ public final class TableReferences {
 
     private boolean introducesTable(int i) {
         return sql.is(i, "join", "table") || i == 0 && sql.is(0, "truncate")
-                || sql.is(i, "from") && block.isStatement && !sql.is(i - 1, "distinct")
+                || sql.is(i, "from") && block.isStatement && !(sql.is(i - 1, "distinct") && sql.is(i - 2, "is", "not"))
                 || sql.is(i, ",", "straight_join") && block.listsTables
                 || sql.is(i, "using") && !sql.is(i + 1, "(") && (block.listsTables || block.expectsTarget)
                 || sql.is(i, "update") && !sql.is(i - 1, "for", "key", "do", "then");

@@ -342,6 +342,18 @@ class SeataAgentIsolationIT {
     }
 
     @Test
+    void neitherTextNorALabelHidesATable() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        start("xa");
+
+        for (String read : List.of("select query_to_xml('select * from account', true, true, '')",
+                "select table_to_xml('account', true, true, '')", "select balance as distinct from account")) {
+            assertRefused(UNLOCKED, "begin", write, read, "commit");
+        }
+        assertCommits("select id is distinct from id, id is not distinct from id from region");
+    }
+
+    @Test
     void overflowCountsAsAViolation() throws Exception {
         start("at");
         assertRefused("has rejected a write", account.update(Integer.MAX_VALUE));
