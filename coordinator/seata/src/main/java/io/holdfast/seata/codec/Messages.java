@@ -6,7 +6,6 @@ import java.util.regex.Pattern;
 /** Encodes the bodies that the server sends. Thread-safe: no state. */
 public final class Messages {
 
-    /** Clients only log it. */
     /** The agent recognizes Holdfast by its suffix. */
     private static final String SERVER_VERSION = "2.6.0-holdfast";
     /** The Go client cannot read longer errors. */
