@@ -120,6 +120,10 @@ public final class Machines {
         }
     }
 
+    static void startWithList(ApplicationContext beans, String... order) {
+        engine().startAsync("sale", null, parameters(order[0], "item", new ArrayList<>(List.of("a", "b"))), null);
+    }
+
     static Object startInLocalTransaction(ApplicationContext beans, String... order) {
         return new TransactionTemplate(new DataSourceTransactionManager(DATABASE))
                 .execute(status -> engine().start("sale", null, Map.of("order", order[0])));
@@ -256,6 +260,10 @@ public final class Machines {
 
     public boolean count(String order, Item item) {
         return JOURNAL.record(order, "pay " + item.count);
+    }
+
+    public boolean print(String order, List<String> items) {
+        return JOURNAL.record(order, "pay " + items);
     }
 
     public Boolean declineOnce(String order, Item item) {

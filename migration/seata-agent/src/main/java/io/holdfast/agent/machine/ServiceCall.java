@@ -88,7 +88,7 @@ final class ServiceCall {
     }
 
     /** The engine picks the overload with the fewest parameters, drops surplus inputs, and passes null for missing ones. */
-    private void checkArguments(Object bean, Method method, Object[] arguments) {
+    private void checkArguments(Object bean, Method method, @Nullable Object[] arguments) {
         step.require(arguments.length == inputs.size() || !review.isStrict() && Stream.of(bean.getClass().getMethods())
                 .noneMatch(other -> other.getName().equals(method.getName())
                         && other.getParameterCount() == inputs.size()),
@@ -96,6 +96,9 @@ final class ServiceCall {
                         + " one parameter for each Input, and select an overload with ParameterTypes");
         Class<?>[] types = method.getParameterTypes();
         for (int i = 0; i < Math.min(arguments.length, inputs.size()); i++) {
+            if (review.isStrict()) {
+                arguments[i] = PlainCollections.forParameter(arguments[i], types[i]);
+            }
             Object received = widened(arguments[i], types[i]);
             step.require(Equivalence.CONVERTED.holds(inputs.get(i), received),
                     "the conversion to " + types[i].getName() + " changes its Input " + (i + 1) + ". Pass that type");

@@ -226,6 +226,15 @@ class SeataAgentMachineIT {
         assertThat(order.effects()).containsExactly("reserve", "pay 1");
     }
 
+    @Test
+    void listFromTheLogKeepsItsText() throws Exception {
+        deploy("database", SALE.replace("pay", "print"));
+
+        call("startWithList", order.id());
+
+        eventually(() -> assertThat(order.effects()).containsExactly("reserve", "pay [a, b]"));
+    }
+
     @ParameterizedTest
     @CsvSource({"[item]", "[free]"})
     void missingParameterNeedsTheWaiver(String variable) throws Exception {
