@@ -1,7 +1,9 @@
 package io.holdfast.agent.xa;
 
+import io.holdfast.agent.sql.Tokens;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the work that one kind of database lets escape from an XA branch without an error. */
@@ -33,5 +35,13 @@ interface DatabaseRules {
 
     /** Makes a statement behave as in auto-commit mode, although its driver sees a transaction. */
     default void prepareAutoCommit(Statement statement) throws SQLException {
+    }
+
+    static @Nullable String objectionToEnd(List<Tokens> statements) {
+        return statements.stream().anyMatch(sql -> sql.is(0, "commit", "end", "abort")
+                || sql.is(0, "prepare") && sql.is(1, "transaction")
+                || sql.is(0, "rollback") && !sql.contains("to"))
+                        ? "an SQL statement would end the transaction of an XA branch. Use the methods of the connection"
+                        : null;
     }
 }

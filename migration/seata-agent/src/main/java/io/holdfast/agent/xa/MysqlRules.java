@@ -60,8 +60,9 @@ final class MysqlRules implements DatabaseRules {
             }
         }
         Matcher target = TARGET.matcher(sql);
-        if (!target.lookingAt()) {
-            return null;
+        String end = DatabaseRules.objectionToEnd(statements);
+        if (end != null || !target.lookingAt()) {
+            return end;
         }
         String schema = target.group(1) == null ? connection.getCatalog() : target.group(1).replace("`", "");
         String table = target.group(2).replace("`", "");

@@ -25,9 +25,7 @@ final class PostgresRules implements DatabaseRules {
                 && Tokens.split(sql, true).stream().anyMatch(each -> Effect.of(each) == Effect.WRITE)) {
             return "a read-only connection cannot write";
         }
-        return Tokens.split(sql, true).stream().anyMatch(PostgresRules::endsTransaction)
-                ? "an SQL statement would end the transaction of an XA branch. Use the methods of the connection"
-                : null;
+        return DatabaseRules.objectionToEnd(Tokens.split(sql, true));
     }
 
     /** The time, local settings and deferred constraints belong to the transaction. */
@@ -42,11 +40,6 @@ final class PostgresRules implements DatabaseRules {
         try (Statement statement = connection.createStatement()) {
             statement.execute("select 1");
         }
-    }
-
-    private static boolean endsTransaction(Tokens sql) {
-        return sql.is(0, "commit", "end", "abort") || sql.is(0, "prepare") && sql.is(1, "transaction")
-                || sql.is(0, "rollback") && !sql.contains("to");
     }
 
     /** With a cursor, the rows that nobody fetches would not be evaluated. */

@@ -244,6 +244,12 @@ class SeataAgentXaIT {
     }
 
     @Test
+    void caughtRollbackStatementVetoes() throws Exception {
+        assertThat(run("open", "begin", add, "ROLLBACK WORK", "commit", "close")).isNotEmpty();
+        assertVetoed("would end the transaction");
+    }
+
+    @Test
     void unwrappedConnectionCannotCommitTheBranch() throws Exception {
         assertThat(run("open", "begin", add, "commitUnwrapped", "rollback", "close")).isNotEmpty();
         assertVetoed("XA branch");
