@@ -66,7 +66,10 @@ final class DriverStatements {
             return Scope.INTERNAL.enter();
         }
         for (Tokens sql : Tokens.split(text, isPostgres)) {
-            Effect effect = Effect.of(sql);
+            boolean hidesWrite = (participation == Participation.ACTION || FencedWork.isOn(connection))
+                    && sql.is(0, SELECT, "with", "values", "set")
+                    && writingFunction(connection, sql, isPostgres) != null;
+            Effect effect = hidesWrite ? Effect.WRITE : Effect.of(sql);
             check(connection, sql, effect, participation);
             if (participation == Participation.XA) {
                 XaVisibility.check(connection, sql, effect);
@@ -81,7 +84,7 @@ final class DriverStatements {
                 requireDurableCommits(connection, isPostgres);
                 RoutedActions.beforeWrite();
             }
-            if (effect == Effect.LOCK && !isPostgres) {
+            if ((hidesWrite || effect == Effect.LOCK) && !isPostgres) {
                 // A streamed result would report its deadlock after this call.
                 ((Statement) call.target()).setFetchSize(0);
             }
@@ -214,19 +217,25 @@ final class DriverStatements {
 
     private static void requireNoWritingFunction(Connection connection, Tokens sql, boolean isPostgres)
             throws Exception {
+        String name = writingFunction(connection, sql, isPostgres);
+        if (name == null) {
+            return;
+        }
+        if (Participation.current() == Participation.NONE) {
+            LostXid.refuse("a write of the view or function " + name, SQLException::new);
+            return;
+        }
+        throw new SQLException(Veto.refuse("a rollback would not undo the writes of the view or function " + name
+                + ". If a function has none, declare it as " + (isPostgres ? "STABLE" : "READS SQL DATA")
+                + ". If they may remain, set " + Waiver.UNMANAGED_FUNCTIONS.property()));
+    }
+
+    private static @Nullable String writingFunction(Connection connection, Tokens sql, boolean isPostgres)
+            throws Exception {
         Completion leave = Scope.INTERNAL.enter();
         try {
-            String name = WritingFunctions.firstIn(sql, connection, isPostgres);
-            if (name != null && !Waiver.UNMANAGED_FUNCTIONS.lists(name)) {
-                if (Participation.current() == Participation.NONE) {
-                    LostXid.refuse("a write of the view or function " + name, SQLException::new);
-                    return;
-                }
-                throw new SQLException(Veto.refuse("a rollback would not undo the writes of the view or function "
-                        + name
-                        + ". If a function has none, declare it as " + (isPostgres ? "STABLE" : "READS SQL DATA")
-                        + ". If they may remain, set " + Waiver.UNMANAGED_FUNCTIONS.property()));
-            }
+            return WritingFunctions.in(sql, connection, isPostgres)
+                    .filter(name -> !Waiver.UNMANAGED_FUNCTIONS.lists(name)).findFirst().orElse(null);
         } finally {
             leave.run();
         }

@@ -35,7 +35,8 @@ final class TableAccess {
     }
 
     void requireReadable(String table) throws SQLException {
-        requireReadable(table, "is read without a lock", "Read it by a unique key with FOR UPDATE");
+        requireReadable(table, "is read without a lock",
+                "Read it by a unique key with FOR UPDATE, even if this transaction has already locked the row");
     }
 
     void requireReadable(String table, String problem, String remedy) throws SQLException {

@@ -11,7 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The stored functions of a database that are not declared as read-only, and the views that call them. Immutable. */
 public final class WritingFunctions {
@@ -51,24 +52,20 @@ public final class WritingFunctions {
         }
     }
 
-    /** Returns the first such function or view that a statement names. */
-    public static @Nullable String firstIn(Tokens sql, Connection connection, boolean isPostgres) throws SQLException {
+    /** Returns those that a statement names. */
+    public static Stream<String> in(Tokens sql, Connection connection, boolean isPostgres) throws SQLException {
         if (sql.is(0, "show", "set") && !sql.contains("select") || !sql.contains("(") && !sql.contains("from")) {
             // This includes the statements with which a driver initializes its connection.
-            return null;
+            return Stream.empty();
         }
         return KNOWN.get(Arrays.asList(connection.getMetaData().getURL(), sql.calls().toString()),
-                () -> new WritingFunctions(connection, isPostgres)).firstIn(sql);
+                () -> new WritingFunctions(connection, isPostgres)).in(sql);
     }
 
-    private @Nullable String firstIn(Tokens sql) {
-        for (int i = 0; i < sql.size(); i++) {
-            if (sql.isName(i)
-                    && (sql.isCall(i) ? functions : views).contains(sql.name(i))) {
-                return sql.name(i);
-            }
-        }
-        return null;
+    private Stream<String> in(Tokens sql) {
+        return IntStream.range(0, sql.size())
+                .filter(i -> sql.isName(i) && (sql.isCall(i) ? functions : views).contains(sql.name(i)))
+                .mapToObj(sql::name);
     }
 
     private void addMysqlViews(Connection connection) throws SQLException {
@@ -82,7 +79,7 @@ public final class WritingFunctions {
         }
         for (boolean hasGrown = true; hasGrown;) {
             hasGrown = definitions.entrySet()
-                    .removeIf(view -> firstIn(view.getValue()) != null && views.add(view.getKey()));
+                    .removeIf(view -> in(view.getValue()).findAny().isPresent() && views.add(view.getKey()));
         }
     }
 }

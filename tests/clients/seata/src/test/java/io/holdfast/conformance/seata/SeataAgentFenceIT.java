@@ -165,6 +165,17 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void queryOfAWritingFunctionIsAWrite() throws Exception {
+        account.database().execute("create or replace function top_up() returns int " + (dialect == Dialect.POSTGRESQL
+                ? "language sql as $$ %s returning 1 $$"
+                : "modifies sql data begin %s; return 1; end").formatted(account.update(5)));
+        assertRefused("suspends its global transaction", "Fenced.onConnection", "suspend", "select top_up()", "resume");
+        assertRefused("a fenced method has handed it", "Fenced.inBoundTask", "TCC", "select top_up()");
+        commit("Fenced.execute", "select top_up()");
+        assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @Test
     void callOfATryNeedsTheXid() throws Exception {
         AtomicInteger received = new AtomicInteger();
         HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/",

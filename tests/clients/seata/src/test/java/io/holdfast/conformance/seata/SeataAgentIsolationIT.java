@@ -53,7 +53,7 @@ class SeataAgentIsolationIT {
                     deployment.start("isolated-" + mode, Application.WITH_AGENT, "driver.mode=" + mode,
                             "driver.actions=Scripted",
                             "holdfast.agent.unlockedTables=region,heading", "holdfast.agent.ownedTables=Entry:Account",
-                            "holdfast.agent.actionsWithoutFence="));
+                            "holdfast.agent.actionsWithoutFence=", "holdfast.agent.unmanagedFunctions=next_key"));
         }
         shop = SHOPS.get(key);
     }
@@ -184,6 +184,15 @@ class SeataAgentIsolationIT {
                 "create function erase(region) returns int language sql as 'delete from receipt returning 1'");
         eventually(() -> assertRefused("funds " + UNLOCKED, "select r.funds from region r"));
         eventually(() -> assertRefused("function erase", "select r.erase from region r"));
+    }
+
+    @Test
+    void listedFunctionDoesNotCoverAnother() throws Exception {
+        start("at");
+        deployment.orders.execute("create function next_key() returns int return 1",
+                "create function next_fee() returns int return 1");
+        assertRefused("writes of the view or function next_fee", "select next_key(), next_fee()");
+        assertCommits("select next_key()");
     }
 
     @Test
