@@ -4,9 +4,11 @@ import com.zaxxer.hikari.HikariDataSource;
 import java.io.ByteArrayInputStream;
 import java.io.StringReader;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Types;
 import javax.sql.DataSource;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.core.model.BranchType;
@@ -174,6 +176,7 @@ final class Sessions {
                     statement.executeQuery(argument).next();
                 }
             }
+            case "bound" -> bind(argument.split(" \\| "));
             case "batch" -> {
                 Statement statement = connection.createStatement();
                 statement.addBatch(argument);
@@ -188,6 +191,27 @@ final class Sessions {
             }
             default -> connection.prepareStatement(argument).execute();
         }
+    }
+
+    /** Takes a statement and its sets of integer parameters, of which several form a batch. */
+    private void bind(String... sqlAndSets) throws SQLException {
+        PreparedStatement statement = connection.prepareStatement(sqlAndSets[0]);
+        for (int set = 1; set < sqlAndSets.length; set++) {
+            String[] values = sqlAndSets[set].split(",");
+            for (int i = 0; i < values.length; i++) {
+                if (values[i].equals("null")) {
+                    statement.setNull(i + 1, Types.INTEGER);
+                } else {
+                    statement.setInt(i + 1, Integer.parseInt(values[i]));
+                }
+            }
+            if (sqlAndSets.length == 2) {
+                statement.executeUpdate();
+                return;
+            }
+            statement.addBatch();
+        }
+        statement.executeBatch();
     }
 
     /** Runs the statement in the given mode, with a data source that a thread-local value routes. A fourth argument selects auto-commit. */

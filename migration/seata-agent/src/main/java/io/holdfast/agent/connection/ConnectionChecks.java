@@ -19,7 +19,7 @@ public final class ConnectionChecks {
         return Stream
                 .of(scopes(), DriverStatements.hooks(), DriverConnections.hooks(), ProxyConnections.hooks(),
                         LocalRollbacks.hooks(), FencedWork.hooks(), RoutedActions.hooks(), ClientReads.hooks(),
-                        KeyGenerators.hooks(),
+                        KeyGenerators.hooks(), XaParameters.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), ForwardedXid.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());

@@ -11,7 +11,6 @@ import io.holdfast.agent.sql.ReadingRoutines;
 import io.holdfast.agent.sql.TableReferences;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.table.ImplicitRoutines;
-import io.holdfast.agent.table.ParentTables;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -100,7 +99,16 @@ final class Isolation {
             return null;
         }
         requireWritable(target, text);
-        return () -> after(call, target);
+        ParentLocks parents = new ParentLocks(connection, access);
+        if (mode == Participation.XA && !isPostgres && effect == Effect.WRITE && !access.isCovered(target)) {
+            parents.acquire(target, sql, text, XaParameters.running(call.name().endsWith("Batch")));
+        }
+        return () -> {
+            after(call, target);
+            if (call.failure() == null) {
+                parents.complete();
+            }
+        };
     }
 
     /** For an action, and for a task without the xid of its transaction. */
@@ -168,11 +176,6 @@ final class Isolation {
         access.requireOwner(table, effect);
         if (access.isCovered(table)) {
             return;
-        }
-        if (mode == Participation.XA && !isPostgres && effect == Effect.WRITE) {
-            for (String parent : ParentTables.of(table, sql, connection)) {
-                access.requireParentLock(parent);
-            }
         }
         if (skipsDuplicates()
                 && (text == null || !isInsertion() || sql.contains("select") || sql.contains(")", ",", "("))) {

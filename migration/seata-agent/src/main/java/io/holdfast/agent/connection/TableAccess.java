@@ -58,14 +58,6 @@ final class TableAccess {
         }
     }
 
-    /** InnoDB releases the shared lock of a foreign key at the prepare, before the child is visible. */
-    void requireParentLock(String parent) throws SQLException {
-        if (!isCovered(parent) && !HeldLocks.include(connection, parent)) {
-            throw refuse(parent, "is referenced under a lock that ends at the prepare",
-                    "First read the referenced row FOR UPDATE");
-        }
-    }
-
     private void requireNoSnapshot(String table) throws SQLException {
         if (!isWaived(table) && connection.getTransactionIsolation() != Connection.TRANSACTION_READ_COMMITTED) {
             throw new SQLException(Veto.refuse("a read of " + table

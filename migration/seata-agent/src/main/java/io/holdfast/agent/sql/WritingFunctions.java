@@ -17,10 +17,14 @@ import java.util.stream.Stream;
 /** The stored functions of a database that are not declared as read-only, and the views that call them. Immutable. */
 public final class WritingFunctions {
 
+    /** Selects the functions of PostgreSQL that can run SQL. The listed extensions of its distribution use no table of the application. */
+    static final String CAN_USE_TABLES = "lanname <> 'internal' and coalesce(probin, '') !~ '^[$]libdir/(uuid-ossp|pgcrypto|pg_trgm"
+            + "|unaccent|citext|hstore|ltree|_int|isn|cube|earthdistance|btree_gist|btree_gin|pg_stat_statements)$'";
+
     /** Selects their object ids in PostgreSQL. */
     public static final String POSTGRES_IDS = "select p.oid from pg_proc p join pg_language l on l.oid = p.prolang"
             + " where provolatile = 'v' and (proname ~ '^(dblink|pg_notify|pg_logical_emit|lowrite|lo_(?!get))'"
-            + " or lanname not in ('c', 'internal') and pronamespace <> 'pg_catalog'::regnamespace)";
+            + " or " + CAN_USE_TABLES + " and pronamespace <> 'pg_catalog'::regnamespace)";
 
     /** Selects the functions that PostgreSQL can also call like a column, as {@code t.name}. */
     static final String TAKES_ROW = "proargtypes[0] in (select oid from pg_type where typtype in ('c', 'p'))";

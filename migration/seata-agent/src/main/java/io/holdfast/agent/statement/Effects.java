@@ -22,6 +22,7 @@ import net.sf.jsqlparser.statement.select.ForMode;
 import net.sf.jsqlparser.statement.select.PlainSelect;
 import net.sf.jsqlparser.statement.select.Values;
 import net.sf.jsqlparser.statement.update.Update;
+import net.sf.jsqlparser.statement.update.UpdateSet;
 import org.jspecify.annotations.Nullable;
 
 /** Determines the effect of a statement, independently of the client's parser. */
@@ -102,20 +103,38 @@ final class Effects {
         Unverifiable.require(insert.getSelect() instanceof Values && !insert.isModifierIgnore()
                 && isEmpty(insert.getDuplicateUpdateSets()) && insert.getConflictAction() == null, SUPPORTED);
         requireUnqualified(insert.getTable());
+        List<List<? extends Expression>> rows = rowsOf(insert);
+        if (rows == null) {
+            throw new Unverifiable(SUPPORTED);
+        }
+        return new RowInsertion(columnsOf(insert), rows);
+    }
+
+    /** For {@code INSERT ... VALUES}. Returns null if a row is not a list. */
+    static @Nullable List<List<? extends Expression>> rowsOf(Insert insert) {
         ExpressionList<?> values = insert.getValues().getExpressions();
-        List<List<? extends Expression>> rows = new ArrayList<>();
         if (values instanceof ParenthesedExpressionList) {
-            rows.add(values);
-        } else {
-            for (Expression row : values) {
-                Unverifiable.require(row instanceof ExpressionList || row instanceof Parenthesis, SUPPORTED);
-                rows.add(row instanceof Parenthesis
-                        ? Collections.singletonList(((Parenthesis) row).getExpression())
-                        : (ExpressionList<?>) row);
+            return Collections.singletonList(values);
+        }
+        List<List<? extends Expression>> rows = new ArrayList<>();
+        for (Expression row : values) {
+            if (row instanceof Parenthesis) {
+                rows.add(Collections.singletonList(((Parenthesis) row).getExpression()));
+            } else if (row instanceof ExpressionList) {
+                rows.add((ExpressionList<?>) row);
+            } else {
+                return null;
             }
         }
-        return new RowInsertion(names(insert.getColumns() == null ? Stream.empty() : insert.getColumns().stream()),
-                rows);
+        return rows;
+    }
+
+    static List<String> columnsOf(Insert insert) {
+        return names(insert.getColumns() == null ? Stream.empty() : insert.getColumns().stream());
+    }
+
+    static List<String> columnsOf(@Nullable List<UpdateSet> sets) {
+        return names(sets == null ? Stream.empty() : sets.stream().flatMap(set -> set.getColumns().stream()));
     }
 
     private static Effect update(Update update) {
@@ -123,7 +142,7 @@ final class Effects {
                 update.getFromItem() == null && isEmpty(update.getStartJoins()) && !update.isModifierIgnore(),
                 SUPPORTED);
         requireUnqualified(update.getTable());
-        return new RowUpdate(names(update.getUpdateSets().stream().flatMap(set -> set.getColumns().stream())),
+        return new RowUpdate(columnsOf(update.getUpdateSets()),
                 new Condition(update.getWhere(), update.getLimit() != null));
     }
 

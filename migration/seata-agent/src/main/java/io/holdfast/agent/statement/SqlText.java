@@ -14,7 +14,8 @@ final class SqlText {
     final String keywords;
     /** In lower case, without the contents of strings. */
     private final String names;
-    private final boolean hasActiveComment;
+    /** Whether a comment is executable or nested. */
+    final boolean hasActiveComment;
 
     SqlText(String sql, boolean isPostgres) {
         StringBuilder parsed = new StringBuilder();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.sql.Connection;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -337,17 +338,59 @@ class SeataAgentIsolationIT {
     }
 
     @Test
-    void xaBranchLocksTheParentOfItsRow() throws Exception {
+    void xaBranchLocksEachParentOfItsRows() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
         start("xa");
-        deployment.orders.execute("create table depot (id int primary key)", "insert into depot values (1), (2)",
-                "create table crate (id int primary key, home int, note int, foreign key (home) references depot (id) on delete cascade)");
-        String insert = "insert into crate values (1, 1, 0)";
+        deployment.orders.execute("create table depot (id int primary key)",
+                "insert into depot values (1), (2), (3), (4)",
+                "create table crate (id int primary key, hidden int invisible, home int, target int, note int,"
+                        + " foreign key (home) references depot (id), foreign key (target) references depot (id))",
+                "insert into crate values (1, 1, 1, 0)");
+        Map<String, List<String>> lockedDepots = Map.of(
+                "insert into crate values (2, 1, 3, 4)", List.of("1", "3"),
+                "insert into crate (id, target) values (2, 2), (3, null), (4, 4)", List.of("2", "4"),
+                "insert into crate set id = 2, home = 3", List.of("3"),
+                "bound: insert into crate (note, id, home, target) values (?, ?, ?, ?) | 1,2,3,null", List.of("3"),
+                "bound: insert into crate (id, home) values (?, ?) | 2,4 | 3,2", List.of("2", "4"),
+                "bound: update crate c set note = ?, c.`home` = ? where id = ? | 3,2,1", List.of("2"),
+                "update crate set note = 1 where id = 1 and home = 1", List.of());
 
-        assertRefused("ends at the prepare", "begin", insert, "commit");
-        assertCommits("begin", "select id from depot where id = 1 for update", insert, "commit");
-        assertRefused("ends at the prepare", "begin", "update crate set `home` = 2 where id = 1", "commit");
-        assertCommits("begin", "update crate set note = 1 where id = 1 and home = 1", "commit");
+        for (String write : lockedDepots.keySet()) {
+            String xid = shop.begin();
+            assertThat(shop.scenario(xid, "Sessions.proxied", "begin", write, "commit")).as(write).isEmpty();
+            List<String> depots = new ArrayList<>(List.of("1", "2", "3", "4"));
+            depots.removeAll(deployment.orders.column("select id from depot for update skip locked"));
+            shop.rollback(xid);
+            assertThat(depots).as(write).isEqualTo(lockedDepots.get(write));
+        }
+        for (String opaque : List.of("insert into crate (id, home) values (2, 1 + 1)",
+                "insert into crate (id, home) values (2, 1.2)", "update crate set home = home + 1 where id = 1",
+                "replace into crate (id, home) values (2, 1)",
+                "insert into crate (id) values (1) on duplicate key update home = 2")) {
+            assertRefused("ends at the prepare", "begin", "select id from depot where id = 4 for update", opaque,
+                    "commit");
+        }
+    }
+
+    @Test
+    void xaStatementMayInsertTheParentOfItsRow() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        start("xa");
+        deployment.orders.execute(
+                "create table folder (id int primary key, parent int, foreign key (parent) references folder (id))");
+
+        assertCommits("insert into folder values (1, null), (2, 1)");
+        assertThat(deployment.orders.column("select parent from folder where id = 2")).containsExactly("1");
+    }
+
+    @Test
+    void nativeFunctionOfAnExtensionNeedsADeclaration() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        start("xa");
+        deployment.orders.execute("create extension pgstattuple", "create extension pgcrypto");
+
+        assertRefused("pgstattuple " + UNLOCKED, "select pgstattuple('account')");
+        assertCommits("select gen_salt('bf')");
     }
 
     @Test
