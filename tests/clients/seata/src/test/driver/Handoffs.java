@@ -42,6 +42,7 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.StringUtils;
 
 /** Passes work along a route of threads and propagations, and returns its result or its swallowed failure. */
 final class Handoffs {
@@ -93,13 +94,15 @@ final class Handoffs {
             case "read" -> databases.read("orders", sql);
             case "rest" -> Propagators.rest(step[1], step[2], urlOf(step));
             case "feign" -> Propagators.feign(step[1], step[2], urlOf(step));
-            case "dubbo", "grpc" -> {
+            case "dubbo", "grpc", "hsf" -> {
                 // Only SeataAgentRpcIT has these classes.
                 Callable<String> handler = () -> follow(List.of(step).subList(3, step.length));
                 ReflectionTestUtils.invokeMethod(
-                        Class.forName(step[0].equals("dubbo") ? "driver.rpc.DubboCalls" : "driver.rpc.GrpcCalls"),
-                        "call", step[1], step[2], handler);
+                        Class.forName("driver.rpc." + StringUtils.capitalize(step[0]) + "Calls"), "call", step[1],
+                        step[2], handler);
             }
+            case "publish" ->
+                ReflectionTestUtils.invokeMethod(Class.forName("driver.brokers.Producers"), step[1], step[2]);
             case "context" -> {
                 return RootContext.getXID() + " " + RootContext.getBranchType();
             }
@@ -116,6 +119,7 @@ final class Handoffs {
             }
             case "begin" -> GlobalTransactionContext.getCurrentOrCreate().begin();
             case "interrupt" -> Thread.currentThread().interrupt();
+            case "response" -> new LinkedBlockingQueue<>(List.of("")).take();
             case "gate" -> GATE.acquire();
             case "hikari" -> {
                 try (HikariDataSource pool = new HikariDataSource()) {

@@ -49,10 +49,14 @@ final class Bindings {
         return null;
     }
 
-    /** Stacked RPC filters and the Saga engine repeat a bind without harm. {@link InProcessCalls} covers a filter on its caller's thread. */
+    /**
+     * Stacked RPC filters and the Saga engine repeat a bind without harm. {@link InProcessCalls} covers a filter on its caller's thread,
+     * except that of HSF.
+     */
     private static boolean isCalledByFramework() {
         return Stream.of(new Throwable().getStackTrace()).map(StackTraceElement::getClassName)
                 .filter(name -> !name.startsWith("io.holdfast.agent.") && !name.endsWith(".RootContext")).limit(1)
+                .filter(caller -> !caller.contains(".seata.integration.hsf."))
                 .anyMatch(caller -> Stream.of("org.apache.", "io.seata.", "com.alibaba.").anyMatch(caller::startsWith));
     }
 

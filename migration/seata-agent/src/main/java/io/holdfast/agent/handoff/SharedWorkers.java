@@ -21,12 +21,14 @@ final class SharedWorkers {
     }
 
     static Stream<JdkHook> jdkHooks() {
-        // A task that waits on a queue is a consumer. SynchronousQueue is missing because HikariCP passes connections through one.
+        // SynchronousQueue is missing because HikariCP passes connections through one.
         Stream<JdkHook> consumers = Stream.of("ArrayBlockingQueue", "LinkedBlockingQueue", "LinkedBlockingDeque",
                 "PriorityBlockingQueue", "DelayQueue", "LinkedTransferQueue")
-                .map(queue -> JdkHook.onResult("java.util.concurrent." + queue,
-                        namedOneOf("take", "drainTo").or(named("poll").and(takesArguments(2))),
-                        element -> ThreadOrigins.current().switchTo(null)));
+                .map(name -> "java.util.concurrent." + name)
+                .flatMap(type -> Stream.of(
+                        JdkHook.onConstruction(type, queue -> ThreadOrigins.current().noteCreation(queue)),
+                        JdkHook.around(type, namedOneOf("take", "drainTo").or(named("poll").and(takesArguments(2))),
+                                queue -> ThreadOrigins.current().consume(queue))));
         // The scheduler of virtual threads must not wait for the locks of a TaskMap.
         return Stream.concat(consumers, Stream.of(JdkHook.around("java.lang.VirtualThread",
                 method -> !method.isStatic() && method.getName().contains("RunContinuation"),

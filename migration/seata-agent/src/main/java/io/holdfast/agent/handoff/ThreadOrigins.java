@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class ThreadOrigins {
 
     private static final TaskMap<Origin> STARTED = new TaskMap<>();
+    private static final TaskMap<Origin> CREATED_QUEUES = new TaskMap<>();
     private static final ThreadLocal<ThreadOrigins> CURRENT = ThreadLocal.withInitial(ThreadOrigins::new);
 
     private @Nullable Origin bound;
@@ -102,6 +103,21 @@ final class ThreadOrigins {
     /** For a worker that has finished its previous task. */
     void switchTo(@Nullable Origin origin) {
         inherited = origin;
+    }
+
+    void noteCreation(Object queue) {
+        if (inherited != null) {
+            CREATED_QUEUES.attach(queue, inherited);
+        }
+    }
+
+    /**
+     * A task that waits on a shared queue then works for others. On one that a task of the same origin has created, it waits for a response, as
+     * client libraries do. Returns the code to run after the wait, if any.
+     */
+    @Nullable
+    Runnable consume(Object queue) {
+        return inherited == null || inherited.equals(CREATED_QUEUES.get(queue)) ? null : forget;
     }
 
     /** For a task that can run within another. Returns the code that leaves it. */

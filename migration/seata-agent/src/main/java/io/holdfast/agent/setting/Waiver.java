@@ -10,12 +10,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Exempts the listed tables, hosts, actions or state machines from one check, or turns one off. */
+/** Exempts the listed tables, hosts, topics, actions or state machines from one check, or turns one off. */
 public enum Waiver {
     TABLES("acceptedTables"),
     UNMANAGED_TABLES("unmanagedTables"),
     UNMANAGED_FUNCTIONS("unmanagedFunctions"),
     UNMANAGED_HOSTS("unmanagedHosts"),
+    UNMANAGED_TOPICS("unmanagedTopics"),
     UNLOCKED_TABLES("unlockedTables"),
     OWNED_TABLES("ownedTables"),
     SHARED_TABLES("sharedTables"),
@@ -78,7 +79,8 @@ public enum Waiver {
                     property + " has the entry " + entry + "; allowed: HOST, HOST:PORT or *");
         }
         if (entry.contains(ALL)
-                && !(entry.equals(ALL) && (this == UNLOCKED_TABLES || this == NO_FENCE || this == UNMANAGED_HOSTS))) {
+                && !(entry.equals(ALL) && (this == UNLOCKED_TABLES || this == NO_FENCE || this == UNMANAGED_HOSTS
+                        || this == UNMANAGED_TOPICS))) {
             throw new IllegalArgumentException(property + " has the entry " + entry + "; allowed: complete names");
         }
     }

@@ -3,6 +3,7 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The agent with Dubbo and gRPC. A call is {@code FRAMEWORK:TRANSPORT:OPTIONS}, followed by the steps of its handler. */
+/** The agent with Dubbo, gRPC and HSF. A call is {@code FRAMEWORK:TRANSPORT:OPTIONS}, followed by the steps of its handler. */
 @Tag("nightly")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SeataAgentRpcIT {
@@ -94,6 +95,13 @@ class SeataAgentRpcIT {
             "thread grpc:direct:header write"})
     void tasksAreStillFollowedAfterAnInProcessCall(String route) throws Exception {
         assertThat(run(route)).contains(REFUSED);
+        assertVetoed();
+    }
+
+    @Test
+    void anHsfCallOnTheCallersThreadIsRefused() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
+        assertThat(run("hsf:direct:seata write")).contains("already has its xid");
         assertVetoed();
     }
 
