@@ -5,10 +5,13 @@ import java.net.URLClassLoader;
 import java.util.concurrent.CompletableFuture;
 import org.apache.seata.core.context.RootContext;
 import org.springframework.context.ApplicationContext;
+import org.springframework.http.ResponseEntity;
 import org.springframework.test.web.servlet.request.MockMvcRequestBuilders;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.util.ClassUtils;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.filter.CharacterEncodingFilter;
 import org.springframework.web.servlet.FrameworkServlet;
@@ -45,6 +48,20 @@ public record Provider(Databases databases, String steps) {
         return RootContext.inGlobalTransaction();
     }
 
+    /** Takes a header that replaces {@code TX_XID}, its value, and the steps. */
+    static Object callWithHeader(ApplicationContext beans, String... arguments) throws Exception {
+        return MockMvcBuilders.standaloneSetup(new Provider(beans.getBean(Databases.class), arguments[2])).build()
+                .perform(MockMvcRequestBuilders.post("/").header(arguments[0], arguments[1])).andReturn().getResponse()
+                .getContentAsString();
+    }
+
+    /** Takes the xid, and the status with which an exception handler responds to a failure. Returns that of the response. */
+    static Object callFailing(ApplicationContext beans, String... arguments) throws Exception {
+        return MockMvcBuilders.standaloneSetup(new Provider(null, arguments[1])).build()
+                .perform(MockMvcRequestBuilders.post("/failing").header("TX_XID", arguments[0])).andReturn()
+                .getResponse().getStatus();
+    }
+
     /** Dispatches a request within the current one. */
     static void include() throws Exception {
         MockMvcBuilders.standaloneSetup(new Provider(null, "")).build()
@@ -68,6 +85,17 @@ public record Provider(Databases databases, String steps) {
     public CompletableFuture<String> defer() throws Exception {
         handle();
         return new CompletableFuture<>();
+    }
+
+    @PostMapping("/failing")
+    public void fail(@RequestHeader("TX_XID") String xid) {
+        RootContext.bind(xid);
+        throw new ArithmeticException("insufficient funds");
+    }
+
+    @ExceptionHandler(ArithmeticException.class)
+    public ResponseEntity<String> report() {
+        return ResponseEntity.status(Integer.parseInt(steps)).body("declined");
     }
 
     /** Ends as Seata's interceptor does. */

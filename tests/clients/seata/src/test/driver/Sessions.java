@@ -107,6 +107,20 @@ final class Sessions {
         return "";
     }
 
+    /** Takes whether the transaction is read-only. It fails before any statement. */
+    static Object caughtFailure(ApplicationContext beans, String... isReadOnly) {
+        TransactionTemplate local = new TransactionTemplate(
+                new DataSourceTransactionManager(beans.getBean(Databases.class).source("orders")));
+        local.setReadOnly(Boolean.parseBoolean(isReadOnly[0]));
+        try {
+            return local.execute(status -> {
+                throw new ArithmeticException("insufficient funds");
+            });
+        } catch (ArithmeticException e) {
+            return e.getMessage();
+        }
+    }
+
     static Object beginInLocalTransaction(ApplicationContext beans, String... lockedSteps) throws Exception {
         DataSourceTransactionManager local = new DataSourceTransactionManager(
                 beans.getBean(Databases.class).source("orders"));

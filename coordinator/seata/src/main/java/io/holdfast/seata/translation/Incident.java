@@ -148,7 +148,8 @@ public enum Incident {
                     + " transactions that the log names for this incident. Otherwise accept the risk retried-writes. Then settle"
                     + " this transaction"),
     LEAKED_XID(
-            "an application has used an xid after its decision. If a thread has kept it, as after an asynchronous controller,"
+            "an application has used an xid after its decision. That is harmless for a slow request after a timeout."
+                    + " If a thread has kept the xid, as after an asynchronous controller,"
                     + " other requests may have joined that transaction. Check those that the log names for this incident, then"
                     + " settle this transaction. See the risk leaked-xids"),
     INTERRUPTED_COMMIT(

@@ -32,6 +32,7 @@ public final class ConnectionChecks {
                         namedOneOf("executeUpdate", "selectOne", "selectList"), call -> Scope.INTERNAL.enter()),
                 ApplicationStatement.hook(),
                 HiddenFailures.hook(),
+                HandledExceptions.hook(),
                 HiddenFailures.hookOnTccHooks(),
                 LargeObjects.hook(),
                 PhaseTwo.hookOn("rm.tcc.TCCResourceManager"),

@@ -2,6 +2,7 @@ package io.holdfast.agent.connection;
 
 import io.holdfast.agent.handoff.InProcessCalls;
 import io.holdfast.agent.handoff.LostXid;
+import io.holdfast.agent.handoff.RequestMarker;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
@@ -22,11 +23,27 @@ final class ForwardedXid {
     private static final String GRPC = "integration.grpc.interceptor.server.";
     private static final ThreadLocal<@Nullable ForwardedXid> CURRENT = new ThreadLocal<>();
 
+    /** Where the request has its xid, with the reason to refuse a write before that is bound. */
+    private enum Source {
+        TX_XID("this request has a TX_XID that nothing has bound yet. Write only after Seata's interceptor, which WebMvcConfigurationSupport disables,"
+                + " and in a gRPC stream only in onCompleted()"),
+        MARKER("this request comes from a global transaction, but has no TX_XID. Send that header, and let proxies pass it: nginx needs"
+                + " underscores_in_headers on");
+
+        final String problem;
+
+        Source(String problem) {
+            this.problem = problem;
+        }
+    }
+
     private final String xid;
+    private final Source source;
     private boolean wasBound;
 
-    private ForwardedXid(String xid) {
+    private ForwardedXid(String xid, Source source) {
         this.xid = xid;
+        this.source = source;
     }
 
     static List<Hook> hooks() {
@@ -49,16 +66,24 @@ final class ForwardedXid {
     }
 
     private static @Nullable Completion enter(Object request) {
-        return Members.has(request, "getHeader")
-                ? receive((String) Members.call(request, "getHeader", "TX_XID"))
-                : null;
+        if (!Members.has(request, "getHeader")) {
+            return null;
+        }
+        String xid = (String) Members.call(request, "getHeader", "TX_XID");
+        return xid == null || xid.isEmpty()
+                ? receive((String) Members.call(request, "getHeader", RequestMarker.HEADER), Source.MARKER)
+                : receive(xid);
     }
 
     private static @Nullable Completion receive(@Nullable String xid) {
+        return receive(xid, Source.TX_XID);
+    }
+
+    private static @Nullable Completion receive(@Nullable String xid, Source source) {
         if (xid == null || xid.isEmpty() || CURRENT.get() != null || Seata.xid() != null) {
             return null;
         }
-        CURRENT.set(new ForwardedXid(xid));
+        CURRENT.set(new ForwardedXid(xid, source));
         return () -> {
             CURRENT.remove();
             if (xid.equals(Seata.xid())) {
@@ -97,10 +122,9 @@ final class ForwardedXid {
 
     static <E extends Exception> void requireBound(Function<String, E> refusal) throws E {
         if (isIgnored()) {
-            String reason = "this request has a TX_XID that nothing has bound yet. Write only after Seata's interceptor, which WebMvcConfigurationSupport disables,"
-                    + " and in a gRPC stream only in onCompleted(). Or list the table in "
-                    + Waiver.UNMANAGED_TABLES.property();
-            Veto.cast(Objects.requireNonNull(CURRENT.get()).xid, reason);
+            ForwardedXid request = Objects.requireNonNull(CURRENT.get());
+            String reason = request.source.problem + ". Or list the table in " + Waiver.UNMANAGED_TABLES.property();
+            Veto.cast(request.xid, reason);
             throw refusal.apply(Veto.refuse(reason));
         }
     }

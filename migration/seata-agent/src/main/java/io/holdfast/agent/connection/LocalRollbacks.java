@@ -27,7 +27,7 @@ public final class LocalRollbacks {
                         ElementMatchers.named("setRollbackOnly"), call -> () -> marked(call.target())),
                 Hook.on(ElementMatchers
                         .named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
-                        ElementMatchers.named("processRollback"), LocalRollbacks::discardDeferredWrites));
+                        ElementMatchers.named("processRollback"), LocalRollbacks::rollBackInSpring));
     }
 
     /** Returns a test of whether this thread has since called {@code setRollbackOnly()} on a writing transaction, without the waiver. */
@@ -48,15 +48,20 @@ public final class LocalRollbacks {
         return Scope.PROXY.enter(() -> preventCommit(xid, "a local transaction with AT writes was rolled back"));
     }
 
-    /** No connection has seen these writes yet. */
-    private static @Nullable Completion discardDeferredWrites(Call call) {
+    private static @Nullable Completion rollBackInSpring(Call call) {
         String xid = Seata.xid();
-        if (xid != null && Seata.mode() != Seata.Mode.SAGA
-                && (Boolean) Members.get(call.argument(0), "isNewTransaction")
-                && BoundSessions.haveDeferredWrites(xid)) {
+        Seata.Mode mode = Seata.mode();
+        Object status = call.argument(0);
+        if (xid == null || mode == Seata.Mode.SAGA || !(Boolean) Members.get(status, "isNewTransaction")) {
+            return null;
+        }
+        if (BoundSessions.haveDeferredWrites(xid)) {
             preventCommit(xid, "a local transaction with unflushed writes was rolled back");
         }
-        return null;
+        // A method can fail before its first write. Any more specific reason comes first.
+        return (mode == Seata.Mode.AT || mode == Seata.Mode.XA) && !(Boolean) Members.get(status, "isReadOnly")
+                ? () -> preventCommit(xid, "a Spring transaction was rolled back")
+                : null;
     }
 
     /** The branches that have followed the savepoint would remain. */
@@ -85,7 +90,7 @@ public final class LocalRollbacks {
         }
     }
 
-    private static void preventCommit(@Nullable String xid, String event) {
+    static void preventCommit(@Nullable String xid, String event) {
         if (xid != null && !Waiver.LOCAL_ROLLBACKS.isSet()) {
             GlobalBoundaries.preventCommit(xid,
                     event + ". Throw an exception to roll back globally. If such work is optional or retried, set "

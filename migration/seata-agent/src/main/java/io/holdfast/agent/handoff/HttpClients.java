@@ -14,13 +14,16 @@ import java.net.HttpURLConnection;
 import java.net.ProtocolException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import net.bytebuddy.description.method.MethodDescription;
 import net.bytebuddy.matcher.ElementMatcher;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the {@link HttpRule} after the last interceptor of a client. Spring's clients and Feign delegate to these. */
+/** Applies the {@link HttpRule} and the {@link RequestMarker} after the last interceptor of a client. Spring's clients and Feign delegate to these. */
 final class HttpClients {
+
+    private static final String URL_CONNECTION = "sun.net.www.protocol.http.HttpURLConnection";
 
     private interface Adapter {
         void check(Origin origin, Call call) throws IOException;
@@ -31,9 +34,11 @@ final class HttpClients {
 
     static Stream<JdkHook> jdkHooks() {
         return Stream.of(
-                JdkHook.around("sun.net.www.protocol.http.HttpURLConnection", named("writeRequests"),
+                JdkHook.onConstruction(URL_CONNECTION, HttpClients::markUrlConnection),
+                JdkHook.around(URL_CONNECTION, named("writeRequests"),
                         HttpClients::checkUrlConnection),
-                JdkHook.onFirstArgument("jdk.internal.net.http.HttpClientFacade", namedOneOf("send", "sendAsync"),
+                JdkHook.replacingFirstArgument("jdk.internal.net.http.HttpClientFacade",
+                        namedOneOf("send", "sendAsync"),
                         HttpClients::checkJdkClient));
     }
 
@@ -68,17 +73,38 @@ final class HttpClients {
         return null;
     }
 
-    private static void checkJdkClient(@Nullable Object request) {
+    /** Its headers are final by the time of the check. */
+    private static void markUrlConnection(Object target) {
+        Origin origin = ThreadOrigins.current().transaction();
+        if (origin != null) {
+            HttpURLConnection connection = (HttpURLConnection) target;
+            RequestMarker.add(origin, connection.getURL(), connection::setRequestProperty);
+        }
+    }
+
+    /** Returns the request to send. */
+    private static @Nullable Object checkJdkClient(@Nullable Object request) {
         Origin origin = ThreadOrigins.current().transaction();
         if (origin == null || request == null) {
-            return;
+            return request;
         }
         try {
-            // The class of the request itself is not accessible.
+            // The classes of the request and its builder are not accessible.
             Class<?> api = Class.forName("java.net.http.HttpRequest");
+            Class<?> builderApi = Class.forName("java.net.http.HttpRequest$Builder");
+            Object uri = api.getMethod("uri").invoke(request);
             Optional<?> xid = (Optional<?>) Members.get(api.getMethod("headers").invoke(request), "firstValue", XID);
-            HttpRule.check(origin, api.getMethod("method").invoke(request), api.getMethod("uri").invoke(request),
-                    xid.orElse(null));
+            HttpRule.check(origin, api.getMethod("method").invoke(request), uri, xid.orElse(null));
+            if (!HttpRule.isManaged(uri)) {
+                return request;
+            }
+            BiPredicate<String, String> allHeaders = (name, value) -> true;
+            Object copy = api.getMethod("newBuilder", api, BiPredicate.class).invoke(null, request, allHeaders);
+            builderApi.getMethod("setHeader", String.class, String.class).invoke(copy, RequestMarker.HEADER,
+                    origin.xid);
+            return builderApi.getMethod("build").invoke(copy);
+        } catch (NoSuchMethodException beforeJava16) {
+            return request;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
@@ -89,6 +115,9 @@ final class HttpClients {
         // OkHttp passes this exception to a callback, and does not retry after it.
         HttpRule.check(origin, Members.get(request, "method"), Members.get(request, "url"),
                 Members.call(request, "header", XID), ProtocolException::new);
+        RequestMarker.add(origin, Members.get(request, "url"), (name, value) -> Members.setField(call.argument(0),
+                "request",
+                Members.get(Members.get(Members.get(request, "newBuilder"), "header", name, value), "build")));
     }
 
     private static void checkApache4Async(Origin origin, Call call) {
@@ -100,17 +129,18 @@ final class HttpClients {
     }
 
     private static void checkApache4(Origin origin, Object request, Object context) {
-        HttpRule.check(origin, Members.get(Members.get(request, "getRequestLine"), "getMethod"),
-                String.valueOf(Members.call(context, "getAttribute", "http.target_host")), apacheXid(request));
+        checkApache(origin, request, Members.get(Members.get(request, "getRequestLine"), "getMethod"),
+                String.valueOf(Members.call(context, "getAttribute", "http.target_host")));
     }
 
     static void checkApache5(Origin origin, Object request) {
-        HttpRule.check(origin, Members.get(request, "getMethod"),
-                Members.call(request, "getScheme") + "://" + Members.call(request, "getAuthority"), apacheXid(request));
+        checkApache(origin, request, Members.get(request, "getMethod"),
+                Members.call(request, "getScheme") + "://" + Members.call(request, "getAuthority"));
     }
 
-    private static @Nullable Object apacheXid(Object request) {
+    private static void checkApache(Origin origin, Object request, Object method, String url) {
         Object header = Members.call(request, "getFirstHeader", XID);
-        return header == null ? null : Members.call(header, "getValue");
+        HttpRule.check(origin, method, url, header == null ? null : Members.call(header, "getValue"));
+        RequestMarker.add(origin, url, (name, value) -> Members.call(request, "setHeader", name, value));
     }
 }

@@ -63,10 +63,12 @@ final class HttpRule {
     }
 
     static boolean isViolated(Object method, Object url, @Nullable Object xid) {
-        if (HARMLESS.contains(method.toString().toUpperCase(Locale.ROOT))
-                || xid != null && !xid.toString().trim().isEmpty()) {
-            return false;
-        }
+        return !HARMLESS.contains(method.toString().toUpperCase(Locale.ROOT))
+                && (xid == null || xid.toString().trim().isEmpty()) && isManaged(url);
+    }
+
+    /** Whether a request of this thread is the work of its transaction. */
+    static boolean isManaged(Object url) {
         String address = addressOf(url);
         return !Waiver.UNMANAGED_HOSTS.lists(address)
                 && !Waiver.UNMANAGED_HOSTS.lists(address.replaceFirst(":\\d+$", ""))

@@ -6,6 +6,7 @@ import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Applies the {@link HttpRule} to Jetty's client, whose listeners can add headers on any thread until a request is sent. */
@@ -40,12 +41,15 @@ final class JettyRequests {
         try {
             // A request has no URI if its path is not valid in one.
             Object uri = Members.call(request, "getURI");
+            Object url = uri != null
+                    ? uri
+                    : "http://" + Members.get(request, "getHost") + ":" + Members.get(request, "getPort");
             // The stream of a body would throw an unchecked or I/O exception twice, and Spring would then fail to suppress it.
-            HttpRule.check(origin, Members.get(request, "getMethod"),
-                    uri != null
-                            ? uri
-                            : "http://" + Members.get(request, "getHost") + ":" + Members.get(request, "getPort"),
+            HttpRule.check(origin, Members.get(request, "getMethod"), url,
                     Members.call(Members.get(request, "getHeaders"), "get", HttpRule.XID), Exception::new);
+            // In each version, this is the mutable implementation.
+            RequestMarker.add(origin, url, (name, value) -> Members
+                    .call(Objects.requireNonNull(Members.field(request, "headers")), "put", name, value));
         } catch (Exception refusal) {
             // An exception on this thread would not reach the caller.
             Members.call(request, "abort", refusal);

@@ -28,7 +28,7 @@ final class Origin {
         }
     });
 
-    private final String xid;
+    final String xid;
     final Submitter submitter;
     /** Guarded by {@code HELD}. */
     private int holders;

@@ -56,7 +56,11 @@ final class ReactorRequests {
             return null;
         }
         Object request = toNativeRequest.apply(call.target());
-        return () -> HttpRule.check(origin, Members.get(request, "method"), Members.get(request, "resourceUrl"),
-                Members.call(Members.get(request, "requestHeaders"), "get", HttpRule.XID));
+        return () -> {
+            Object url = Members.get(request, "resourceUrl");
+            Object headers = Members.get(request, "requestHeaders");
+            HttpRule.check(origin, Members.get(request, "method"), url, Members.call(headers, "get", HttpRule.XID));
+            RequestMarker.add(origin, url, (name, value) -> Members.call(headers, "set", name, value));
+        };
     }
 }

@@ -5,6 +5,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import net.bytebuddy.asm.Advice;
+import net.bytebuddy.implementation.bytecode.assign.Assigner.Typing;
 
 /** The code that Byte Buddy copies into the JDK, where it can use only the JDK's types. */
 @SuppressWarnings("unchecked")
@@ -36,6 +37,15 @@ final class JdkAdvice {
         @Advice.OnMethodEnter
         static void enter(@Observer Object observer, @Advice.Argument(0) Object argument) {
             ((Consumer<Object>) observer).accept(argument);
+        }
+    }
+
+    static final class ReplacedArgument {
+        @Advice.OnMethodEnter
+        @SuppressWarnings("UnusedVariable")
+        static void enter(@Observer Object observer,
+                @Advice.Argument(value = 0, readOnly = false, typing = Typing.DYNAMIC) Object argument) {
+            argument = ((Function<Object, Object>) observer).apply(argument);
         }
     }
 

@@ -34,6 +34,11 @@ public final class JdkHook {
         return new JdkHook(className, methods, JdkAdvice.FirstArgument.class, observer);
     }
 
+    public static JdkHook replacingFirstArgument(String className, ElementMatcher<? super MethodDescription> methods,
+            Function<@Nullable Object, @Nullable Object> observer) {
+        return new JdkHook(className, methods, JdkAdvice.ReplacedArgument.class, observer);
+    }
+
     public static JdkHook onResult(String className, ElementMatcher<? super MethodDescription> methods,
             Consumer<@Nullable Object> observer) {
         return new JdkHook(className, methods, JdkAdvice.Result.class, observer);

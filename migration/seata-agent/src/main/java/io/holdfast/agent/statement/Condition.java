@@ -85,9 +85,9 @@ final class Condition {
         if (expression instanceof ComparisonOperator) {
             Expression left = ((ComparisonOperator) expression).getLeftExpression();
             Expression right = ((ComparisonOperator) expression).getRightExpression();
-            Operand operand = Operand.of(right);
-            if (expression instanceof EqualsTo && left instanceof Column && operand != null) {
-                equalities.put(SqlText.columnName(((Column) left).getColumnName()), operand);
+            if (expression instanceof EqualsTo) {
+                noteEquality(left, right);
+                noteEquality(right, left);
             }
             return collectTerm(left) && collectTerm(right);
         }
@@ -102,6 +102,13 @@ final class Condition {
         }
         return expression instanceof IsNullExpression
                 && collectTerm(((IsNullExpression) expression).getLeftExpression());
+    }
+
+    private void noteEquality(Expression column, Expression value) {
+        Operand operand = Operand.of(value);
+        if (column instanceof Column && operand != null) {
+            equalities.put(SqlText.columnName(((Column) column).getColumnName()), operand);
+        }
     }
 
     private boolean collectTerm(Expression term) {

@@ -113,6 +113,6 @@ final class Outcome {
         return new Unverifiable("the driver reports " + (total() < 0 ? "an unknown number of" : total())
                 + " written rows, and the "
                 + before.size()
-                + " rows of the undo log may be others. Lock the rows with SELECT ... FOR UPDATE first, and write them by primary key");
+                + " rows of the undo log may be others, because the client may not repeat this condition exactly. Lock the rows with SELECT ... FOR UPDATE first, and write them by primary key");
     }
 }

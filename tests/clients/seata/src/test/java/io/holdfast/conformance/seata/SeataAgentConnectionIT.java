@@ -285,6 +285,37 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void requestThatHasLostItsXidCannotWrite() throws Exception {
+        String xid = shop.begin();
+        assertThat(shop.scenario("", "Provider.callWithHeader", "Holdfast-Seata-Xid", xid, account.select())).isEmpty();
+        assertThat(shop.scenario("", "Provider.callWithHeader", "Holdfast-Seata-Xid", xid, write))
+                .contains("has no TX_XID");
+        assertVetoed(xid, "has no TX_XID");
+    }
+
+    @Test
+    void exceptionHandlerCannotHideAFailure() throws Exception {
+        String reported = shop.begin();
+        assertThat(shop.scenario("", "Provider.callFailing", reported, "409")).isEqualTo("409");
+        assertThat(shop.commit(reported)).isEqualTo("Committed");
+
+        String hidden = shop.begin(account.add(1));
+        assertThat(shop.scenario("", "Provider.callFailing", hidden, "200")).isEqualTo("200");
+        assertVetoed(hidden, "with the HTTP status 200");
+    }
+
+    @Test
+    void failureBeforeTheFirstWritePreventsTheCommit() throws Exception {
+        String reading = shop.begin();
+        shop.scenario(reading, "Sessions.caughtFailure", "true");
+        assertThat(shop.commit(reading)).isEqualTo("Committed");
+
+        String writing = shop.begin(account.add(1));
+        shop.scenario(writing, "Sessions.caughtFailure", "false");
+        assertVetoed(writing, "a Spring transaction was rolled back");
+    }
+
+    @Test
     void handlerKeepsItsXidAfterAnInclude() throws Exception {
         String xid = shop.begin();
         assertThat(shop.scenario("", "Provider.call", xid, "bind: " + xid + "\ninclude\n" + write)).isEmpty();

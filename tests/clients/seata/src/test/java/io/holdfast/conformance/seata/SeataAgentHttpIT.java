@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
@@ -32,6 +33,7 @@ class SeataAgentHttpIT {
             .getBytes(StandardCharsets.UTF_8);
 
     private final AtomicInteger received = new AtomicInteger();
+    private final List<String> markers = new CopyOnWriteArrayList<>();
     private final HttpServer managed = listen();
     private final HttpServer unmanaged = listen();
     private final Application shop;
@@ -60,6 +62,7 @@ class SeataAgentHttpIT {
                 exchange -> {
                     try (exchange) {
                         received.incrementAndGet();
+                        markers.addAll(exchange.getRequestHeaders().getOrDefault("Holdfast-Seata-Xid", List.of()));
                         exchange.getRequestBody().readAllBytes();
                         exchange.getResponseHeaders().add("Content-Type", "application/json");
                         exchange.sendResponseHeaders(200, TOKEN.length);
@@ -73,6 +76,7 @@ class SeataAgentHttpIT {
     @BeforeEach
     void begin() {
         received.set(0);
+        markers.clear();
         xid = shop.begin();
     }
 
@@ -121,12 +125,20 @@ class SeataAgentHttpIT {
     @MethodSource("clients")
     void aRequestWithTheXidIsAllowed(String client) {
         assertAllowed("http:" + client + ":POST:tx_xid", managed, 1);
+        assertThat(markers).containsExactly(xid);
+    }
+
+    @Test
+    void aGetWithoutTheXidNamesItsTransaction() {
+        assertAllowed("http:restTemplate:GET:Other NOT_SUPPORTED http:restTemplate:GET:Other", managed, 2);
+        assertThat(markers).containsExactly(xid);
     }
 
     @ParameterizedTest
     @MethodSource("clients")
     void anUnmanagedHostIsAllowed(String client) {
         assertAllowed("http:" + client + ":POST:Other", unmanaged, 1);
+        assertThat(markers).isEmpty();
     }
 
     @ParameterizedTest
@@ -148,6 +160,7 @@ class SeataAgentHttpIT {
     @ValueSource(strings = {"token", "reactiveToken", "nacos", "nacosAsync", "otlp", "zipkin"})
     void infrastructureIsAllowed(String client) {
         assertAllowed("http:" + client + ":POST:Other", managed, 1);
+        assertThat(markers).isEmpty();
     }
 
     /** The driver has an HTTP/2 server of its own, which calls the receiver. */

@@ -89,7 +89,7 @@ class SeataAgentIsolationIT {
                 write + " and balance >= 0",
                 withId("insert into receipt (id, code) values (ID, ID)"),
                 withId("delete from receipt where (code = ID)"), "commit");
-        assertCommits("select 1", lock, write);
+        assertCommits("select 1", withId("select id from account where ID = id for update"), write);
         assertThat(shop.scenario("", "Sessions.proxied", account.select())).isEmpty();
         assertThat(account.balance()).isEqualTo(102);
     }
