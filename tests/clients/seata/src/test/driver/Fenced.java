@@ -104,6 +104,24 @@ public interface Fenced {
         });
     }
 
+    /** Runs the statement in an inner transaction of a Try, which catches its failure and is not marked for rollback. */
+    static Object withFallback(ApplicationContext beans, String... statement) throws Exception {
+        DataSource pool = Databases.pool("orders");
+        DataSourceTransactionManager manager = new DataSourceTransactionManager(pool);
+        manager.setGlobalRollbackOnParticipationFailure(false);
+        configure(pool, new TransactionTemplate(manager));
+        return beans.getBean(Fenced.class).reserve(() -> {
+            try {
+                return new TransactionTemplate(manager).execute(status -> {
+                    new JdbcTemplate(pool).execute(statement[0]);
+                    throw new ArithmeticException("insufficient funds");
+                });
+            } catch (ArithmeticException e) {
+                return true;
+            }
+        });
+    }
+
     /** Runs the steps of {@link Sessions} on the connection of a Try. */
     static Object onConnection(ApplicationContext beans, String... steps) throws Exception {
         DataSource pool = Databases.pool("orders");

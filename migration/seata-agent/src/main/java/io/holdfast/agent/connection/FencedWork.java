@@ -163,6 +163,15 @@ final class FencedWork {
                 && !(Boolean) Members.get(call.argument(0), "isLocalRollbackOnly")) {
             commitJoined();
         }
+        // With globalRollbackOnParticipationFailure=false, Spring would commit its writes with the fence.
+        if (call.name().equals("rollback") && isParticipant(call.argument(0))) {
+            failure = "a transaction of the action " + action + " has failed, but its fence would keep its writes";
+        }
+    }
+
+    private static boolean isParticipant(Object status) {
+        return (Boolean) Members.get(status, "hasTransaction") && !(Boolean) Members.get(status, "isNewTransaction")
+                && !(Boolean) Members.get(status, "hasSavepoint");
     }
 
     private void commitJoined() {

@@ -16,6 +16,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +24,11 @@ import org.jspecify.annotations.Nullable;
 public final class GlobalBoundaries {
 
     private static final String TRANSACTION = "tm.api.DefaultGlobalTransaction";
-    /** The xids whose commit this process checks, with any reason to refuse it. The launcher's transaction object keeps each alive. */
-    private static final Map<String, Optional<String>> LAUNCHED = Collections.synchronizedMap(new WeakHashMap<>());
+    /** The xids that this process has begun and not decided. The launcher's transaction object keeps each alive. */
+    private static final Set<String> LAUNCHED = Collections
+            .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    /** Those that the client's template is certain to decide here, with any reason to refuse their commit. */
+    private static final Map<String, Optional<String>> DECIDED_HERE = Collections.synchronizedMap(new WeakHashMap<>());
     private static final Recent<Boolean> VETOED = new Recent<>();
     /** The xid that this thread has last unbound, unless the client has suspended or ended its transaction. */
     private static final ThreadLocal<@Nullable String> DROPPED = new ThreadLocal<>();
@@ -35,14 +39,15 @@ public final class GlobalBoundaries {
     static List<Hook> hooks() {
         return Arrays.asList(
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", GlobalBoundaries::begin),
+                Hook.onSeata("tm.api.TransactionalTemplate", "beginTransaction", call -> Scope.TEMPLATE_BEGIN.enter()),
                 Hook.onSeata(TRANSACTION, namedOneOf("commit", "rollback"), GlobalBoundaries::decide),
                 Hook.onSeata(TRANSACTION, "suspend", call -> Scope.SUSPENSION.enter()),
                 Hook.onSeata("core.context.RootContext", "unbind", call -> () -> unbound((String) call.result())));
     }
 
-    /** A launcher in this process usually rolls back anyway, so its veto waits for an attempt to commit. */
+    /** A template usually rolls back anyway, so its veto waits for an attempt to commit. Any other launcher can leave that to another process. */
     public static void preventCommit(String xid, String reason) {
-        if (!LAUNCHED.replace(xid, Optional.empty(), Optional.of(reason)) && !LAUNCHED.containsKey(xid)
+        if (!DECIDED_HERE.replace(xid, Optional.empty(), Optional.of(reason)) && !DECIDED_HERE.containsKey(xid)
                 && VETOED.add(xid, true)) {
             Veto.cast(xid, reason);
         }
@@ -63,8 +68,12 @@ public final class GlobalBoundaries {
                             + " so a rollback would leave its writes. Begin it outside"));
         }
         return () -> {
-            if (call.result() != null) {
-                LAUNCHED.put((String) call.result(), Optional.empty());
+            String xid = (String) call.result();
+            if (xid != null) {
+                LAUNCHED.add(xid);
+                if (Scope.TEMPLATE_BEGIN.isInnermost()) {
+                    DECIDED_HERE.put(xid, Optional.empty());
+                }
             }
         };
     }
@@ -73,9 +82,10 @@ public final class GlobalBoundaries {
         String xid = (String) Members.call(call.target(), "getXid");
         if (xid != null && String.valueOf(Members.field(call.target(), "role")).equals("Launcher")) {
             if (call.name().equals("commit")) {
-                LAUNCHED.getOrDefault(xid, Optional.empty()).ifPresent(reason -> Veto.cast(xid, reason));
+                DECIDED_HERE.getOrDefault(xid, Optional.empty()).ifPresent(reason -> Veto.cast(xid, reason));
             }
             LAUNCHED.remove(xid);
+            DECIDED_HERE.remove(xid);
             if (LocalTransaction.abandon(xid, writer -> true) && call.name().equals("commit")) {
                 Veto.cast(xid, "a local transaction with AT writes is still open at the global commit."
                         + " Begin the global transaction outside local ones");
@@ -97,7 +107,7 @@ public final class GlobalBoundaries {
         if (xid != null) {
             DROPPED.set(Scope.SUSPENSION.isInnermost() ? null : xid);
         }
-        if (xid != null && !Scope.SUSPENSION.isInnermost() && !LAUNCHED.containsKey(xid)
+        if (xid != null && !Scope.SUSPENSION.isInnermost() && !LAUNCHED.contains(xid)
                 && LocalTransaction.abandon(xid, Thread.currentThread()::equals)) {
             Veto.cast(xid, "a local transaction with AT writes is still open when its service unbinds the xid."
                     + " End it first, or suspend with the propagation NOT_SUPPORTED");

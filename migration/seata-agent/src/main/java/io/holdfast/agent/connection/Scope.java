@@ -13,6 +13,8 @@ enum Scope {
     PROXY,
     /** A driver, a pool or the Saga store runs its own statements. */
     INTERNAL,
+    /** The template of {@code @GlobalTransactional} begins a transaction. */
+    TEMPLATE_BEGIN,
     /** Seata unbinds the xid to resume it later, or because the transaction has ended. */
     SUSPENSION;
 

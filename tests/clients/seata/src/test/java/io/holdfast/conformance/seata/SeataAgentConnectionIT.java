@@ -387,6 +387,17 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void vetoOfTheLaunchingProcessStopsTheCommitOfAnother() throws Exception {
+        String xid = shop.begin(account.add(1));
+        shop.scenario(xid, "Sessions.rollbackOnly");
+
+        try (RawClient other = RawClient.java(deployment.server, "other")) {
+            other.call(Requests.commit(xid));
+        }
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    @Test
     void waiverAllowsALocalRetry() throws Exception {
         try (Application retrying = deployment.start("retrying", Application.WITH_AGENT, "driver.mode=at",
                 "holdfast.agent.acceptLocalRollbacks=true")) {

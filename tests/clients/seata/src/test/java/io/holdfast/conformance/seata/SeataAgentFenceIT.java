@@ -85,6 +85,11 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void fenceDoesNotCommitAFailedInnerTransaction() throws Exception {
+        assertRefused("would keep its writes", "Fenced.withFallback", account.update(5));
+    }
+
+    @Test
     void myBatisCachesOnlyWithinATransaction() throws Exception {
         assertRefused("has cached before", "Fenced.merge", account.id(), "addToObject", "addToObject");
         assertRefused("defers a MyBatis batch", "Fenced.merge", account.id(), "addInBatch", "addJdbc");
