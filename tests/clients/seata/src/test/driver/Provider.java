@@ -3,9 +3,13 @@ package driver;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.concurrent.CompletableFuture;
+import javax.servlet.DispatcherType;
 import org.apache.seata.core.context.RootContext;
+import org.apache.seata.tm.TransactionManagerHolder;
 import org.springframework.context.ApplicationContext;
+import org.springframework.http.HttpOutputMessage;
 import org.springframework.http.ResponseEntity;
+import org.springframework.http.converter.StringHttpMessageConverter;
 import org.springframework.test.web.servlet.request.MockMvcRequestBuilders;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.util.ClassUtils;
@@ -55,11 +59,38 @@ public record Provider(Databases databases, String steps) {
                 .getContentAsString();
     }
 
-    /** Takes the xid, and the status with which an exception handler responds to a failure. Returns that of the response. */
+    /** Takes a header, its value, and the route and statement of {@link Handoffs}, which a filter follows. */
+    static Object relay(ApplicationContext beans, String... arguments) throws Exception {
+        return MockMvcBuilders.standaloneSetup(new Provider(null, ""))
+                .addFilters(new CharacterEncodingFilter("UTF-8"), (request, response, chain) -> response.getWriter()
+                        .print(Handoffs.run(beans, arguments[2], arguments[3])))
+                .build().perform(MockMvcRequestBuilders.post("/").header(arguments[0], arguments[1])).andReturn()
+                .getResponse().getContentAsString();
+    }
+
+    /**
+     * Takes the xid, the status with which a failure is reported, and a path that selects the failure. Returns the status of the response, and
+     * the outcome of a commit at the moment when its body is written.
+     */
     static Object callFailing(ApplicationContext beans, String... arguments) throws Exception {
-        return MockMvcBuilders.standaloneSetup(new Provider(null, arguments[1])).build()
-                .perform(MockMvcRequestBuilders.post("/failing").header("TX_XID", arguments[0])).andReturn()
-                .getResponse().getStatus();
+        StringBuilder outcome = new StringBuilder();
+        StringHttpMessageConverter committing = new StringHttpMessageConverter() {
+            @Override
+            protected void writeInternal(String body, HttpOutputMessage output) {
+                try {
+                    outcome.append(TransactionManagerHolder.get().commit(arguments[0]));
+                } catch (Exception e) {
+                    outcome.append(e.getMessage());
+                }
+            }
+        };
+        return MockMvcBuilders.standaloneSetup(new Provider(null, arguments[1])).setMessageConverters(committing)
+                .build()
+                .perform(MockMvcRequestBuilders.post(arguments[2]).header("TX_XID", arguments[0]).with(request -> {
+                    request.setDispatcherType(
+                            arguments[2].equals("/error") ? DispatcherType.ERROR : DispatcherType.REQUEST);
+                    return request;
+                })).andReturn().getResponse().getStatus() + " " + outcome;
     }
 
     /** Dispatches a request within the current one. */
@@ -87,12 +118,18 @@ public record Provider(Databases databases, String steps) {
         return new CompletableFuture<>();
     }
 
+    @PostMapping("/unbound")
+    public void failEarly() {
+        throw new ArithmeticException("not authorized");
+    }
+
     @PostMapping("/failing")
     public void fail(@RequestHeader("TX_XID") String xid) {
         RootContext.bind(xid);
         throw new ArithmeticException("insufficient funds");
     }
 
+    @PostMapping("/error")
     @ExceptionHandler(ArithmeticException.class)
     public ResponseEntity<String> report() {
         return ResponseEntity.status(Integer.parseInt(steps)).body("declined");

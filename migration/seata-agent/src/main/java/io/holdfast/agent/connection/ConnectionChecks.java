@@ -20,7 +20,8 @@ public final class ConnectionChecks {
                 .of(scopes(), DriverStatements.hooks(), DriverConnections.hooks(), ProxyConnections.hooks(),
                         LocalRollbacks.hooks(), FencedWork.hooks(), RoutedActions.hooks(), ClientReads.hooks(),
                         KeyGenerators.hooks(), XaParameters.hooks(),
-                        GlobalBoundaries.hooks(), SpringCallbacks.hooks(), ForwardedXid.hooks())
+                        GlobalBoundaries.hooks(), SpringCallbacks.hooks(), ForwardedXid.hooks(),
+                        HandledExceptions.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());
     }
@@ -32,7 +33,6 @@ public final class ConnectionChecks {
                         namedOneOf("executeUpdate", "selectOne", "selectList"), call -> Scope.INTERNAL.enter()),
                 ApplicationStatement.hook(),
                 HiddenFailures.hook(),
-                HandledExceptions.hook(),
                 HiddenFailures.hookOnTccHooks(),
                 LargeObjects.hook(),
                 PhaseTwo.hookOn("rm.tcc.TCCResourceManager"),

@@ -84,12 +84,18 @@ final class ForwardedXid {
             return null;
         }
         CURRENT.set(new ForwardedXid(xid, source));
+        // Until the xid is bound, the calls and tasks of the request would also escape its transaction.
+        Runnable stopFollowing = LostXid.followUnboundRequest(xid);
         return () -> {
             CURRENT.remove();
-            if (xid.equals(Seata.xid())) {
-                // The next request of this thread would join that transaction, or inherit its mode.
-                Members.call(Seata.context(), "unbindBranchType");
-                Members.call(Seata.context(), "unbind");
+            try {
+                if (xid.equals(Seata.xid())) {
+                    // The next request of this thread would join that transaction, or inherit its mode.
+                    Members.call(Seata.context(), "unbindBranchType");
+                    Members.call(Seata.context(), "unbind");
+                }
+            } finally {
+                stopFollowing.run();
             }
         };
     }
@@ -113,6 +119,10 @@ final class ForwardedXid {
                 }
             }
         };
+    }
+
+    static Optional<String> unbound() {
+        return Optional.ofNullable(CURRENT.get()).filter(request -> !request.wasBound).map(request -> request.xid);
     }
 
     static boolean isIgnored() {

@@ -17,7 +17,9 @@ final class Infrastructure {
     /** These must not include filters or wrappers, which are also on the stack of business code. */
     private static final List<String> CALLERS = Arrays.asList("io.seata.discovery.", "io.seata.config.",
             "org.apache.seata.discovery.", "org.apache.seata.config.", "com.alibaba.nacos.common.http.",
-            "com.netflix.discovery.", TOKEN_CLIENTS, "io.opentelemetry.exporter.", "zipkin2.reporter.",
+            "com.netflix.discovery.", TOKEN_CLIENTS,
+            "org.springframework.security.oauth2.server.resource.introspection.",
+            "org.springframework.security.oauth2.jwt.", "io.opentelemetry.exporter.", "zipkin2.reporter.",
             "sun.security.provider.certpath.", SharedWorkers.BEAN_FACTORY);
     /** The clients of these gRPC and Dubbo services also call from their own pools. The first two are those of Nacos. */
     private static final Pattern SERVICES = Pattern.compile("Request|BiRequestStream"

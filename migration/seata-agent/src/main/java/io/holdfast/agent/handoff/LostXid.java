@@ -28,6 +28,16 @@ public final class LostXid {
         return ThreadOrigins.current().enterFence(new Origin(xid, submitter));
     }
 
+    /** Treats this thread as a task of the transaction, until it binds an xid or the returned code has run. */
+    public static Runnable followUnboundRequest(String xid) {
+        Origin origin = new Origin(xid, Submitter.UNBOUND_REQUEST);
+        Runnable leave = ThreadOrigins.current().enter(origin);
+        return () -> {
+            leave.run();
+            origin.end();
+        };
+    }
+
     /** Throws only in the task of an AT or XA transaction, after its veto. */
     public static void refuseRead(String reason) throws SQLException {
         Origin origin = ThreadOrigins.current().lost();

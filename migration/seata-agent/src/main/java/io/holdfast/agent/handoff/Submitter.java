@@ -4,6 +4,12 @@ package io.holdfast.agent.handoff;
 public enum Submitter {
     /** In AT or XA mode. */
     TRANSACTION,
+    /** A request from a transaction, before its receiver has bound the xid. */
+    UNBOUND_REQUEST,
     FENCED_TRY,
-    FENCED_PHASE_TWO
+    FENCED_PHASE_TWO;
+
+    boolean isFenced() {
+        return this == FENCED_TRY || this == FENCED_PHASE_TWO;
+    }
 }

@@ -66,7 +66,7 @@ final class ThreadOrigins {
     /** The fenced method for which this thread works, with or without an xid, but without a fence of its own. */
     @Nullable
     Origin outsideFence() {
-        return fence == null && inherited != null && inherited.submitter != Submitter.TRANSACTION
+        return fence == null && inherited != null && inherited.submitter.isFenced()
                 && inherited.restrictsTasks() ? inherited : null;
     }
 

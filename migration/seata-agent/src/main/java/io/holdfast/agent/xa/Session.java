@@ -196,7 +196,7 @@ final class Session {
         } catch (Exception e) {
             throw fail(
                     "an XA branch could not be registered or started. The guard xa-visibility allows one local transaction per database,"
-                            + " and no TCC or Saga action",
+                            + " and no TCC or Saga action. Without the risk unlisted-aliases, all databases of one kind count as one",
                     e);
         }
     }

@@ -294,14 +294,15 @@ class SeataAgentConnectionIT {
     }
 
     @Test
-    void exceptionHandlerCannotHideAFailure() throws Exception {
-        String reported = shop.begin();
-        assertThat(shop.scenario("", "Provider.callFailing", reported, "409")).isEqualTo("409");
-        assertThat(shop.commit(reported)).isEqualTo("Committed");
+    void handlerCannotHideAFailure() throws Exception {
+        for (String path : List.of("/failing", "/unbound", "/error")) {
+            assertThat(shop.scenario("", "Provider.callFailing", shop.begin(), "409", path)).isEqualTo("409 Committed");
 
-        String hidden = shop.begin(account.add(1));
-        assertThat(shop.scenario("", "Provider.callFailing", hidden, "200")).isEqualTo("200");
-        assertVetoed(hidden, "with the HTTP status 200");
+            String hidden = shop.begin(account.add(1));
+            assertThat(shop.scenario("", "Provider.callFailing", hidden, "200", path)).startsWith("200")
+                    .contains("with the HTTP status 200");
+            eventually(() -> assertThat(account.balance()).isEqualTo(100));
+        }
     }
 
     @Test

@@ -102,6 +102,16 @@ class SeataAgentHandoffIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"TX_XID", "Holdfast-Seata-Xid"})
+    void aRequestWithoutItsXidCannotPassTheWorkOn(String header) throws Exception {
+        assertThat(shop.scenario("", "Provider.relay", header, xid, "pool read", account.select())).isEqualTo(DONE);
+        for (String route : List.of("rest:POST:Other", "pool write")) {
+            assertThat(shop.scenario("", "Provider.relay", header, xid, route, account.update(1))).contains(REFUSED);
+        }
+        assertVetoed();
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"NOT_SUPPORTED pool", "pool NOT_SUPPORTED", "pool NOT_SUPPORTED thread",
             "pool REQUIRES_NEW", "lazyPool", "lazyForkJoin", "eventLoop", "sequential", "periodic", "timer", "consumer",
             "foreignStage", "lazyBean", "libraryThread", "NOT_SUPPORTED named",
