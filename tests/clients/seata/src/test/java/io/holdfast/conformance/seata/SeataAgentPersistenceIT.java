@@ -1,5 +1,6 @@
 package io.holdfast.conformance.seata;
 
+import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -359,7 +360,7 @@ class SeataAgentPersistenceIT {
         }
         String reading = shop.begin(account.add(1));
         assertThatThrownBy(() -> runLocal(reading, "load fail")).hasMessageContaining("business failure");
-        assertThat(shop.commit(reading)).isEqualTo("Committed");
-        assertThat(account.balance()).isEqualTo(101);
+        assertThatThrownBy(() -> shop.commit(reading)).hasMessageContaining("a Spring transaction was rolled back");
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
     }
 }
