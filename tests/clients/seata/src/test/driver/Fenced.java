@@ -7,6 +7,8 @@ import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -120,6 +122,21 @@ public interface Fenced {
                 return true;
             }
         });
+    }
+
+    /** Runs the statement in an XA transaction that a Confirm begins. Returns the error of its first attempt. */
+    static Object transferInConfirm(ApplicationContext beans, String... statement) throws Exception {
+        DataSource pool = Databases.pool("orders");
+        configure(pool, new TransactionTemplate(new DataSourceTransactionManager(pool)));
+        TransactionTemplate suspended = new TransactionTemplate(new DataSourceTransactionManager(pool));
+        suspended.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+        CompletableFuture<String> errors = new CompletableFuture<>();
+        Runnable transfer = new FutureTask<>(() -> beans.getBean(Boundaries.class)
+                .transactional(() -> String.valueOf(errors.complete(Sessions.proxied(beans, statement).toString()))));
+        NEXT_CONFIRM.set(() -> suspended.executeWithoutResult(status -> transfer.run()));
+        beans.getBean(Boundaries.class)
+                .transactional(() -> String.valueOf(beans.getBean(Fenced.class).reserve(() -> true)));
+        return errors.get(1, TimeUnit.MINUTES);
     }
 
     /** Runs the steps of {@link Sessions} on the connection of a Try. */

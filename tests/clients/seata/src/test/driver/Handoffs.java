@@ -21,6 +21,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.persistence.Entity;
 import javax.persistence.Id;
 import org.apache.seata.core.context.RootContext;
@@ -72,6 +73,11 @@ final class Handoffs {
         return new Handoffs(beans.getBean(Databases.class), routeAndSql[1]).follow(List.of(routeAndSql[0].split(" ")));
     }
 
+    static Object openGate(ApplicationContext beans, String... none) {
+        GATE.release();
+        return "";
+    }
+
     /** Opens the gate, and awaits the forgotten task. */
     static String release(ApplicationContext beans, String... none) throws Exception {
         GATE.release();
@@ -96,7 +102,7 @@ final class Handoffs {
             case "feign" -> Propagators.feign(step[1], step[2], urlOf(step));
             case "dubbo", "grpc", "hsf" -> {
                 // Only SeataAgentRpcIT has these classes.
-                Callable<String> handler = () -> follow(List.of(step).subList(3, step.length));
+                Callable<String> handler = () -> follow(handlerRoute(step));
                 ReflectionTestUtils.invokeMethod(
                         Class.forName("driver.rpc." + StringUtils.capitalize(step[0]) + "Calls"), "call", step[1],
                         step[2], handler);
@@ -147,6 +153,11 @@ final class Handoffs {
             }
         }
         return rest.call();
+    }
+
+    /** A handler separates the parts of its own steps by slashes. */
+    private static List<String> handlerRoute(String[] call) {
+        return Stream.of(call).skip(3).map(step -> step.replace('/', ':')).toList();
     }
 
     private void withPendingEntity(Runnable work) {

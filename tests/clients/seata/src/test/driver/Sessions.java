@@ -1,9 +1,11 @@
 package driver;
 
+import com.mysql.cj.jdbc.JdbcConnection;
 import com.zaxxer.hikari.HikariDataSource;
 import java.io.ByteArrayInputStream;
 import java.io.StringReader;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -189,6 +191,14 @@ final class Sessions {
                     statement.setFetchSize(Integer.MIN_VALUE);
                     statement.executeQuery(argument).next();
                 }
+            }
+            case "killSession" -> {
+                try (Connection other = DriverManager
+                        .getConnection(System.getProperty("driver.url").replace("DATABASE", "orders"))) {
+                    other.createStatement().execute("kill " + connection.unwrap(JdbcConnection.class).getId());
+                }
+                // Druid would disable the connection if it saw this failure.
+                connection.unwrap(JdbcConnection.class).createStatement().execute("select 1");
             }
             case "bound" -> bind(argument.split(" \\| "));
             case "batch" -> {

@@ -5,6 +5,8 @@ import java.net.ServerSocket;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.apache.dubbo.config.ApplicationConfig;
 import org.apache.dubbo.config.ProtocolConfig;
 import org.apache.dubbo.config.ReferenceConfig;
@@ -19,12 +21,22 @@ public final class DubboCalls {
 
     public interface Stock {
         String reserve() throws Exception;
+
+        CompletableFuture<String> reserveLater();
     }
 
     public static final class Provider implements Stock {
         @Override
         public String reserve() throws Exception {
             return handler.call();
+        }
+
+        @Override
+        public CompletableFuture<String> reserveLater() {
+            Callable<String> work = handler;
+            CompletableFuture<String> result = new CompletableFuture<>();
+            new Thread(new FutureTask<>(() -> result.complete(work.call()))).start();
+            return result;
         }
     }
 
@@ -49,7 +61,7 @@ public final class DubboCalls {
             case "unmanaged" -> reference.setUrl("dubbo://127.0.0.2:" + PORTS.get("dubbo"));
             default -> reference.setUrl(protocol + "://127.0.0.1:" + PORTS.get(protocol));
         }
-        if (!propagation.equals("seata")) {
+        if (!propagation.startsWith("seata")) {
             reference.setFilter("-default");
         }
         Stock stock = reference.get();
@@ -57,7 +69,11 @@ public final class DubboCalls {
             if (propagation.equalsIgnoreCase(RootContext.KEY_XID)) {
                 RpcContext.getContext().setAttachment(propagation, "value");
             }
-            Object result = propagation.equals("echo") ? ((EchoService) stock).$echo("done") : stock.reserve();
+            Object result = switch (propagation) {
+                case "echo" -> ((EchoService) stock).$echo("done");
+                case "seata,async" -> stock.reserveLater().join();
+                default -> stock.reserve();
+            };
             if (!result.equals("done")) {
                 throw new IllegalStateException("the provider has returned " + result);
             }

@@ -62,7 +62,7 @@ final class GrpcCalls {
         Server server = serve(isDirect
                 ? InProcessServerBuilder.forName(name).directExecutor()
                 : NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).executor(SERVER_THREAD), method,
-                handler);
+                handler, options.endsWith("async") ? task -> new Thread(task).start() : Runnable::run);
         ManagedChannelBuilder<?> builder = isDirect
                 ? InProcessChannelBuilder.forName(name).directExecutor()
                 : ManagedChannelBuilder.forAddress("127.0.0.1", server.getPort()).usePlaintext();
@@ -94,15 +94,15 @@ final class GrpcCalls {
     }
 
     private static Server serve(ServerBuilder<?> builder, MethodDescriptor<String, String> method,
-            Callable<String> handler) throws Exception {
-        ServerCalls.UnaryMethod<String, String> body = (request, response) -> {
+            Callable<String> handler, Executor thread) throws Exception {
+        ServerCalls.UnaryMethod<String, String> body = (request, response) -> thread.execute(() -> {
             try {
                 response.onNext(handler.call());
                 response.onCompleted();
             } catch (Exception e) {
                 response.onError(e);
             }
-        };
+        });
         return builder.intercept(new ServerTransactionInterceptor())
                 .addService(ServerServiceDefinition.builder(method.getServiceName())
                         .addMethod(method, method.getType().clientSendsOneMessage()

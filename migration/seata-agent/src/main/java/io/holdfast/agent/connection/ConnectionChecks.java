@@ -3,6 +3,7 @@ package io.holdfast.agent.connection;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
+import io.holdfast.agent.handoff.RpcHandler;
 import io.holdfast.agent.hook.Hook;
 import java.util.Arrays;
 import java.util.List;
@@ -21,7 +22,7 @@ public final class ConnectionChecks {
                         LocalRollbacks.hooks(), FencedWork.hooks(), RoutedActions.hooks(), ClientReads.hooks(),
                         KeyGenerators.hooks(), XaParameters.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), ForwardedXid.hooks(),
-                        HandledExceptions.hooks())
+                        HandledExceptions.hooks(), RpcHandler.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());
     }

@@ -45,6 +45,14 @@ enum Driver {
                 : connection;
     }
 
+    /** For MariaDB and MySQL. It needs no query. */
+    Object sessionId(Connection connection) {
+        if (this == MYSQL) {
+            return Members.get(connection, "getId");
+        }
+        return Members.get(connection, Members.has(connection, "getThreadId") ? "getThreadId" : "getServerThreadId");
+    }
+
     boolean isAborted(Connection connection) {
         return this == POSTGRESQL && Members.get(connection, "getTransactionState").toString().equals("FAILED");
     }

@@ -54,8 +54,9 @@ final class DriverConnections {
         boolean isByClient = Scope.PROXY.isInnermost() || Scope.AT_TEMPLATE.isInnermost();
         if (isPartial && !isByClient) {
             LocalRollbacks.toSavepoint();
-        } else if (transaction != null && call.name().equals("rollback")) {
-            LocalRollbacks.ofWrites();
+        }
+        if (call.name().equals("commit")) {
+            Reconnects.requireSameSession(connection, driver);
         }
         // The client returns to a savepoint only to release the row that it is waiting for.
         if (!isPartial || !isByClient) {
@@ -73,6 +74,9 @@ final class DriverConnections {
         }
         if (!isPartial) {
             FencedWork.beforeEnd(connection, commits);
+        }
+        if (transaction != null && call.name().equals("rollback") && (!isPartial || isByClient)) {
+            LocalRollbacks.ofWrites();
         }
         return isPartial ? Scope.INTERNAL.enter() : Scope.INTERNAL.enter(() -> LocalTransaction.end(connection));
     }

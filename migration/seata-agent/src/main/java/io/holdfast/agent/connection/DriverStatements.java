@@ -6,6 +6,7 @@ import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import io.holdfast.agent.handoff.LostXid;
+import io.holdfast.agent.handoff.RpcHandler;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -60,6 +61,7 @@ final class DriverStatements {
             return null;
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
+        Reconnects session = Reconnects.requireSameSession(connection, Driver.of(call.type()));
         String text = sqlOf(call);
         if (isPostgres && (participation == Participation.ACTION || Scope.XA_TEMPLATE.isEntered())
                 && locksTables(text)) {
@@ -73,9 +75,8 @@ final class DriverStatements {
             check(connection, sql, effect, participation);
             if (participation == Participation.XA) {
                 XaVisibility.check(connection, sql, effect);
-            } else {
-                FencedWork.check(connection, sql, effect, isPostgres);
             }
+            FencedWork.check(connection, sql, effect, isPostgres);
             if (participation == Participation.AT || participation == Participation.XA
                     || effect == Effect.WRITE && Seata.xid() != null) {
                 refuseDiagnostics(sql);
@@ -98,6 +99,9 @@ final class DriverStatements {
                 : Isolation.check(call, connection, text, isPostgres);
         return Scope.INTERNAL.enter(() -> {
             Throwable failure = call.failure();
+            if (session != null) {
+                session.afterStatement(connection, failure);
+            }
             if (failure instanceof SQLException && ABORTING_ERRORS.contains(((SQLException) failure).getErrorCode())
                     && !connection.getAutoCommit()) {
                 LocalTransaction.markAborted(connection);
@@ -170,6 +174,7 @@ final class DriverStatements {
         }
         if (effect == Effect.WRITE) {
             LostXid.refuseUnfencedWrite(() -> Tables.areUnmanaged(sql));
+            refuseInheritedTcc(sql);
         }
         if (effect == Effect.WRITE && LostXid.isPresent() && !Tables.areUnmanaged(sql)) {
             LostXid.refuse("a write" + Tables.of(sql).stream().findFirst().map(table -> " of " + table).orElse(""),
@@ -186,6 +191,15 @@ final class DriverStatements {
         }
         if (effect == Effect.WRITE && !Scope.XA_TEMPLATE.isEntered() && !connection.getAutoCommit()) {
             LocalTransaction.addWrite(connection, isAt ? ProxyConnections.currentBuffer() : null);
+        }
+    }
+
+    private static void refuseInheritedTcc(Tokens sql) throws SQLException {
+        if (RpcHandler.hasOnlyInheritedTcc() && !Tables.areUnmanaged(sql)) {
+            throw new SQLException(
+                    Veto.refuse("a write would survive a rollback, because its RPC has passed on the TCC mode of a Try,"
+                            + " and thus has no branch. Call this service outside the action, or make it an action. If the caller's Cancel"
+                            + " undoes the write, even after a failed Try, set " + Waiver.UNMANAGED_TABLES.property()));
         }
     }
 

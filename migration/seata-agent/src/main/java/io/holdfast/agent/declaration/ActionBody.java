@@ -2,6 +2,7 @@ package io.holdfast.agent.declaration;
 
 import io.holdfast.agent.cache.Recent;
 import io.holdfast.agent.handoff.LostXid;
+import io.holdfast.agent.handoff.RpcHandler;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Seata;
@@ -72,6 +73,7 @@ final class ActionBody {
     /** The consumer of an RPC has registered the branch. */
     private static Completion enterRemote(Call call, Declaration declaration, ActionContext context) {
         Map<String, Object> parameters = start(call, declaration, context);
+        RpcHandler.noteRemoteAction();
         ActionResource.named(context.name()).ifPresent(ActionResource::requireOwnPhaseTwo);
         if (Objects.equals(context.values().get("useTCCFence"), true)) {
             RefusedActionException.throwUnless(Waiver.PARTIAL_FENCE, context.name(),

@@ -1,5 +1,6 @@
 package io.holdfast.agent.declaration;
 
+import io.holdfast.agent.handoff.RpcHandler;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -105,7 +106,11 @@ final class ActionCall {
                     local.isPresent() ? local.get().bean.getClass() : method.getDeclaringClass(), method), arguments);
         }
         CURRENT.set(this);
-        return this::exit;
+        Runnable leave = RpcHandler.enterAction();
+        return () -> {
+            leave.run();
+            exit();
+        };
     }
 
     private boolean isFenced() {

@@ -3,7 +3,6 @@ package io.holdfast.agent.handoff;
 import static net.bytebuddy.matcher.ElementMatchers.hasSuperType;
 import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
-import static net.bytebuddy.matcher.ElementMatchers.not;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import io.holdfast.agent.hook.Call;
@@ -11,6 +10,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +24,21 @@ final class DubboCalls {
     /** An injvm provider runs on the thread of its caller, or in a task that is followed. */
     static Stream<Hook> hooks() {
         return Stream.of("org.apache.dubbo.rpc.protocol.", "com.alibaba.dubbo.rpc.protocol.").map(protocols -> Hook.on(
-                nameStartsWith(protocols).and(not(nameStartsWith(protocols + "injvm.")))
-                        .and(hasSuperType(named(protocols + "AbstractInvoker"))),
-                named("doInvoke").and(takesArguments(1)), DubboCalls::check));
+                nameStartsWith(protocols).and(hasSuperType(named(protocols + "AbstractInvoker"))),
+                named("doInvoke").and(takesArguments(1)), call -> {
+                    RpcHandler.suspendedXid().ifPresent(xid -> removeXid(call.argument(0), xid));
+                    return call.type().getName().startsWith(protocols + "injvm.") ? null : check(call);
+                }));
+    }
+
+    /** Dubbo copies the attachments of a request to the calls of its handler, which would thus rejoin a suspended transaction. */
+    private static void removeXid(Object invocation, String suspendedXid) {
+        Map<?, ?> attachments = (Map<?, ?>) Members.call(invocation,
+                Members.has(invocation, "getObjectAttachments") ? "getObjectAttachments" : "getAttachments");
+        if (attachments != null) {
+            attachments.entrySet().removeIf(entry -> HttpRule.XID.equalsIgnoreCase(String.valueOf(entry.getKey()))
+                    && suspendedXid.equals(entry.getValue()));
+        }
     }
 
     private static @Nullable Completion check(Call call) {

@@ -399,6 +399,20 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void xaBranchDoesNotContinueOnANewSession() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB && ClientVersion.SELECTED.isAtLeast("1.5"));
+        try (Application reconnecting = deployment.start("reconnecting", Application.WITH_AGENT, "driver.mode=xa",
+                "driver.url=" + dialect.driverUrl() + "&autoReconnect=true")) {
+            String xid = reconnecting.begin();
+            assertThat(reconnecting.scenario(xid, "Sessions.proxied", "begin", write, "killSession", write,
+                    write, "commit"))
+                    .contains("has lost the session");
+            assertThatThrownBy(() -> reconnecting.commit(xid)).hasMessageContaining("has lost the session");
+            assertThat(account.balance()).isEqualTo(100);
+        }
+    }
+
+    @Test
     void waiverAllowsALocalRetry() throws Exception {
         try (Application retrying = deployment.start("retrying", Application.WITH_AGENT, "driver.mode=at",
                 "holdfast.agent.acceptLocalRollbacks=true")) {

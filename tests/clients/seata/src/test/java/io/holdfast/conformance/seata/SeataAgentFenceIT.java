@@ -90,6 +90,16 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void confirmCannotWriteInAnXaTransactionOfItsOwn() throws Exception {
+        try (Application ledger = Deployment.on(dialect).start("ledger", Application.WITH_AGENT, "driver.mode=xa",
+                "driver.actions=Fenced")) {
+            assertThat(ledger.scenario("", "Fenced.transferInConfirm", account.update(5)))
+                    .contains("its fence does not cover");
+        }
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
     void myBatisCachesOnlyWithinATransaction() throws Exception {
         assertRefused("has cached before", "Fenced.merge", account.id(), "addToObject", "addToObject");
         assertRefused("defers a MyBatis batch", "Fenced.merge", account.id(), "addInBatch", "addJdbc");

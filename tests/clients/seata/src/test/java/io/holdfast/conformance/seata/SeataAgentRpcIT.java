@@ -9,6 +9,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -95,6 +96,34 @@ class SeataAgentRpcIT {
             "thread grpc:direct:header write"})
     void tasksAreStillFollowedAfterAnInProcessCall(String route) throws Exception {
         assertThat(run(route)).contains(REFUSED);
+        assertVetoed();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo:dubbo:seata", "grpc:netty:seata"})
+    void aHandlerCannotWriteInTheModeOfItsCaller(String call) throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.6"), "older clients do not send the mode over gRPC");
+        assertThat(run("TCC " + call + ":write")).contains("passed on the TCC mode");
+        assertVetoed();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri"})
+    void aHandlerDoesNotForwardTheXidThatItHasSuspended(String protocol) throws Exception {
+        assertThat(run("dubbo:%1$s:seata:NOT_SUPPORTED:dubbo/%1$s/seata/write".formatted(protocol))).isEqualTo(DONE);
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(account.balance()).isEqualTo(101);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo:dubbo", "grpc:netty"})
+    void anAsynchronousHandlerIsVetoedBeforeItsWrite(String transport) throws Exception {
+        CompletableFuture<String> response = CompletableFuture
+                .supplyAsync(() -> run(transport + ":seata,async:gate:write"));
+        eventually(() -> assertThat(deployment.server.get("transactions/" + xid).path("branches")).isNotEmpty());
+        service.scenario("", "Handoffs.openGate");
+
+        assertThat(response.join()).contains(REFUSED);
         assertVetoed();
     }
 
