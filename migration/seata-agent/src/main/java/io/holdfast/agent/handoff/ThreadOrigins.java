@@ -97,7 +97,7 @@ final class ThreadOrigins {
             return lost();
         }
         Seata.Mode mode = Seata.mode();
-        return mode == Seata.Mode.AT || mode == Seata.Mode.XA ? bound : null;
+        return mode == Seata.Mode.AT || mode == Seata.Mode.XA || RpcHandler.hasOnlyInheritedTcc() ? bound : null;
     }
 
     /** For a worker that has finished its previous task. */

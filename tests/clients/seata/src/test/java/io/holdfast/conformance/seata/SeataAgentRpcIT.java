@@ -104,6 +104,7 @@ class SeataAgentRpcIT {
     void aHandlerCannotWriteInTheModeOfItsCaller(String call) throws Exception {
         assumeTrue(ClientVersion.SELECTED.isAtLeast("1.6"), "older clients do not send the mode over gRPC");
         assertThat(run("TCC " + call + ":write")).contains("passed on the TCC mode");
+        assertThat(run("TCC " + call + ":pool:write")).contains(REFUSED);
         assertVetoed();
     }
 
