@@ -7,6 +7,9 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.dubbo.common.stream.StreamObserver;
 import org.apache.dubbo.config.ApplicationConfig;
 import org.apache.dubbo.config.ProtocolConfig;
 import org.apache.dubbo.config.ReferenceConfig;
@@ -23,6 +26,8 @@ public final class DubboCalls {
         String reserve() throws Exception;
 
         CompletableFuture<String> reserveLater();
+
+        StreamObserver<String> reserveEach(StreamObserver<String> response);
     }
 
     public static final class Provider implements Stock {
@@ -37,6 +42,15 @@ public final class DubboCalls {
             CompletableFuture<String> result = new CompletableFuture<>();
             new Thread(new FutureTask<>(() -> result.complete(work.call()))).start();
             return result;
+        }
+
+        @Override
+        public StreamObserver<String> reserveEach(StreamObserver<String> response) {
+            return observer(line -> {
+                new FutureTask<>(handler).run();
+                response.onNext("done");
+                response.onCompleted();
+            }, response::onError);
         }
     }
 
@@ -69,9 +83,13 @@ public final class DubboCalls {
             if (propagation.equalsIgnoreCase(RootContext.KEY_XID)) {
                 RpcContext.getContext().setAttachment(propagation, "value");
             }
+            if (propagation.equals("marker")) {
+                RpcContext.getContext().setAttachment("Holdfast-Seata-Xid", RootContext.getXID());
+            }
             Object result = switch (propagation) {
                 case "echo" -> ((EchoService) stock).$echo("done");
                 case "seata,async" -> stock.reserveLater().join();
+                case "seata,stream" -> stream(stock);
                 default -> stock.reserve();
             };
             if (!result.equals("done")) {
@@ -80,6 +98,33 @@ public final class DubboCalls {
         } finally {
             RpcContext.removeContext();
         }
+    }
+
+    private static String stream(Stock stock) throws Exception {
+        CompletableFuture<String> response = new CompletableFuture<>();
+        StreamObserver<String> lines = stock
+                .reserveEach(observer(response::complete, failure -> response.complete(failure.toString())));
+        lines.onNext("line");
+        lines.onCompleted();
+        return response.get(1, TimeUnit.MINUTES);
+    }
+
+    private static StreamObserver<String> observer(Consumer<String> onNext, Consumer<Throwable> onError) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(String value) {
+                onNext.accept(value);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                onError.accept(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+            }
+        };
     }
 
     private static void export() throws Exception {

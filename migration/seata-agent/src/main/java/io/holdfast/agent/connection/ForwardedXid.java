@@ -11,13 +11,14 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
-/** The xid in the header of a servlet or gRPC request, which Seata's interceptor may bind late, never, or for too long. Confined to its thread. */
+/** The xid in the header of a servlet, Dubbo or gRPC request, which Seata's interceptor may bind late, never, or for too long. Confined to its thread. */
 final class ForwardedXid {
 
     private static final String GRPC = "integration.grpc.interceptor.server.";
@@ -25,7 +26,7 @@ final class ForwardedXid {
 
     /** Where the request has its xid, with the reason to refuse a write before that is bound. */
     private enum Source {
-        TX_XID("this request has a TX_XID that nothing has bound yet. Write only after Seata's interceptor, which WebMvcConfigurationSupport disables,"
+        TX_XID("this request has a TX_XID that nothing has bound yet. Write only after Seata's filter or interceptor, which WebMvcConfigurationSupport disables,"
                 + " and in a gRPC stream only in onCompleted()"),
         MARKER("this request comes from a global transaction, but has no TX_XID. Send that header, and let proxies pass it: nginx needs"
                 + " underscores_in_headers on");
@@ -53,6 +54,10 @@ final class ForwardedXid {
                         ElementMatchers.named("doFilter"), call -> enter(call.argument(0))),
                 Hook.on(ElementMatchers.named("org.springframework.web.servlet.FrameworkServlet"),
                         ElementMatchers.named("processRequest"), call -> dispatch(call.argument(0))),
+                // It precedes the filters of a provider, including that of Seata.
+                Hook.on(ElementMatchers.nameEndsWith(".dubbo.rpc.filter.ContextFilter"),
+                        ElementMatchers.named("invoke"),
+                        call -> receiveHeaders(name -> attachment(call.argument(1), name))),
                 // The handler of a stream starts and receives its messages before Seata binds the xid.
                 Hook.onSeata(GRPC + "ServerTransactionInterceptor", "interceptCall",
                         call -> receive((String) Members.call(call.target(), "getRpcXid", call.argument(1)))),
@@ -66,12 +71,23 @@ final class ForwardedXid {
     }
 
     private static @Nullable Completion enter(Object request) {
-        if (!Members.has(request, "getHeader")) {
-            return null;
-        }
-        String xid = (String) Members.call(request, "getHeader", "TX_XID");
+        return Members.has(request, "getHeader")
+                ? receiveHeaders(name -> (String) Members.call(request, "getHeader", name))
+                : null;
+    }
+
+    /** Triple sends the names in lower case. */
+    private static @Nullable String attachment(Object dubboInvocation, String name) {
+        Object value = Members.call(dubboInvocation, "getAttachment", name);
+        return (String) (value != null
+                ? value
+                : Members.call(dubboInvocation, "getAttachment", name.toLowerCase(Locale.ROOT)));
+    }
+
+    private static @Nullable Completion receiveHeaders(Function<String, @Nullable String> headers) {
+        String xid = headers.apply("TX_XID");
         return xid == null || xid.isEmpty()
-                ? receive((String) Members.call(request, "getHeader", RequestMarker.HEADER), Source.MARKER)
+                ? receive(headers.apply(RequestMarker.HEADER), Source.MARKER)
                 : receive(xid);
     }
 

@@ -36,8 +36,9 @@ final class DubboCalls {
         Map<?, ?> attachments = (Map<?, ?>) Members.call(invocation,
                 Members.has(invocation, "getObjectAttachments") ? "getObjectAttachments" : "getAttachments");
         if (attachments != null) {
-            attachments.entrySet().removeIf(entry -> HttpRule.XID.equalsIgnoreCase(String.valueOf(entry.getKey()))
-                    && suspendedXid.equals(entry.getValue()));
+            attachments.entrySet().removeIf(entry -> suspendedXid.equals(entry.getValue())
+                    && Stream.of(HttpRule.XID, RequestMarker.HEADER)
+                            .anyMatch(String.valueOf(entry.getKey())::equalsIgnoreCase));
         }
     }
 

@@ -9,6 +9,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +36,12 @@ public final class RpcHandler {
     /** These must run inside the hooks that unbind the xid of a gRPC request. */
     public static List<Hook> hooks() {
         return Arrays.asList(
-                Hook.on(nameEndsWith(".dubbo.rpc.proxy.AbstractProxyInvoker"), named("invoke"),
-                        call -> enter(call, handler -> isUnfinished(call.result()))),
+                Hook.on(nameEndsWith(".dubbo.rpc.proxy.AbstractProxyInvoker")
+                        .or(nameEndsWith(".dubbo.rpc.stub.StubInvoker")),
+                        named("invoke"), call -> {
+                            refuseStream(call.argument(0));
+                            return enter(call, handler -> isUnfinished(call.result()));
+                        }),
                 Hook.onSeata("integration.grpc.interceptor.server.ServerListenerProxy", "onHalfClose",
                         call -> enter(call, handler -> !handler.hasClosedCall)),
                 Hook.on(named("io.grpc.internal.ServerCallImpl"), named("close"), call -> {
@@ -87,6 +92,19 @@ public final class RpcHandler {
                         "an asynchronous RPC handler would continue without its xid. Finish its work before it returns");
             }
         };
+    }
+
+    /** Its callbacks have neither the xid nor an origin, so a veto alone would not stop their writes. */
+    private static void refuseStream(Object dubboInvocation) {
+        Object[] arguments = Seata.xid() == null ? null : (Object[]) Members.call(dubboInvocation, "getArguments");
+        if (arguments != null && Arrays.stream(arguments).anyMatch(RpcHandler::isStreamObserver)) {
+            throw new IllegalStateException(Veto.refuse("a Dubbo stream would continue without its xid."
+                    + " Use a unary method, or call it with the propagation NOT_SUPPORTED"));
+        }
+    }
+
+    private static boolean isStreamObserver(@Nullable Object argument) {
+        return argument != null && Members.has(argument, "onNext") && Members.has(argument, "onCompleted");
     }
 
     private static boolean isUnfinished(@Nullable Object dubboResult) {

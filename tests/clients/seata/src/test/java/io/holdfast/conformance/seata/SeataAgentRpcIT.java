@@ -129,6 +129,19 @@ class SeataAgentRpcIT {
     }
 
     @Test
+    void aDubboStreamIsRefused() throws Exception {
+        assertThat(run("dubbo:tri:seata,stream:write")).contains("a Dubbo stream would continue");
+        assertVetoed();
+    }
+
+    /** The provider has an xid that Seata's filter does not bind, as has any filter before that. */
+    @Test
+    void aDubboProviderCannotWriteBeforeItsXidIsBound() throws Exception {
+        assertThat(run("dubbo:unmanaged:marker:write")).contains("comes from a global transaction");
+        assertVetoed();
+    }
+
+    @Test
     void anHsfCallOnTheCallersThreadIsRefused() throws Exception {
         assumeTrue(ClientVersion.SELECTED.isAtLeast("2.6"));
         assertThat(run("hsf:direct:seata write")).contains("already has its xid");
