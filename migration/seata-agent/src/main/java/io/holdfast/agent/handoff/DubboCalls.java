@@ -1,6 +1,7 @@
 package io.holdfast.agent.handoff;
 
 import static net.bytebuddy.matcher.ElementMatchers.hasSuperType;
+import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
 import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
@@ -9,6 +10,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -21,8 +23,22 @@ final class DubboCalls {
     private DubboCalls() {
     }
 
-    /** An injvm provider runs on the thread of its caller, or in a task that is followed. */
     static Stream<Hook> hooks() {
+        return Stream.concat(invokers(), Stream.of(
+                Hook.on(nameEndsWith("DubboTransactionPropagationFilter"), named("invoke"),
+                        DubboCalls::keepSuspended)));
+    }
+
+    /** Older clients have one filter for both sides, which would take the call of a handler for a request, and bind its xid again. */
+    private static @Nullable Completion keepSuspended(Call filter) {
+        if (RpcHandler.suspendedXid().isPresent() && Seata.xid() == null) {
+            filter.returnInstead(Members.call(filter.argument(0), "invoke", filter.argument(1)));
+        }
+        return null;
+    }
+
+    /** An injvm provider runs on the thread of its caller, or in a task that is followed. */
+    private static Stream<Hook> invokers() {
         return Stream.of("org.apache.dubbo.rpc.protocol.", "com.alibaba.dubbo.rpc.protocol.").map(protocols -> Hook.on(
                 nameStartsWith(protocols).and(hasSuperType(named(protocols + "AbstractInvoker"))),
                 named("doInvoke").and(takesArguments(1)), call -> {
