@@ -102,7 +102,8 @@ class SeataAgentRpcIT {
     @ParameterizedTest
     @ValueSource(strings = {"dubbo:dubbo:seata", "grpc:netty:seata"})
     void aHandlerCannotWriteInTheModeOfItsCaller(String call) throws Exception {
-        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.6"), "older clients do not send the mode over gRPC");
+        assumeTrue(call.startsWith("dubbo") || ClientVersion.SELECTED.isAtLeast("2.0"),
+                "older clients do not send the mode over gRPC");
         assertThat(run("TCC " + call + ":write")).contains("passed on the TCC mode");
         assertThat(run("TCC " + call + ":pool:write")).contains(REFUSED);
         assertVetoed();
