@@ -55,7 +55,7 @@ final class DriverConnections {
         if (isPartial && !isByClient) {
             LocalRollbacks.toSavepoint();
         }
-        if (call.name().equals("commit")) {
+        if (commits) {
             Reconnects.requireSameSession(connection, driver);
         }
         // The client returns to a savepoint only to release the row that it is waiting for.
@@ -74,6 +74,7 @@ final class DriverConnections {
         }
         if (!isPartial) {
             FencedWork.beforeEnd(connection, commits);
+            Reconnects.endLocalTransaction(connection);
         }
         if (transaction != null && call.name().equals("rollback") && (!isPartial || isByClient)) {
             LocalRollbacks.ofWrites();

@@ -10,7 +10,7 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the work of a global transaction on one session of a connection. The drivers of MariaDB and MySQL can replace a lost session
+ * Keeps a branch on one session of its connection. The drivers of MariaDB and MySQL can replace a lost session
  * silently, and the new one has neither the XA branch nor the fence row. Each instance is confined like its connection.
  */
 final class Reconnects {
@@ -36,7 +36,7 @@ final class Reconnects {
             return null;
         }
         String xid = PhaseTwo.current().map(phase -> phase.xid).orElse(Seata.xid());
-        if (xid == null || connection.isClosed()) {
+        if (xid == null || connection.isClosed() || Seata.mode() != Seata.Mode.XA && connection.getAutoCommit()) {
             return null;
         }
         Reconnects known = LATEST.get(connection);
@@ -47,6 +47,11 @@ final class Reconnects {
             throw refuse(connection);
         }
         return known;
+    }
+
+    /** Between local transactions, a driver may balance its load. */
+    static void endLocalTransaction(Connection connection) {
+        LATEST.remove(connection);
     }
 
     void afterStatement(Connection connection, @Nullable Throwable failure) throws SQLException {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -409,6 +410,22 @@ class SeataAgentConnectionIT {
                     .contains("has lost the session");
             assertThatThrownBy(() -> reconnecting.commit(xid)).hasMessageContaining("has lost the session");
             assertThat(account.balance()).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void driverMayChangeItsSessionBetweenBranches() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        // Two names of one server, between which the driver chooses after each commit.
+        String url = dialect.driverUrl().replaceFirst("//[^:/]+(:\\d+)", "loadbalance://127.0.0.1$1,localhost$1");
+        try (Application balanced = deployment.start("balanced", Application.WITH_AGENT, "driver.mode=at",
+                "driver.url=" + url)) {
+            String xid = balanced.begin();
+            assertThat(
+                    balanced.scenario(xid, "Sessions.proxied", Collections.nCopies(20, write).toArray(String[]::new)))
+                    .isEmpty();
+            assertThat(balanced.commit(xid)).isEqualTo("Committed");
+            assertThat(account.balance()).isEqualTo(120);
         }
     }
 
