@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The conditions of a search that are too expensive for the engine's threads. An empty value matches all.
@@ -27,11 +28,12 @@ import java.util.stream.Stream;
  * @param parent        the gid of the enclosing transaction
  * @param cause         the id of a cause in the overview
  * @param participant   a participant of any branch or callback, in any state
+ * @param incident      whether it records an incident of Seata's clients
  */
 public record SearchFilter(List<Label> labels, String target, String errorContains, String text, String traceId,
-        String parent, String cause, String participant) {
+        String parent, String cause, String participant, @Nullable Boolean incident) {
 
-    private static final SearchFilter NONE = new SearchFilter(List.of(), "", "", "", "", "", "", "");
+    private static final SearchFilter NONE = new SearchFilter(List.of(), "", "", "", "", "", "", "", null);
     private static final int MAX_CHARS = 256;
     private static final int MAX_LABELS = 32;
     /** Where the trace ID starts in a traceparent. */
@@ -98,6 +100,7 @@ public record SearchFilter(List<Label> labels, String target, String errorContai
                 && (target.isEmpty() || OwedCall.urls(transaction).anyMatch(url -> TargetFilter.matches(target, url)))
                 && (errorContains.isEmpty() || OwedCall.hasError(transaction, calls, errorContains))
                 && (participant.isEmpty() || involvesParticipant(transaction))
+                && (incident == null || incident == Incident.of(transaction).isPresent())
                 && CauseKey.matches(cause, transaction, calls)
                 && (text.isEmpty() || hasText(transaction, calls));
     }

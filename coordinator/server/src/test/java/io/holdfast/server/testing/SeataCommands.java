@@ -62,6 +62,11 @@ public final class SeataCommands {
         return enlist(gid, incident.name(), ResourceType.TCC, RowLocks.NONE);
     }
 
+    public static Command veto(String gid, String branchId) {
+        return new Command.Enlist(gid, new BranchSpec(branchId, "", "", Payload.EMPTY),
+                new Resource(ResourceType.AT, "(refused)", CLIENT, RowLocks.NONE, true), 0);
+    }
+
     private static Command enlist(String gid, String branchId, ResourceType type, RowLocks locks) {
         String address = Addresses.of(type, CLIENT.application(), DATABASE);
         return new Command.Enlist(gid, new BranchSpec(branchId, address, address, Payload.EMPTY),

@@ -75,12 +75,13 @@ final class CaseText {
 
     /** Earlier servers report no kind. */
     private String kindAndMode() {
-        String resourceTypes = transaction.path("branches").valueStream().filter(branch -> branch.has("resource"))
+        String resourceTypes = transaction.path("branches").valueStream()
+                .filter(branch -> branch.has("resource") && !ResourceText.isRefusal(branch))
                 .map(branch -> Words.text(branch.path("resource"), "type")).distinct()
                 .collect(Collectors.joining(", "));
         String kind = text("kind");
-        if (!resourceTypes.isEmpty() && kind.equals(text("mode"))) {
-            return "Seata " + resourceTypes.toUpperCase(Locale.ROOT);
+        if (transaction.path("branches").findValue("resource") != null && kind.equals(text("mode"))) {
+            return ("Seata " + resourceTypes.toUpperCase(Locale.ROOT)).strip();
         }
         return kind.isEmpty() || kind.equals(text("mode")) ? text("mode") : kind + ", mode " + text("mode");
     }
@@ -153,7 +154,7 @@ final class CaseText {
         } else if (!transaction.has("remainingWork") && !isIncident()) {
             line("Still reserved", held.isEmpty() ? "nothing" : String.join(", ", held));
         }
-        if (alike >= 0 && !isDelayed() && !isBlocked()) {
+        if (alike >= 0 && !isDelayed() && !isBlocked() && !isIncident()) {
             line("Affected", alike <= 1
                     ? "no other transaction is waiting for " + Cases.target(transaction)
                     : (alike < MANY ? alike : MANY + " or more") + " transactions are waiting for "
@@ -163,6 +164,10 @@ final class CaseText {
 
     private void branches() {
         lines.add("");
+        if (isIncident()) {
+            transaction.path("branches").forEach(branch -> lines.add(ResourceText.subjectOfIncident(branch)));
+            return;
+        }
         Table table = new Table("BRANCH", "STATE", "ATTEMPTS", "LAST CALL", "NEXT CALL", "LAST RESPONSE");
         for (JsonNode branch : transaction.path("branches")) {
             String last = Words.ago(branch, "lastAttemptAt", now);

@@ -19,13 +19,31 @@ final class ResourceText {
     static List<String> lines(JsonNode branch) {
         JsonNode resource = branch.path("resource");
         List<String> lines = new ArrayList<>();
-        lines.add("  " + Words.text(branch, "branchId") + ": " + Words.text(resource, "type").toUpperCase(Locale.ROOT)
-                + " " + Words.text(resource, "id") + ", registered by " + Words.text(resource, "application") + " at "
-                + Words.text(resource, "client"));
+        String subject = isRefusal(branch)
+                ? "a refusal or veto, from "
+                : Words.text(resource, "type").toUpperCase(Locale.ROOT) + " " + Words.text(resource, "id")
+                        + ", registered by ";
+        lines.add("  " + Words.text(branch, "branchId") + ": " + subject + client(resource));
         if (resource.has("locks")) {
             lines.add("      locks " + rows(resource.path("locks")));
         }
         return lines;
+    }
+
+    /** Such a branch only prevents the commit, and its type can differ from the mode of its client. */
+    static boolean isRefusal(JsonNode branch) {
+        return branch.path("refused").asBoolean();
+    }
+
+    /** The only branch of an incident names it, and calls no participant. */
+    static String subjectOfIncident(JsonNode branch) {
+        JsonNode resource = branch.path("resource");
+        return "Incident " + Words.text(branch, "branchId") + " of " + Words.text(resource, "id") + ", from "
+                + client(resource);
+    }
+
+    private static String client(JsonNode resource) {
+        return Words.text(resource, "application") + " at " + Words.text(resource, "client");
     }
 
     /** A sample of rows, with the number of the others. */

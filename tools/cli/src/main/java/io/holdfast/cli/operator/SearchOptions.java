@@ -28,6 +28,9 @@ final class SearchOptions {
     @Option(names = "--tenant", paramLabel = "NAME", description = "Selects only the transactions of this tenant.")
     private @Nullable String tenant;
 
+    @Option(names = "--incidents", arity = "0..1", fallbackValue = "true", paramLabel = "BOOLEAN", description = "Selects only the incidents of Seata's clients, or with =false omits them.")
+    private @Nullable Boolean incidents;
+
     boolean includesFinished() {
         return text != null || trace != null || parent != null || participant != null;
     }
@@ -37,6 +40,7 @@ final class SearchOptions {
         return ServerClient.parameter("text", text) + ServerClient.parameter("trace", trace)
                 + ServerClient.parameter("parent", parent) + ServerClient.parameter("target", target)
                 + ServerClient.parameter("errorContains", errorContains) + ServerClient.parameter("tenant", tenant)
-                + ServerClient.parameter("participant", participant);
+                + ServerClient.parameter("participant", participant)
+                + (incidents == null ? "" : "&incident=" + incidents);
     }
 }

@@ -63,6 +63,23 @@ class BlockedRollbackTest {
                 new Command.Conclude("doubt", Decision.CANCEL));
 
         assertThat(run(0, "list")).contains("awaits a review", "an operator").doesNotContain("cancel");
+        assertThat(run(0, "show doubt")).contains("Incident RETRIED_WRITE of " + DATABASE, "from shop")
+                .doesNotContain("NEXT CALL", "Affected");
+    }
+
+    @Test
+    void listSelectsOrOmitsIncidents() {
+        submit(begin("doubt"), SeataCommands.incident("doubt", Incident.RETRIED_WRITE), begin("order"));
+
+        assertThat(run(0, "list --incidents")).contains("doubt").doesNotContain("order");
+        assertThat(run(0, "list --incidents=false")).contains("order").doesNotContain("doubt");
+    }
+
+    @Test
+    void vetoIsNotShownAsAnAtBranch() {
+        submit(begin("order"), SeataCommands.xa("order", "1"), SeataCommands.veto("order", "2"));
+
+        assertThat(run(0, "show order")).contains("(Seata XA)", "2: a refusal or veto, from shop");
     }
 
     @Test

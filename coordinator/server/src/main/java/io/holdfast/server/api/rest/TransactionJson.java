@@ -182,6 +182,9 @@ final class TransactionJson {
         if (resource != null) {
             json.set("resource", locks.resource(resource));
         }
+        if (branch.isRefused()) {
+            json.put("refused", true);
+        }
         putAttempts(json, branch.lastError(), diagnosis.call(index));
         return json;
     }
