@@ -107,6 +107,10 @@ final class Handoffs {
                         Class.forName("driver.rpc." + StringUtils.capitalize(step[0]) + "Calls"), "call", step[1],
                         step[2], handler);
             }
+            case "filter" -> {
+                return ReflectionTestUtils.invokeMethod(Class.forName("driver.rpc.FilterCalls"), step[1],
+                        (Callable<String>) () -> follow(handlerRoute(step)));
+            }
             case "publish" ->
                 ReflectionTestUtils.invokeMethod(Class.forName("driver.brokers.Producers"), step[1], step[2]);
             case "context" -> {
@@ -114,7 +118,7 @@ final class Handoffs {
             }
             case "pendingEntity" ->
                 withPendingEntity(() -> follow(List.of(String.join(":", List.of(step).subList(1, step.length)))));
-            case "http" -> HttpLibraries.send(step[1], step[2], step[3], step[4]);
+            case "http" -> HttpLibraries.send(step[1], step[2], step[3], sql.isEmpty() ? "value" : sql, step[4]);
             case "TCC", "SAGA" -> {
                 RootContext.bindBranchType(BranchType.valueOf(step[0]));
                 try {
@@ -123,6 +127,7 @@ final class Handoffs {
                     RootContext.unbindBranchType();
                 }
             }
+            case "bind" -> RootContext.bind(String.join(":", List.of(step).subList(1, step.length)));
             case "begin" -> GlobalTransactionContext.getCurrentOrCreate().begin();
             case "interrupt" -> Thread.currentThread().interrupt();
             case "response" -> new LinkedBlockingQueue<>(List.of("")).take();

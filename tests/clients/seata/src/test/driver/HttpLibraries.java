@@ -15,8 +15,9 @@ final class HttpLibraries {
     private HttpLibraries() {
     }
 
-    static void send(String client, String method, String header, String port) throws Exception {
+    static void send(String client, String method, String header, String value, String port) throws Exception {
         Object clients = libraries().loadClass("driver.http.Clients").getConstructors()[0].newInstance(method, header,
+                value,
                 port);
         ClassLoader outer = Thread.currentThread().getContextClassLoader();
         Thread.currentThread().setContextClassLoader(libraries());

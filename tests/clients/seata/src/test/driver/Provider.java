@@ -59,6 +59,14 @@ public record Provider(Databases databases, String steps) {
                 .getContentAsString();
     }
 
+    /** Takes the values of {@code TX_XID} and of the agent's own header, and the steps. */
+    static Object callWithBothHeaders(ApplicationContext beans, String... arguments) throws Exception {
+        return MockMvcBuilders.standaloneSetup(new Provider(beans.getBean(Databases.class), arguments[2])).build()
+                .perform(MockMvcRequestBuilders.post("/").header("TX_XID", arguments[0]).header("Holdfast-Seata-Xid",
+                        arguments[1]))
+                .andReturn().getResponse().getContentAsString();
+    }
+
     /** Takes a header, its value, and the route and statement of {@link Handoffs}, which a filter follows. */
     static Object relay(ApplicationContext beans, String... arguments) throws Exception {
         return MockMvcBuilders.standaloneSetup(new Provider(null, ""))

@@ -63,18 +63,19 @@ public final class Clients {
         void call(String body);
     }
 
-    private static final String VALUE = "value";
     private static final Dispatcher ONE_AT_A_TIME = new Dispatcher();
 
     private static volatile CompletableFuture<Void> gate;
 
     private final String method;
     private final String header;
+    private final String value;
     private final String url;
 
-    public Clients(String method, String header, String port) {
+    public Clients(String method, String header, String value, String port) {
         this.method = method;
         this.header = header;
+        this.value = value;
         url = "http://127.0.0.1:" + port + "/";
     }
 
@@ -90,34 +91,38 @@ public final class Clients {
         switch (client) {
             case "urlConnection" -> {
                 HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
-                connection.setRequestProperty(header, VALUE);
+                connection.setRequestProperty(header, value);
                 // This turns the GET into a POST.
                 connection.setDoOutput(true);
                 connection.getOutputStream().close();
                 connection.getResponseCode();
             }
-            case "jdk" -> HttpClient.newHttpClient().send(HttpRequest.newBuilder(URI.create(url)).header(header, VALUE)
+            case "jdk" -> HttpClient.newHttpClient().send(HttpRequest.newBuilder(URI.create(url)).header(header, value)
                     .method(method, HttpRequest.BodyPublishers.noBody()).build(), BodyHandlers.discarding());
+            case "jdkGet" -> HttpClient.newHttpClient().send(
+                    HttpRequest.newBuilder(URI.create(url)).headers(header, value, header, "second").build(),
+                    BodyHandlers.discarding());
+            case "webFluxController", "webFluxFunction", "webFluxRouter" -> WebFluxServer.call(client, url);
             case "restTemplate" -> {
                 RestTemplate template = new RestTemplate();
                 template.getInterceptors().add((request, body, next) -> {
-                    request.getHeaders().add(header, VALUE);
+                    request.getHeaders().add(header, value);
                     return next.execute(request, body);
                 });
                 template.execute(url, HttpMethod.valueOf(method), null, null);
             }
-            case "feign" -> Feign.builder().requestInterceptor(request -> request.header(header, VALUE))
+            case "feign" -> Feign.builder().requestInterceptor(request -> request.header(header, value))
                     .target(Service.class, url).call("body");
             case "apache4" -> HttpClientBuilder.create()
-                    .addInterceptorLast((HttpRequestInterceptor) (request, context) -> request.addHeader(header, VALUE))
+                    .addInterceptorLast((HttpRequestInterceptor) (request, context) -> request.addHeader(header, value))
                     .build().execute(RequestBuilder.create(method).setUri(url).build()).close();
             case "apache5" -> restClient(new HttpComponentsClientHttpRequestFactory(HttpClients.custom()
-                    .addRequestInterceptorLast((request, body, context) -> request.addHeader(header, VALUE)).build()),
+                    .addRequestInterceptorLast((request, body, context) -> request.addHeader(header, value)).build()),
                     "Other");
             case "apache4Async" -> {
                 try (var apache = HttpAsyncClientBuilder.create()
                         .addInterceptorLast(
-                                (HttpRequestInterceptor) (request, context) -> request.addHeader(header, VALUE))
+                                (HttpRequestInterceptor) (request, context) -> request.addHeader(header, value))
                         .build()) {
                     apache.start();
                     apache.execute(RequestBuilder.create(method).setUri(url).build(), null).get();
@@ -129,7 +134,7 @@ public final class Clients {
                 var server = HttpServer.create().host("127.0.0.1").protocol(HttpProtocol.H2C)
                         .handle((request, response) -> reactor().get().uri(url).response().then()).bindNow();
                 try {
-                    new Clients(method, header, String.valueOf(server.port()))
+                    new Clients(method, header, value, String.valueOf(server.port()))
                             .sendAsync(HttpAsyncClients.createHttp2Default(), header);
                 } finally {
                     server.disposeNow();
@@ -145,13 +150,13 @@ public final class Clients {
                         .retrieve().toBodilessEntity().block();
             case "restClientJdk" -> restClient(new JdkClientHttpRequestFactory(), header);
             case "restClientReactor" -> restClient(new ReactorClientHttpRequestFactory(reactor()), "Other");
-            case "webClient" -> webClient(WebClient.builder().defaultHeader(header, VALUE)).bodyValue("body").retrieve()
+            case "webClient" -> webClient(WebClient.builder().defaultHeader(header, value)).bodyValue("body").retrieve()
                     .toBodilessEntity().block();
             case "webClientReactor" ->
                 webClient(WebClient.builder().clientConnector(new ReactorClientHttpConnector(reactor())))
                         .retrieve().toBodilessEntity().block();
             case "webClientJdk" -> webClient(WebClient.builder().clientConnector(new JdkClientHttpConnector()))
-                    .header(header, VALUE).bodyValue("body").retrieve().toBodilessEntity().block();
+                    .header(header, value).bodyValue("body").retrieve().toBodilessEntity().block();
             case "okHttp" -> okHttp(new OkHttpClient.Builder()).execute().close();
             case "okHttpAsync" -> enqueue(new OkHttpClient.Builder()).get();
             case "okHttpBlock" -> {
@@ -177,7 +182,7 @@ public final class Clients {
             case "reactiveToken" ->
                 new WebClientReactiveClientCredentialsTokenResponseClient().getTokenResponse(grant(client)).block();
             case "nacos" -> HttpClientBeanHolder.getNacosRestTemplate(NOPLogger.NOP_LOGGER)
-                    .postForm(url, Header.newInstance(), Map.of("name", VALUE), String.class);
+                    .postForm(url, Header.newInstance(), Map.of("name", value), String.class);
             case "nacosAsync" -> nacosAsync().get();
             case "otlp" ->
                 OtlpHttpSpanExporter.builder().setEndpoint(url).build().export(List.of()).join(1, TimeUnit.MINUTES);
@@ -189,7 +194,7 @@ public final class Clients {
     private CompletableFuture<Void> nacosAsync() {
         CompletableFuture<Void> outcome = new CompletableFuture<>();
         HttpClientBeanHolder.getNacosAsyncRestTemplate(NOPLogger.NOP_LOGGER).post(url, Header.newInstance(),
-                Query.EMPTY, VALUE, String.class, new com.alibaba.nacos.common.http.Callback<String>() {
+                Query.EMPTY, value, String.class, new com.alibaba.nacos.common.http.Callback<String>() {
                     @Override
                     public void onReceive(RestResult<String> result) {
                         outcome.complete(null);
@@ -210,13 +215,13 @@ public final class Clients {
 
     private OAuth2ClientCredentialsGrantRequest grant(String path) {
         return new OAuth2ClientCredentialsGrantRequest(ClientRegistration.withRegistrationId("shop").clientId("shop")
-                .clientSecret(VALUE).authorizationGrantType(AuthorizationGrantType.CLIENT_CREDENTIALS)
+                .clientSecret(value).authorizationGrantType(AuthorizationGrantType.CLIENT_CREDENTIALS)
                 .tokenUri(url + path).build());
     }
 
     private void restClient(ClientHttpRequestFactory factory, String ownHeader) {
         RestClient.builder().requestFactory(factory).build().method(HttpMethod.valueOf(method)).uri(url)
-                .header(ownHeader, VALUE).body("body").retrieve().toBodilessEntity();
+                .header(ownHeader, value).body("body").retrieve().toBodilessEntity();
     }
 
     private WebClient.RequestBodySpec webClient(WebClient.Builder builder) {
@@ -225,18 +230,18 @@ public final class Clients {
 
     private reactor.netty.http.client.HttpClient reactor() {
         return reactor.netty.http.client.HttpClient.create()
-                .doOnRequest((request, connection) -> request.header(header, VALUE));
+                .doOnRequest((request, connection) -> request.header(header, value));
     }
 
     private CloseableHttpAsyncClient apache5Async() {
         return HttpAsyncClients.custom()
-                .addRequestInterceptorLast((request, body, context) -> request.addHeader(header, VALUE)).build();
+                .addRequestInterceptorLast((request, body, context) -> request.addHeader(header, value)).build();
     }
 
     private void sendAsync(CloseableHttpAsyncClient client, String ownHeader) throws Exception {
         try (client) {
             client.start();
-            client.execute(SimpleRequestBuilder.create(method).setUri(url).addHeader(ownHeader, VALUE).build(), null)
+            client.execute(SimpleRequestBuilder.create(method).setUri(url).addHeader(ownHeader, value).build(), null)
                     .get();
         }
     }
@@ -244,7 +249,7 @@ public final class Clients {
     private org.eclipse.jetty.client.HttpClient jetty() throws Exception {
         var client = new org.eclipse.jetty.client.HttpClient();
         client.getRequestListeners()
-                .addHeadersListener(request -> request.headers(fields -> fields.put(header, VALUE)));
+                .addHeadersListener(request -> request.headers(fields -> fields.put(header, value)));
         client.start();
         return client;
     }
@@ -252,7 +257,7 @@ public final class Clients {
     private Call okHttp(OkHttpClient.Builder builder) {
         return builder
                 .addNetworkInterceptor(
-                        chain -> chain.proceed(chain.request().newBuilder().header(header, VALUE).build()))
+                        chain -> chain.proceed(chain.request().newBuilder().header(header, value).build()))
                 .build().newCall(new Request.Builder().url(url).method(method, new FormBody.Builder().build()).build());
     }
 

@@ -86,9 +86,17 @@ final class ForwardedXid {
 
     private static @Nullable Completion receiveHeaders(Function<String, @Nullable String> headers) {
         String xid = headers.apply("TX_XID");
-        return xid == null || xid.isEmpty()
-                ? receive(headers.apply(RequestMarker.HEADER), Source.MARKER)
-                : receive(xid);
+        String marked = headers.apply(RequestMarker.HEADER);
+        if (xid == null || xid.isEmpty()) {
+            return receive(marked, Source.MARKER);
+        }
+        if (marked != null && !marked.equals(xid)) {
+            String reason = "the TX_XID of this request names another transaction than that of its caller."
+                    + " Do not copy that header from an incoming request";
+            Veto.cast(marked, reason);
+            throw new IllegalStateException(Veto.refuse(reason));
+        }
+        return receive(xid);
     }
 
     private static @Nullable Completion receive(@Nullable String xid) {

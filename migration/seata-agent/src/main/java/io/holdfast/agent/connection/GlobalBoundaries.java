@@ -98,7 +98,7 @@ public final class GlobalBoundaries {
     public static void reportIfDropped(String xid, String method) {
         if (Seata.xid() == null && xid.equals(DROPPED.get())) {
             DROPPED.remove();
-            Veto.castInPhaseTwo(xid, method
+            Veto.raiseIncident(xid, method
                     + " has ended without its xid, so no rollback undoes its later writes. Bind the xid again after an unbind");
         }
     }

@@ -55,6 +55,6 @@ final class HiddenFailures {
             return;
         }
         Optional.ofNullable(UNDER_LOCK.get()).filter(List::isEmpty).ifPresent(reasons -> reasons.add(reason));
-        PhaseTwo.current().ifPresent(call -> Veto.castInPhaseTwo(call.xid, reason));
+        PhaseTwo.current().ifPresent(call -> Veto.raiseIncident(call.xid, reason));
     }
 }

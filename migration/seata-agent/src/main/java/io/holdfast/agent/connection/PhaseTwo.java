@@ -35,7 +35,7 @@ final class PhaseTwo {
             return () -> {
                 CURRENT.remove();
                 if (hasRolledBack.getAsBoolean() && COMPLETED.contains(String.valueOf(call.result()))) {
-                    Veto.castInPhaseTwo((String) call.argument(1),
+                    Veto.raiseIncident((String) call.argument(1),
                             "phase 2 has reported success after setRollbackOnly(). Throw an exception instead");
                 }
                 restoreContext.run();

@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +20,13 @@ final class Reconnects {
     private static final String REASON = "the driver has lost the session of a connection, and would continue on another one. Retry the transaction";
     private static final Map<Connection, Reconnects> LATEST = Collections.synchronizedMap(new WeakHashMap<>());
 
-    private final String xid;
+    /** Null under {@code @GlobalLock}. */
+    private final @Nullable String xid;
     private final Driver driver;
     private final Object sessionId;
     private boolean isLost;
 
-    private Reconnects(String xid, Driver driver, Object sessionId) {
+    private Reconnects(@Nullable String xid, Driver driver, Object sessionId) {
         this.xid = xid;
         this.driver = driver;
         this.sessionId = sessionId;
@@ -36,11 +38,12 @@ final class Reconnects {
             return null;
         }
         String xid = PhaseTwo.current().map(phase -> phase.xid).orElse(Seata.xid());
-        if (xid == null || connection.isClosed() || Seata.mode() != Seata.Mode.XA && connection.getAutoCommit()) {
+        if (xid == null && !Seata.requiresGlobalLock() || connection.isClosed()
+                || Seata.mode() != Seata.Mode.XA && connection.getAutoCommit()) {
             return null;
         }
         Reconnects known = LATEST.get(connection);
-        if (known == null || !known.xid.equals(xid)) {
+        if (known == null || !Objects.equals(known.xid, xid)) {
             known = new Reconnects(xid, driver, driver.sessionId(connection));
             LATEST.put(connection, known);
         } else if (known.isLost || known.hasChanged(connection)) {
@@ -60,7 +63,9 @@ final class Reconnects {
             isLost |= failure instanceof SQLException
                     && String.valueOf(((SQLException) failure).getSQLState()).startsWith("08");
         } else if (!connection.isClosed() && hasChanged(connection)) {
-            Veto.castInPhaseTwo(xid, "the driver has run a statement on a new session, where it may have committed");
+            if (xid != null) {
+                Veto.raiseIncident(xid, "the driver has run a statement on a new session, where it may have committed");
+            }
             throw refuse(connection);
         }
     }

@@ -38,7 +38,7 @@ final class SpringCallbacks {
                 }),
                 Hook.on(named(SYNCHRONIZATION + "Utils"), named("invokeAfterCommit"), call -> () -> {
                     if (call.failure() != null) {
-                        PhaseTwo.current().ifPresent(phase -> Veto.castInPhaseTwo(phase.xid,
+                        PhaseTwo.current().ifPresent(phase -> Veto.raiseIncident(phase.xid,
                                 "an afterCommit callback of phase 2 has failed, and a fence skips it in the retry. Do its work before the commit"));
                     }
                 }),

@@ -70,7 +70,7 @@ final class TransactionHooks {
             if (method.getName().equals("beforeCommit")) {
                 Veto.cast(xid, reason);
             } else {
-                Veto.castInPhaseTwo(xid, reason);
+                Veto.raiseIncident(xid, reason);
             }
         });
     }

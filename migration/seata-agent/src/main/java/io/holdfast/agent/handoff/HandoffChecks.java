@@ -19,7 +19,7 @@ public final class HandoffChecks {
                 HttpClients.hooks(), OkHttpTasks.hooks(), ReactorRequests.hooks(), Infrastructure.hooks(),
                 InProcessCalls.hooks(),
                 JettyRequests.hooks(), ApacheAsyncRequests.hooks(),
-                GrpcCalls.hooks(), DubboCalls.hooks(), BrokerMessages.hooks())
+                GrpcCalls.hooks(), DubboCalls.hooks(), BrokerMessages.hooks(), ReactiveHandlers.hooks())
                 .flatMap(Function.identity()).collect(Collectors.toList());
     }
 

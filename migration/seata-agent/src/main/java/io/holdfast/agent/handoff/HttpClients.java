@@ -13,8 +13,6 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.ProtocolException;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import net.bytebuddy.description.method.MethodDescription;
 import net.bytebuddy.matcher.ElementMatcher;
@@ -39,7 +37,7 @@ final class HttpClients {
                         HttpClients::checkUrlConnection),
                 JdkHook.replacingFirstArgument("jdk.internal.net.http.HttpClientFacade",
                         namedOneOf("send", "sendAsync"),
-                        HttpClients::checkJdkClient));
+                        JdkRequests::check));
     }
 
     static Stream<Hook> hooks() {
@@ -55,7 +53,7 @@ final class HttpClients {
 
     private static Hook client(String className, ElementMatcher<? super MethodDescription> methods, Adapter adapter) {
         return Hook.on(named(className), methods, call -> {
-            Origin origin = ThreadOrigins.current().transaction();
+            Origin origin = ThreadOrigins.current().caller();
             if (origin != null) {
                 adapter.check(origin, call);
             }
@@ -64,7 +62,7 @@ final class HttpClients {
     }
 
     private static @Nullable Runnable checkUrlConnection(Object target) {
-        Origin origin = ThreadOrigins.current().transaction();
+        Origin origin = ThreadOrigins.current().caller();
         if (origin != null) {
             HttpURLConnection connection = (HttpURLConnection) target;
             HttpRule.check(origin, connection.getRequestMethod(), connection.getURL(),
@@ -75,38 +73,10 @@ final class HttpClients {
 
     /** Its headers are final by the time of the check. */
     private static void markUrlConnection(Object target) {
-        Origin origin = ThreadOrigins.current().transaction();
+        Origin origin = ThreadOrigins.current().caller();
         if (origin != null) {
             HttpURLConnection connection = (HttpURLConnection) target;
             RequestMarker.add(origin, connection.getURL(), connection::setRequestProperty);
-        }
-    }
-
-    /** Returns the request to send. */
-    private static @Nullable Object checkJdkClient(@Nullable Object request) {
-        Origin origin = ThreadOrigins.current().transaction();
-        if (origin == null || request == null) {
-            return request;
-        }
-        try {
-            // The classes of the request and its builder are not accessible.
-            Class<?> api = Class.forName("java.net.http.HttpRequest");
-            Class<?> builderApi = Class.forName("java.net.http.HttpRequest$Builder");
-            Object uri = api.getMethod("uri").invoke(request);
-            Optional<?> xid = (Optional<?>) Members.get(api.getMethod("headers").invoke(request), "firstValue", XID);
-            HttpRule.check(origin, api.getMethod("method").invoke(request), uri, xid.orElse(null));
-            if (!HttpRule.isManaged(uri)) {
-                return request;
-            }
-            BiPredicate<String, String> allHeaders = (name, value) -> true;
-            Object copy = api.getMethod("newBuilder", api, BiPredicate.class).invoke(null, request, allHeaders);
-            builderApi.getMethod("setHeader", String.class, String.class).invoke(copy, RequestMarker.HEADER,
-                    origin.xid);
-            return builderApi.getMethod("build").invoke(copy);
-        } catch (NoSuchMethodException beforeJava16) {
-            return request;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
         }
     }
 

@@ -24,7 +24,7 @@ final class HttpRule {
 
     /** The transaction of a request that is checked later, when its caller has left the stack. */
     static Optional<Origin> caller() {
-        return Optional.ofNullable(ThreadOrigins.current().transaction()).filter(origin -> !Infrastructure.isCalling());
+        return Optional.ofNullable(ThreadOrigins.current().caller()).filter(origin -> !Infrastructure.isCalling());
     }
 
     static void check(Origin origin, Object method, Object url, @Nullable Object xid) {
@@ -34,7 +34,9 @@ final class HttpRule {
     /** Throws after a veto. The method, the URL and the value of the header count by their text. */
     static <E extends Exception> void check(Origin origin, Object method, Object url, @Nullable Object xid,
             Function<String, E> refusal) throws E {
-        if (isViolated(method, url, xid)) {
+        if (origin.submitter == Submitter.SUSPENDED_REQUEST) {
+            refuseRejoining(origin, url, xid, refusal);
+        } else if (isViolated(method, url, xid)) {
             refuse(origin, describe(method, url), "Set the header to the xid", refusal);
         }
     }
@@ -42,10 +44,26 @@ final class HttpRule {
     /** An RPC does not tell whether it writes, so it counts as a {@code POST}. */
     static void checkRpc(Origin origin, String protocol, String service, Object authority, @Nullable Object xid) {
         String url = "https://" + authority;
-        if (!Infrastructure.isService(service) && isViolated("POST", url, xid)) {
+        if (origin.submitter == Submitter.SUSPENDED_REQUEST) {
+            refuseRejoining(origin, url, xid, IllegalStateException::new);
+        } else if (!Infrastructure.isService(service) && isViolated("POST", url, xid)) {
             refuse(origin, "a " + protocol + " call of " + service + " at " + addressOf(url),
                     "Add Seata's " + protocol + " integration to the client, and call it on a thread that has the xid",
                     IllegalStateException::new);
+        }
+    }
+
+    /** An interceptor that forwards all headers of the incoming request would tie independent work to its transaction. */
+    private static <E extends Exception> void refuseRejoining(Origin origin, Object url, @Nullable Object xid,
+            Function<String, E> refusal) throws E {
+        if (xid == null || !origin.isOf(xid.toString()) || !isManaged(url)) {
+            return;
+        }
+        String reason = "a call to " + addressOf(url) + " would rejoin a suspended transaction, because it has the "
+                + XID
+                + " of the incoming request. Do not copy that header";
+        if (origin.veto(reason)) {
+            throw refusal.apply(Veto.refuse(reason));
         }
     }
 

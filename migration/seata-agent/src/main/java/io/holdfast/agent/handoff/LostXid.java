@@ -15,11 +15,16 @@ public final class LostXid {
         return ThreadOrigins.current().lost() != null;
     }
 
-    /** Vetoes the AT or XA transaction of this thread, and keeps refusing the work of its tasks after the thread has left it. */
+    /**
+     * Vetoes the AT or XA transaction of this thread, and keeps refusing the work of its tasks after the thread has left it. This is also an
+     * incident, because the work may continue on a thread that is not followed.
+     */
     public static void vetoPendingTasks(String reason) {
         Origin origin = ThreadOrigins.current().forNewTask();
         if (origin != null) {
             origin.veto(reason);
+            Veto.raiseIncident(origin.xid,
+                    reason + ". No rollback undoes what it has written on an event loop or a timer");
         }
     }
 
@@ -30,12 +35,7 @@ public final class LostXid {
 
     /** Treats this thread as a task of the transaction, until it binds an xid or the returned code has run. */
     public static Runnable followUnboundRequest(String xid) {
-        Origin origin = new Origin(xid, Submitter.UNBOUND_REQUEST);
-        Runnable leave = ThreadOrigins.current().enter(origin);
-        return () -> {
-            leave.run();
-            origin.end();
-        };
+        return ThreadOrigins.current().enterRequest(xid);
     }
 
     /** Throws only in the task of an AT or XA transaction, after its veto. */

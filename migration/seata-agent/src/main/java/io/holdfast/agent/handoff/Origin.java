@@ -106,7 +106,7 @@ final class Origin {
         boolean isInterrupted = Thread.interrupted();
         try {
             if (submitter == Submitter.FENCED_PHASE_TWO) {
-                Veto.castInPhaseTwo(xid, reason);
+                Veto.raiseIncident(xid, reason);
                 return true;
             }
             if (isLaunchedHere) {

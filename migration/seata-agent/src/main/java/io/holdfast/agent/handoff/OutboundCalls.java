@@ -23,7 +23,16 @@ final class OutboundCalls {
         return Stream.of(
                 propagator("apply", OutboundCalls::checkFeign, CLOUD + "feign.SeataFeignRequestInterceptor"),
                 propagator("execute", OutboundCalls::checkFeign, CLOUD + "feign.SeataFeignClient"),
-                propagator("intercept", OutboundCalls::checkRest, CLOUD + "rest.SeataRestTemplateInterceptor"));
+                propagator("intercept", OutboundCalls::checkRest, CLOUD + "rest.SeataRestTemplateInterceptor"),
+                rpcFilter("SOFA", "sofa.rpc.TransactionContextConsumerFilter", "invoke"),
+                rpcFilter("Motan", "motan.MotanTransactionFilter", "filter"),
+                rpcFilter("bRPC", "brpc.TransactionPropagationClientInterceptor", "aroundProcess"),
+                rpcFilter("HSF", "hsf.HsfTransactionConsumerFilter", "invoke"));
+    }
+
+    private static Hook rpcFilter(String protocol, String className, String method) {
+        return propagator(method, call -> LostXid.refuse("a call over " + protocol, IllegalStateException::new),
+                "io.seata.integration." + className, "org.apache.seata.integration." + className);
     }
 
     private static Hook propagator(String method, Consumer<Call> check, String... classNames) {

@@ -14,7 +14,7 @@ public final class RequestMarker {
     }
 
     static void add(Origin origin, Object url, BiConsumer<String, String> setHeader) {
-        if (HttpRule.isManaged(url)) {
+        if (origin.submitter != Submitter.SUSPENDED_REQUEST && HttpRule.isManaged(url)) {
             setHeader.accept(HEADER, origin.xid);
         }
     }

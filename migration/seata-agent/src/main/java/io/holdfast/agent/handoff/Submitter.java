@@ -6,6 +6,8 @@ public enum Submitter {
     TRANSACTION,
     /** A request from a transaction, before its receiver has bound the xid. */
     UNBOUND_REQUEST,
+    /** A request whose handler has since suspended or replaced its xid. Its work is independent, so its calls must not carry that xid. */
+    SUSPENDED_REQUEST,
     FENCED_TRY,
     FENCED_PHASE_TWO;
 

@@ -13,6 +13,8 @@ final class ThreadOrigins {
     private @Nullable Origin bound;
     private @Nullable Origin inherited = STARTED.get(Thread.currentThread());
     private @Nullable Origin fence;
+    /** What the current request becomes while this thread lacks its xid. */
+    private @Nullable Origin request;
     private boolean isUnbindUnintended;
     private int withholdings;
     private final Runnable stopWithholding = () -> withholdings--;
@@ -60,7 +62,9 @@ final class ThreadOrigins {
     /** The transaction for which this thread works without an xid. */
     @Nullable
     Origin lost() {
-        return bound == null && inherited != null && inherited.restrictsTasks() ? inherited : null;
+        return bound == null && inherited != null && inherited.restrictsTasks() && !isSuspended(inherited)
+                ? inherited
+                : null;
     }
 
     /** The fenced method for which this thread works, with or without an xid, but without a fence of its own. */
@@ -75,7 +79,8 @@ final class ThreadOrigins {
         if (withholdings > 0) {
             return null;
         }
-        return owner();
+        Origin origin = owner();
+        return origin != null ? origin : suspendedRequest();
     }
 
     /**
@@ -87,6 +92,22 @@ final class ThreadOrigins {
         Origin origin = owner();
         boolean isSuspendedFence = fence != null && bound == null;
         return origin == null || origin.submitter == Submitter.FENCED_PHASE_TWO || isSuspendedFence ? null : origin;
+    }
+
+    /** The {@link #transaction}, or else that of a request which this thread handles without its xid. */
+    @Nullable
+    Origin caller() {
+        Origin origin = transaction();
+        return origin != null ? origin : suspendedRequest();
+    }
+
+    private @Nullable Origin suspendedRequest() {
+        Origin origin = isSuspended(inherited) ? inherited : request;
+        return origin == null || bound != null && bound.isOf(origin.xid) ? null : origin;
+    }
+
+    private static boolean isSuspended(@Nullable Origin origin) {
+        return origin != null && origin.submitter == Submitter.SUSPENDED_REQUEST;
     }
 
     private @Nullable Origin owner() {
@@ -125,6 +146,20 @@ final class ThreadOrigins {
         Origin outer = inherited;
         inherited = origin;
         return outer == null ? forget : () -> inherited = outer;
+    }
+
+    /** Treats this thread as a task until it binds an xid. Returns the code that ends the request. */
+    Runnable enterRequest(String xid) {
+        Origin origin = new Origin(xid, Submitter.UNBOUND_REQUEST);
+        Runnable leave = enter(origin);
+        Origin suspended = new Origin(xid, Submitter.SUSPENDED_REQUEST);
+        request = suspended;
+        return () -> {
+            request = null;
+            suspended.end();
+            leave.run();
+            origin.end();
+        };
     }
 
     /** Returns the code that undoes the effect of an unbind on the current task. */

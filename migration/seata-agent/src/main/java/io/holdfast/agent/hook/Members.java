@@ -50,7 +50,16 @@ public final class Members {
 
     /** Rethrows the exception of the method unchanged, even a checked one, because the client depends on its type. */
     public static @Nullable Object call(Object target, String name, @Nullable Object... arguments) {
-        for (Method method : METHODS.get(typeOf(target)).getOrDefault(name, Collections.emptyList())) {
+        return invoke(typeOf(target), target, name, arguments);
+    }
+
+    /** Like {@link #get}, for a target whose class is not accessible, as in the JDK's modules. */
+    public static Object getThrough(Class<?> api, Object target, String method, @Nullable Object... arguments) {
+        return Objects.requireNonNull(invoke(api, target, method, arguments), method);
+    }
+
+    private static @Nullable Object invoke(Class<?> type, Object target, String name, @Nullable Object[] arguments) {
+        for (Method method : METHODS.get(type).getOrDefault(name, Collections.emptyList())) {
             if (accepts(method.getParameterTypes(), arguments)) {
                 try {
                     method.setAccessible(true);

@@ -50,7 +50,7 @@ public final class Veto {
     }
 
     /** The server raises an incident, whatever the decision was. */
-    public static void castInPhaseTwo(String xid, String reason) {
+    public static void raiseIncident(String xid, String reason) {
         send(xid, reason, "PhaseTwo_RollbackFailed_Unretryable");
     }
 

@@ -24,6 +24,7 @@ public enum Waiver {
     NON_DURABLE_COMMITS("acceptNonDurableCommits"),
     LOCAL_ROLLBACKS("acceptLocalRollbacks"),
     ROUTED_ACTIONS("acceptRoutedActions"),
+    REACTIVE_HANDLERS("acceptReactiveHandlers"),
     XA_LISTENERS("acceptXaListeners"),
     SHARED_XA_BRANCHES("acceptSharedXaBranches"),
     PROCEDURES("proceduresWithoutCommit"),

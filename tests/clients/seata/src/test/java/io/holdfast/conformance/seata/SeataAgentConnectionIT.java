@@ -295,6 +295,20 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void requestCannotJoinAnotherTransactionThanThatOfItsCaller() throws Exception {
+        String outer = shop.begin();
+        String inner = shop.begin();
+        String steps = "bind: " + outer + "\n" + write;
+
+        assertThatThrownBy(() -> shop.scenario("", "Provider.callWithBothHeaders", outer, inner, steps))
+                .hasMessageContaining("names another transaction");
+        assertVetoed(inner, "names another transaction");
+        assertThat(shop.scenario("", "Provider.callWithBothHeaders", outer, outer, steps)).isEmpty();
+        assertThat(shop.commit(outer)).isEqualTo("Committed");
+        assertThat(account.balance()).isEqualTo(101);
+    }
+
+    @Test
     void handlerCannotHideAFailure() throws Exception {
         for (String path : List.of("/failing", "/unbound", "/error")) {
             assertThat(shop.scenario("", "Provider.callFailing", shop.begin(), "409", path)).isEqualTo("409 Committed");
@@ -409,6 +423,18 @@ class SeataAgentConnectionIT {
                     write, "commit"))
                     .contains("has lost the session");
             assertThatThrownBy(() -> reconnecting.commit(xid)).hasMessageContaining("has lost the session");
+            assertThat(account.balance()).isEqualTo(100);
+        }
+    }
+
+    @Test
+    void globalLockDoesNotContinueOnANewSession() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        try (Application reconnecting = deployment.start("reconnecting-lock", Application.WITH_AGENT, "driver.mode=at",
+                "driver.url=" + dialect.driverUrl() + "&autoReconnect=true")) {
+            assertThatThrownBy(() -> reconnecting.scenario("", "Sessions.locked", "begin", write, "killSession", write,
+                    write, "commit")).hasMessageContaining("a @GlobalLock method is incomplete");
+
             assertThat(account.balance()).isEqualTo(100);
         }
     }

@@ -12,8 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +36,7 @@ class SeataAgentHttpIT {
 
     private final AtomicInteger received = new AtomicInteger();
     private final List<String> markers = new CopyOnWriteArrayList<>();
+    private final AtomicReference<Map<String, List<String>>> lastHeaders = new AtomicReference<>();
     private final HttpServer managed = listen();
     private final HttpServer unmanaged = listen();
     private final Application shop;
@@ -52,7 +55,8 @@ class SeataAgentHttpIT {
         Path classes = Files.createDirectories(Workspace.BUILD.resolve("http-clients"));
         String libraries = Libraries.resolve("http/clients.xml", classes.resolve("classpath.txt"));
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-proc:none", "-d",
-                classes.toString(), "-cp", libraries, Workspace.DRIVER.resolve("http/Clients.java").toString()))
+                classes.toString(), "-cp", libraries, Workspace.DRIVER.resolve("http/Clients.java").toString(),
+                Workspace.DRIVER.resolve("http/WebFluxServer.java").toString()))
                 .isZero();
         return classes + File.pathSeparator + libraries;
     }
@@ -62,6 +66,7 @@ class SeataAgentHttpIT {
                 exchange -> {
                     try (exchange) {
                         received.incrementAndGet();
+                        lastHeaders.set(exchange.getRequestHeaders());
                         markers.addAll(exchange.getRequestHeaders().getOrDefault("Holdfast-Seata-Xid", List.of()));
                         exchange.getRequestBody().readAllBytes();
                         exchange.getResponseHeaders().add("Content-Type", "application/json");
@@ -136,6 +141,38 @@ class SeataAgentHttpIT {
 
     @ParameterizedTest
     @MethodSource("clients")
+    void aHandlerCannotForwardTheXidThatItHasSuspended(String client) {
+        String call = " http:" + client + ":POST:%s:" + managed.getAddress().getPort();
+        assertThat(handle("NOT_SUPPORTED" + call.formatted("Other"))).isEqualTo("done");
+        assertThat(markers).isEmpty();
+
+        assertThat(handle("NOT_SUPPORTED" + call.formatted("TX_XID"))).contains("would rejoin a suspended transaction");
+        var _ = catchThrowable(() -> shop.commit(xid));
+        assertThat(shop.status(xid)).contains("Rollback");
+        assertThat(received).hasValue(1);
+    }
+
+    @Test
+    void aTaskOfAHandlerCannotForwardTheSuspendedXid() {
+        assertThat(handle("NOT_SUPPORTED pool http:feign:POST:TX_XID:" + managed.getAddress().getPort()))
+                .contains("would rejoin a suspended transaction");
+        assertThat(received).hasValue(0);
+    }
+
+    /** The header of its calls has the xid of the request. */
+    private String handle(String route) {
+        return service.scenario("", "Provider.relay", "TX_XID", xid, "bind:" + xid + " " + route, xid);
+    }
+
+    @Test
+    void theJdkClientKeepsAMarkedRequest() {
+        assertAllowed("http:jdkGet:GET:Other", managed, 1);
+        assertThat(lastHeaders.get()).containsEntry("Other", List.of("value", "second"))
+                .containsEntry("Holdfast-seata-xid", List.of(xid));
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
     void anUnmanagedHostIsAllowed(String client) {
         assertAllowed("http:" + client + ":POST:Other", unmanaged, 1);
         assertThat(markers).isEmpty();
@@ -161,6 +198,18 @@ class SeataAgentHttpIT {
     void infrastructureIsAllowed(String client) {
         assertAllowed("http:" + client + ":POST:Other", managed, 1);
         assertThat(markers).isEmpty();
+    }
+
+    /** The driver has a WebFlux server of its own, whose handler calls the receiver. */
+    @ParameterizedTest
+    @ValueSource(strings = {"webFluxController", "webFluxFunction", "webFluxRouter"})
+    void aWebFluxHandlerIsRefused(String handler) {
+        assertThat(run(shop, "NOT_SUPPORTED http:" + handler + ":GET:Other", managed)).isEqualTo("done");
+
+        assertThat(run(shop, "http:" + handler + ":GET:Other", managed)).contains("500");
+        var _ = catchThrowable(() -> shop.commit(xid));
+        assertThat(shop.status(xid)).contains("Rollback");
+        assertThat(received).hasValue(1);
     }
 
     /** The driver has an HTTP/2 server of its own, which calls the receiver. */

@@ -127,6 +127,18 @@ class SeataAgentRpcIT {
 
         assertThat(response.join()).contains(REFUSED);
         assertVetoed();
+        assertThat(deployment.server.get("transactions/" + xid + ":late:refused").path("incident").asBoolean())
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sofa", "motan", "brpc"})
+    void aTaskCannotCallThroughSeatasFilter(String framework) throws Exception {
+        assumeTrue(!framework.equals("brpc") || ClientVersion.SELECTED.isAtLeast("1.6"));
+        assertThat(run("filter:" + framework + ":seata:context")).isEqualTo(xid + " AT");
+
+        assertThat(run("pool filter:" + framework + ":seata:context")).contains("a call over", REFUSED);
+        assertVetoed();
     }
 
     @Test

@@ -1,0 +1,71 @@
+package io.holdfast.agent.handoff;
+
+import io.holdfast.agent.hook.Members;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the {@link HttpRule} and the {@link RequestMarker} to the immutable requests of {@code java.net.http}, which Java 8 lacks. */
+final class JdkRequests {
+
+    private static final String REQUEST = "java.net.http.HttpRequest";
+    private static final List<String> WITHOUT_BODY = Arrays.asList("GET", "DELETE", "HEAD");
+
+    private JdkRequests() {
+    }
+
+    /** Returns the request to send. */
+    static @Nullable Object check(@Nullable Object request) {
+        Origin origin = ThreadOrigins.current().caller();
+        if (origin == null || request == null) {
+            return request;
+        }
+        Object uri = read(request, "uri");
+        Optional<?> xid = (Optional<?>) Members.get(read(request, "headers"), "firstValue", HttpRule.XID);
+        HttpRule.check(origin, read(request, "method"), uri, xid.orElse(null));
+        AtomicReference<Object> marked = new AtomicReference<>(request);
+        RequestMarker.add(origin, uri, (name, value) -> marked.set(withHeader(request, name, value)));
+        return marked.get();
+    }
+
+    /** The JDK can copy a request only since Java 16. */
+    private static Object withHeader(Object request, String name, String value) {
+        Object builder = Members.get(api(REQUEST), "newBuilder", read(request, "uri"));
+        build(builder, "expectContinue", read(request, "expectContinue"));
+        ((Optional<?>) read(request, "timeout")).ifPresent(timeout -> build(builder, "timeout", timeout));
+        ((Optional<?>) read(request, "version")).ifPresent(version -> build(builder, "version", version));
+        ((Map<?, ?>) Members.get(read(request, "headers"), "map")).forEach(
+                (header, values) -> ((List<?>) values).forEach(each -> build(builder, "header", header, each)));
+        build(builder, "setHeader", name, value);
+        String method = (String) read(request, "method");
+        Optional<?> body = (Optional<?>) read(request, "bodyPublisher");
+        if (body.isPresent()) {
+            build(builder, "method", method, body.get());
+        } else if (WITHOUT_BODY.contains(method) && Members.has(api(REQUEST + "$Builder"), method)) {
+            // An empty body would add a Content-Length.
+            build(builder, method);
+        } else {
+            build(builder, "method", method, Members.get(api(REQUEST + "$BodyPublishers"), "noBody"));
+        }
+        return build(builder, "build");
+    }
+
+    private static Object read(Object request, String method) {
+        return Members.getThrough(api(REQUEST), request, method);
+    }
+
+    private static Object build(Object builder, String method, Object... arguments) {
+        return Members.getThrough(api(REQUEST + "$Builder"), builder, method, arguments);
+    }
+
+    private static Class<?> api(String name) {
+        try {
+            return Class.forName(name);
+        } catch (ClassNotFoundException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
