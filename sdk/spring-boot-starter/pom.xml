@@ -10,6 +10,7 @@
   <artifactId>holdfast-spring-boot-starter</artifactId>
   <description>The one thing that a Spring Boot application adds; for Spring Boot 4 and 3.5</description>
   <properties><maven.compiler.release>${sdk.release}</maven.compiler.release>
+    <tests.forks>2</tests.forks>
     <!-- Where Spring Boot 4 has moved classes. -->
     <spring-boot4.version>4.1.2</spring-boot4.version>
     <hibernate7.version>7.4.13.Final</hibernate7.version>
