@@ -97,6 +97,7 @@ public final class Declarations {
             case "caught" -> bean.required(() -> discard(() -> bean.required(failing)));
             case "caughtUnproxied" -> bean.required(() -> discard(() -> unproxied.required(failing)));
             case "participant" -> discard(() -> bean.required(failing));
+            case "toleratedByLauncher" -> bean.tolerant(() -> bean.required(failing));
             case "unlisted" -> bean.narrow(failing);
             case "unfinished" -> bean.returning(write, new CompletableFuture<>());
             case "failedFuture" -> bean.returning(write, CompletableFuture.failedFuture(new SQLException()));

@@ -41,17 +41,18 @@ final class TransactionScope {
                 Hook.onSeata("tm.api.transaction.TransactionInfo", "rollbackOn", call -> () -> decideRollback(call)));
     }
 
-    /** Prevents the commit, and makes a launcher on this thread roll back after any exception. */
+    /** Prevents the commit. A launcher that would commit after its exception then throws that failure instead. */
     static void fail(String xid, String event) {
         if (Seata.mode() == Seata.Mode.SAGA) {
             // A state machine handles the failures of its states.
             return;
         }
         GlobalBoundaries.preventCommit(xid, event + ", so the transaction must roll back");
-        TransactionScope scope = launcherOf(xid);
-        if (scope != null) {
-            scope.hasFailed = true;
-        }
+    }
+
+    /** For a launcher whose own exception calls for a rollback, whatever the client concludes from its rules. */
+    static void requireRollback(String xid) {
+        Objects.requireNonNull(launcherOf(xid)).hasFailed = true;
     }
 
     /** Returns whether the transaction was begun for this body, or for one that overrides it. */

@@ -67,6 +67,9 @@ final class TransactionalBody {
                 Results.requireFinished(call.result(), method);
             } else if (isBoundary && transaction != null && xid != null && rollsBack(transaction, failure)) {
                 TransactionScope.fail(xid, method + " has thrown " + failure.getClass().getName());
+                if (isLauncher) {
+                    TransactionScope.requireRollback(xid);
+                }
             }
         };
     }

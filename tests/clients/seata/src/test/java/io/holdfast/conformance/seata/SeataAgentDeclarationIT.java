@@ -69,6 +69,14 @@ class SeataAgentDeclarationIT {
         assertThat(account.balance()).isEqualTo(105);
     }
 
+    @Test
+    void launcherDoesNotReportARollbackByTheExceptionAfterWhichItCommits() throws Exception {
+        assertThatThrownBy(() -> shop.scenario("", "Declarations.run", "toleratedByLauncher", account.update(5)))
+                .hasMessageContaining("the transaction must roll back");
+
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
     @ParameterizedTest
     @CsvSource(textBlock = """
             unproxied,       has not applied
