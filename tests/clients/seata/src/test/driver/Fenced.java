@@ -106,6 +106,16 @@ public interface Fenced {
         });
     }
 
+    /** Like {@link #onConnection}, for a Try that has to reserve something. */
+    static Object reserving(ApplicationContext beans, String... steps) throws Exception {
+        String waiver = System.setProperty("holdfast.agent.actionsWithEmptyTry", "");
+        try {
+            return onConnection(beans, steps);
+        } finally {
+            System.setProperty("holdfast.agent.actionsWithEmptyTry", waiver);
+        }
+    }
+
     /** Runs the statement in an inner transaction of a Try, which catches its failure and is not marked for rollback. */
     static Object withFallback(ApplicationContext beans, String... statement) throws Exception {
         DataSource pool = Databases.pool("orders");

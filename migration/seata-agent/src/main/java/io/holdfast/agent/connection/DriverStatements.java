@@ -21,9 +21,11 @@ import io.holdfast.agent.table.DurableCommits;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +69,9 @@ final class DriverStatements {
                 && locksTables(text)) {
             return Scope.INTERNAL.enter();
         }
-        for (Tokens sql : Tokens.split(text, isPostgres)) {
+        List<Tokens> statements = Tokens.split(text, isPostgres);
+        List<Completion> resultChecks = new ArrayList<>();
+        for (Tokens sql : statements) {
             boolean hidesWrite = (participation == Participation.ACTION || FencedWork.isOn(connection))
                     && sql.is(0, SELECT, "with", "values", "set")
                     && writingFunction(connection, sql, isPostgres) != null;
@@ -76,6 +80,8 @@ final class DriverStatements {
             if (participation == Participation.XA) {
                 XaVisibility.check(connection, sql, effect);
             }
+            Optional.ofNullable(FencedWork.countRows(call, connection, statements, effect))
+                    .ifPresent(resultChecks::add);
             FencedWork.check(connection, sql, effect, isPostgres);
             if (participation == Participation.AT || participation == Participation.XA
                     || effect == Effect.WRITE && Seata.xid() != null) {
@@ -94,9 +100,9 @@ final class DriverStatements {
                 requireNoWritingFunction(connection, sql, isPostgres);
             }
         }
-        Completion resultCheck = participation == Participation.NONE && !LostXid.isPresent()
-                ? null
-                : Isolation.check(call, connection, text, isPostgres);
+        if (participation != Participation.NONE || LostXid.isPresent()) {
+            Optional.ofNullable(Isolation.check(call, connection, text, isPostgres)).ifPresent(resultChecks::add);
+        }
         return Scope.INTERNAL.enter(() -> {
             Throwable failure = call.failure();
             if (session != null) {
@@ -106,7 +112,7 @@ final class DriverStatements {
                     && !connection.getAutoCommit()) {
                 LocalTransaction.markAborted(connection);
             }
-            if (resultCheck != null) {
+            for (Completion resultCheck : resultChecks) {
                 resultCheck.run();
             }
         });

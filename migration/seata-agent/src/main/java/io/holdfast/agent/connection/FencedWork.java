@@ -56,6 +56,8 @@ final class FencedWork {
     /** Whether the outermost of them has begun with the snapshot and entities of an earlier read. */
     private boolean inheritsReads;
     private boolean hasWrittenSinceJoin;
+    /** Whether a statement after that of the fence row may have changed a row. */
+    private boolean hasChangedRows;
 
     private FencedWork(String xid, String action, Submitter submitter) {
         this.action = action;
@@ -205,6 +207,13 @@ final class FencedWork {
                     "the action " + action + " would get a phase 2 without its Try. Let no aspect or cache skip it,"
                             + " and implement it in a class that has or inherits its annotation"));
         }
+        if (submitter == Submitter.FENCED_TRY && !hasChangedRows && !Waiver.EMPTY_TRY.lists(action)
+                && !Waiver.PARTIAL_FENCE.lists(action)) {
+            throw new IllegalStateException(Veto.refuse("the Try of " + action
+                    + " has changed no row, but would still be confirmed or cancelled. Throw or return false for a decline or a"
+                    + " duplicate. If it never reserves anything, as for a credit, list it in "
+                    + Waiver.EMPTY_TRY.property()));
+        }
     }
 
     /** They would run after the rest of the method. After a crash, the fence would skip the retry that repeats one. */
@@ -226,6 +235,19 @@ final class FencedWork {
         } else if (current != null && connection.equals(current.fenced) && Tables.isBusinessQuery(sql)) {
             current.checkRead(connection, effect, isPostgres);
         }
+    }
+
+    /** Call this before {@link #check}. Returns the code that notes the result of a write of the method. */
+    static @Nullable Completion countRows(Call call, Connection connection, List<Tokens> statements, Effect effect) {
+        FencedWork current = running();
+        if (current == null || !current.uses(connection) || effect != Effect.WRITE) {
+            return null;
+        }
+        // The count of a routine, or of several statements, does not cover all their rows.
+        boolean isCounted = statements.size() == 1
+                && statements.get(0).is(0, "insert", "update", "delete", "replace", "merge");
+        return () -> current.hasChangedRows |= call.failure() == null
+                && (!isCounted || RowCounts.of(call).anyMatch(count -> count != 0));
     }
 
     private void checkWrite(Connection connection, Tokens sql) throws SQLException {

@@ -12,7 +12,6 @@ import io.holdfast.agent.sql.TableReferences;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.table.ImplicitRoutines;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -20,7 +19,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -238,20 +236,9 @@ final class Isolation {
     }
 
     private boolean hasMatched(Call call) throws SQLException {
-        Object result = call.result();
-        if (result instanceof Boolean) {
-            Statement statement = (Statement) call.target();
-            result = (Boolean) result ? statement.getResultSet() : Integer.valueOf(statement.getUpdateCount());
-        }
-        if (result instanceof ResultSet) {
-            return ((ResultSet) result).isBeforeFirst();
-        }
-        if (result instanceof int[]) {
-            return IntStream.of((int[]) result)
-                    .allMatch(count -> count > 0
-                            || count == Statement.SUCCESS_NO_INFO && isInsertion() && !skipsDuplicates());
-        }
-        return result instanceof Number && ((Number) result).longValue() > 0;
+        return RowCounts.of(call)
+                .allMatch(count -> count > 0
+                        || count == Statement.SUCCESS_NO_INFO && isInsertion() && !skipsDuplicates());
     }
 
     private boolean skipsDuplicates() {

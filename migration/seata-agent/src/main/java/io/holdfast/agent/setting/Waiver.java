@@ -32,6 +32,7 @@ public enum Waiver {
     LOCAL_TRANSACTION("actionsInLocalTransactions"),
     SHARED_METHODS("actionsWithSharedMethods"),
     NO_FENCE("actionsWithoutFence"),
+    EMPTY_TRY("actionsWithEmptyTry"),
     PARTIAL_FENCE("actionsWithPartialFence"),
     /** Saga actions whose compensation needs no {@code TccHook}. */
     NO_ROLLBACK_HOOKS("actionsWithoutRollbackHooks"),

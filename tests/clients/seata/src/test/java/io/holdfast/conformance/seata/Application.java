@@ -63,7 +63,7 @@ final class Application implements AutoCloseable {
                 "-Ddriver.application=" + name, "-Ddriver.url=" + dialect.driverUrl()));
         // These general checks would hide the specific ones. SeataAgentIsolationIT enables them.
         arguments.addAll(List.of("-Dholdfast.agent.unlockedTables=*", "-Dholdfast.agent.actionsWithoutFence=*",
-                "-Dholdfast.agent.acceptSharedXaBranches=true"));
+                "-Dholdfast.agent.acceptSharedXaBranches=true", "-Dholdfast.agent.actionsWithEmptyTry=fenced"));
         arguments.addAll(List.of("-cp", version.classPath() + File.pathSeparator + Workspace.DRIVER));
         Stream.of(properties).forEach(property -> arguments.add(property.startsWith("-") ? property : "-D" + property));
         arguments.add("driver.Driver");

@@ -85,6 +85,19 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void tryThatReservesNothingGetsNoPhaseTwo() throws Exception {
+        String declined = account.update(-500) + " and balance >= 500";
+        for (String step : List.of(declined, "batch: " + declined, "exists: " + account.select() + " for update")) {
+            assertRefused("has changed no row", "Fenced.reserving", step);
+        }
+
+        commit("Fenced.reserving", declined, account.update(-5));
+        commit("Fenced.reserving", "batch: " + account.update(-5));
+        commit("Fenced.onConnection", declined);
+        assertThat(account.balance()).isEqualTo(90);
+    }
+
+    @Test
     void fenceDoesNotCommitAFailedInnerTransaction() throws Exception {
         assertRefused("would keep its writes", "Fenced.withFallback", account.update(5));
     }
