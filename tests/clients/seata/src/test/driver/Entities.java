@@ -274,6 +274,8 @@ final class Entities {
             case "add" -> entities.find(Account.class, id).balance += 10;
             case "merge" -> entities.merge(entities.find(Account.class, id));
             case "mergePouch" -> entities.merge(pouch(id, 1));
+            case "mergeCopy" -> mergeCopy(id, "pouch");
+            case "mergeUndeclaredCopy" -> mergeCopy(id, "");
             case "removePouch" -> done(() -> entities.remove(pouch(id, 1)));
             case "suspend" -> {
                 GlobalTransaction global = GlobalTransactionContext.getCurrent();
@@ -324,6 +326,18 @@ final class Entities {
                 new MySQLMaxValueIncrementer(jdbc.getDataSource(), "key_counter", "next_val").nextLongValue();
             default -> throw new IllegalArgumentException(name);
         };
+    }
+
+    private Pouch mergeCopy(String holder, String unlockedTables) {
+        Pouch detached = new Pouch();
+        detached.id = pouch(holder, 1).id;
+        detached.balance = 1;
+        String waiver = System.setProperty("holdfast.agent.unlockedTables", unlockedTables);
+        try {
+            return entities.merge(detached);
+        } finally {
+            System.setProperty("holdfast.agent.unlockedTables", waiver);
+        }
     }
 
     private Pouch pouch(String holder, long slot) {

@@ -45,7 +45,8 @@ public final class LocalRollbacks {
         String xid = isByApplication && call.arguments().length == 0
                 ? new UndoBuffer(call.target()).pendingXid()
                 : null;
-        return Scope.PROXY.enter(() -> preventCommit(xid, "a local transaction with AT writes was rolled back"));
+        return Scope.PROXY
+                .enter(() -> preventCommit(xid, "a local transaction with row locks or AT writes was rolled back"));
     }
 
     private static @Nullable Completion rollBackInSpring(Call call) {

@@ -89,7 +89,7 @@ final class ProxyConnections {
             return null;
         }
         HiddenFailures.report(buffer.pendingXid(),
-                "a connection with uncommitted AT writes was closed. Call commit() or rollback() first,"
+                "a connection with row locks or uncommitted AT writes was closed. Call commit() or rollback() first,"
                         + " and give a transaction listener its own local transaction");
         try {
             // Some pools would pass the open transaction to their next user.

@@ -83,6 +83,10 @@ final class LoadedEntity {
                 : Optional.empty();
     }
 
+    boolean isStored() {
+        return (Boolean) Members.get(entry, "isExistsInDatabase");
+    }
+
     void markUpdatedWhileStale() {
         UPDATED_WHILE_STALE.add(entry);
     }

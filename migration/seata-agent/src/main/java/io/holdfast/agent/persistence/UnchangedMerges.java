@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.stream.Stream;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
@@ -49,9 +50,19 @@ final class UnchangedMerges {
 
     private static void note(Call merge) {
         if (merge.result() != null && Seata.isAt()) {
+            Object target = implementationOf(merge.result());
+            if (target != null && isCopy(merge, target)) {
+                DetachedVersions.check(LoadedEntity.of(merge.target(), target));
+            }
             MERGED_BY_SESSION.computeIfAbsent(merge.target(), session -> new ArrayList<>())
                     .add(new WeakReference<>(merge.result()));
         }
+    }
+
+    /** Entities can override {@code equals}. */
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isCopy(Call merge, Object target) {
+        return Stream.of(merge.arguments()).noneMatch(argument -> implementationOf(argument) == target);
     }
 
     private static void lockUnwritten(Object session) {

@@ -38,7 +38,7 @@ final class Execution {
     private @Nullable Effect effect;
     private @Nullable Outcome outcome;
     private boolean hasCheckedLocks;
-    private boolean keepsLocks;
+    private boolean isAutoCommit;
 
     Execution(Object statementProxy) {
         statement = statementProxy;
@@ -70,7 +70,7 @@ final class Execution {
         Unverifiable.require(bindings == null || !bindings.hasConversions(),
                 "the client drops the target type and scale of a parameter, and could wait for other rows. Bind a value of the column's type");
         requireAgreement(effect instanceof Effect.LockingRead);
-        keepsLocks = Seata.xid() != null && !(Boolean) Members.get(connection, "getAutoCommit");
+        isAutoCommit = (Boolean) Members.get(connection, "getAutoCommit");
         Condition condition = ((Effect.LockingRead) Objects.requireNonNull(effect)).condition;
         Unverifiable.require(condition.isRepeatable(Outcome.keyOf(call.target()), parameterSets),
                 "the client could wait for other rows than it returns. Lock by primary key alone, with bound parameters, or only by comparisons with AND and without LIMIT");
@@ -87,11 +87,10 @@ final class Execution {
         return rows != null && rows.isBeforeFirst() && RowSelection.of(sql, isPostgres).isPresent();
     }
 
-    /** Adds the rows of a locking read to the locks of its branch, because they may guard the rows that it writes, as a parent does. */
     void afterLockCheck(@Nullable Object lockKeys) {
         hasCheckedLocks = true;
-        if (keepsLocks) {
-            Members.call(connection, "appendLockKey", lockKeys);
+        if (effect instanceof Effect.LockingRead && Seata.xid() != null) {
+            ReadLocks.keep(connection, lockKeys, isAutoCommit);
         }
     }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -92,6 +93,26 @@ class SeataAgentIsolationIT {
         assertCommits("select 1", withId("select id from account where ID = id for update"), write);
         assertThat(shop.scenario("", "Sessions.proxied", account.select())).isEmpty();
         assertThat(account.balance()).isEqualTo(102);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"at, false", "at, true", "xa, false", "xa, true"})
+    void rowThatIsOnlyReadStaysLockedUntilTheDecision(String mode, boolean isAutoCommit) throws Exception {
+        start(mode);
+        String[] check = isAutoCommit ? new String[]{"exists: " + lock} : new String[]{"begin", lock, "commit"};
+        for (boolean commits : List.of(true, false)) {
+            String reader = shop.begin();
+            assertThat(shop.scenario(reader, "Sessions.proxied", check)).isEmpty();
+
+            String rival = shop.begin();
+            assertThat(shop.scenario(rival, "Sessions.proxied", mode.equals("xa") ? lock + " nowait" : write))
+                    .containsIgnoringCase("lock");
+            shop.rollback(rival);
+            assertThat(commits ? shop.commit(reader) : shop.rollback(reader)).isIn("Committed", "Rollbacked");
+            eventually(() -> assertThat(deployment.orders.undoLogs(reader)).isEmpty());
+        }
+        assertCommits(check[0].equals("begin") ? "select 1" : check[0], write);
+        assertThat(account.balance()).isEqualTo(101);
     }
 
     @ParameterizedTest

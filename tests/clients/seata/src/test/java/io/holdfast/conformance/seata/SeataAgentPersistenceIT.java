@@ -226,6 +226,14 @@ class SeataAgentPersistenceIT {
     }
 
     @Test
+    void versionOfADetachedEntityIsNotTrusted() throws Exception {
+        createPouches();
+        assertRefused("the version of a detached entity", "mergeUndeclaredCopy");
+        commit("mergeCopy");
+        assertThat(pouchBalances()).containsExactly("1", "100");
+    }
+
+    @Test
     void entityThatCannotBeComparedIsNotOverwritten() throws Exception {
         createPouches();
         assertRefused(OVERWRITE, "addLoose undo", changePouch(1, "account_id = holder"));
