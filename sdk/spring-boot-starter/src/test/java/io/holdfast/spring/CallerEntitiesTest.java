@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.hibernate.Session;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,6 +77,7 @@ class CallerEntitiesTest extends HallApplication {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
+    @Tag("extended")
     void atRepeatableReadATryCannotFollowALoadedAssociation(int lock) {
         pool.setTransactionIsolation("TRANSACTION_REPEATABLE_READ");
         run(Style.ENTITY, Following.class, context -> {

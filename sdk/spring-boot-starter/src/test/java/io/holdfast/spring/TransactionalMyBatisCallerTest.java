@@ -27,6 +27,7 @@ import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.SqlSession;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.apache.ibatis.session.SqlSessionFactoryBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
@@ -72,6 +73,7 @@ class TransactionalMyBatisCallerTest {
     }
 
     @Test
+    @Tag("extended")
     void aSessionWithoutATransactionCannotWaitForItsOwnConnection() {
         try (HikariDataSource pool = new HikariDataSource()) {
             pool.setDataSource(Banks.database());
