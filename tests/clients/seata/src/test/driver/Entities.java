@@ -240,8 +240,20 @@ final class Entities {
         return RootContext.inGlobalTransaction() ? work.call() : beans.getBean(Boundaries.class).locked(work);
     }
 
+    /** Takes an account and its steps, which share their sessions in a scope without a local transaction. */
+    static Object runInScope(ApplicationContext beans, String... arguments) throws Exception {
+        Entities entities = of(beans);
+        TransactionTemplate scope = new TransactionTemplate(entities.local.getTransactionManager());
+        scope.setPropagationBehavior(TransactionTemplate.PROPAGATION_SUPPORTS);
+        return entities.inScope(scope, arguments[0], arguments[1], "");
+    }
+
     String inTransaction(String id, String steps, String otherXid) {
-        return local.execute(status -> {
+        return inScope(local, id, steps, otherXid);
+    }
+
+    private String inScope(TransactionTemplate scope, String id, String steps, String otherXid) {
+        return scope.execute(status -> {
             Object result = null;
             for (String step : steps.split(" ")) {
                 try {
@@ -307,6 +319,7 @@ final class Entities {
             case "distinctIds" -> ids.add(balances
                     .evaluate(System.getProperty("driver.url").contains("postgres") ? "gen_random_uuid()" : "uuid()"));
             case "addJdbc" -> jdbc.update("update account set balance = balance + 10 where id = ?", id);
+            case "addInTransaction" -> inTransaction(id, "addJdbc", "");
             case "loadPouches" -> List.of(pouch(id, 1), pouch(id, 2));
             case "lockPouch" ->
                 jdbc.queryForList("select slot from pouch where holder = ? and slot = 1 for update", id);

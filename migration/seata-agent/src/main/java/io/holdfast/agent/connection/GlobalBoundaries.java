@@ -58,7 +58,7 @@ public final class GlobalBoundaries {
         ForwardedXid.requireBound(IllegalStateException::new);
         if (Spring.isInTransaction()) {
             throw new IllegalStateException(Veto.refuse("a global transaction cannot begin inside a Spring transaction."
-                    + " Call it outside, or suspend that with the propagation NOT_SUPPORTED"));
+                    + " Call it outside, or suspend that with Spring's propagation NOT_SUPPORTED"));
         }
         Object inherited = ((Map<?, ?>) Members.get(Seata.context(), "entries")).get("TX_BRANCH_TYPE");
         if (inherited != null
@@ -110,7 +110,7 @@ public final class GlobalBoundaries {
         if (xid != null && !Scope.SUSPENSION.isInnermost() && !LAUNCHED.contains(xid)
                 && LocalTransaction.abandon(xid, Thread.currentThread()::equals)) {
             Veto.cast(xid, "a local transaction with AT writes is still open when its service unbinds the xid."
-                    + " End it first, or suspend with the propagation NOT_SUPPORTED");
+                    + " End it first, or suspend with Seata's propagation NOT_SUPPORTED");
         }
     }
 }

@@ -55,7 +55,7 @@ final class BrokerMessages {
         }
         String reason = "a message to " + topic
                 + " would survive a rollback. Send it after the global commit or from a Confirm."
-                + " If it is independent, use the propagation NOT_SUPPORTED, or list it in "
+                + " If it is independent, use Seata's propagation NOT_SUPPORTED, or list it in "
                 + Waiver.UNMANAGED_TOPICS.property();
         if (origin.veto(reason)) {
             throw new IllegalStateException(Veto.refuse(reason));

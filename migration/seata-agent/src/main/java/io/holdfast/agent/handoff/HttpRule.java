@@ -70,7 +70,7 @@ final class HttpRule {
     private static <E extends Exception> void refuse(Origin origin, String call, String remedy,
             Function<String, E> refusal) throws E {
         String reason = call + " would survive a rollback, because it has no " + XID + " header. " + remedy
-                + ". If the call only reads or is independent, use the propagation NOT_SUPPORTED, or list the host in "
+                + ". If the call only reads or is independent, use Seata's propagation NOT_SUPPORTED, or list the host in "
                 + Waiver.UNMANAGED_HOSTS.property()
                 + (origin.submitter == Submitter.FENCED_TRY
                         ? ". If the Cancel undoes the call, use a fence of your own: useTCCFence skips it after a failed Try"

@@ -65,7 +65,7 @@ public final class LostXid {
         String reason = work + " would survive a rollback, because its global transaction has handed it to the thread '"
                 + Thread.currentThread().getName()
                 + "' without the xid. Run it on the thread of the transaction, or bind"
-                + " the xid in the task and wait for it. Declare independent work with the propagation NOT_SUPPORTED";
+                + " the xid in the task and wait for it. Declare independent work with Seata's propagation NOT_SUPPORTED";
         if (origin.veto(reason)) {
             throw refusal.apply(Veto.refuse(reason));
         }

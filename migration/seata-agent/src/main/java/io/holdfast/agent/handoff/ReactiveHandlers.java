@@ -38,7 +38,7 @@ final class ReactiveHandlers {
             return null;
         }
         String reason = "a WebFlux handler would run without the xid of its request, so its writes would survive a rollback."
-                + " Use Spring MVC, or call it with the propagation NOT_SUPPORTED. If the handlers of this application only"
+                + " Use Spring MVC, or call it with Seata's propagation NOT_SUPPORTED. If the handlers of this application only"
                 + " read, or bind the xid around each blocking write, set " + Waiver.REACTIVE_HANDLERS.property();
         Veto.cast(xid.get(), reason);
         throw new IllegalStateException(Veto.refuse(reason));

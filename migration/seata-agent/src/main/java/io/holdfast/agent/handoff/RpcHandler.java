@@ -99,7 +99,7 @@ public final class RpcHandler {
         Object[] arguments = Seata.xid() == null ? null : (Object[]) Members.call(dubboInvocation, "getArguments");
         if (arguments != null && Arrays.stream(arguments).anyMatch(RpcHandler::isStreamObserver)) {
             throw new IllegalStateException(Veto.refuse("a Dubbo stream would continue without its xid."
-                    + " Use a unary method, or call it with the propagation NOT_SUPPORTED"));
+                    + " Use a unary method, or call it with Seata's propagation NOT_SUPPORTED"));
         }
     }
 

@@ -42,7 +42,7 @@ final class ThreadContext {
         }
         if (Spring.isInTransaction()) {
             throw new IllegalStateException(Veto.refuse("the state machine " + machine
-                    + " cannot run inside a local transaction, whose rollback it would miss. Call the engine outside it, and in a listener with the propagation NOT_SUPPORTED"));
+                    + " cannot run inside a local transaction, whose rollback it would miss. Call the engine outside it, and in a listener with Spring's propagation NOT_SUPPORTED"));
         }
     }
 }

@@ -10,6 +10,8 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.temporal.Temporal;
 import java.util.AbstractList;
 import java.util.Arrays;
@@ -26,7 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expires the results that a session has cached before a locking read or the binding of an xid, or only because of a fence. Simple values are read
+ * Expires the results that a session has cached before a locking read or the binding of an xid, or only because of a fence or of a Spring scope
+ * without a transaction. Simple values are read
  * again. Objects are refused, because the application may have changed them, and a second copy would lose that change.
  */
 final class MyBatisSessionCaches {
@@ -71,11 +74,11 @@ final class MyBatisSessionCaches {
         EXPIRED.set(Collections.newSetFromMap(new WeakHashMap<>()));
     }
 
-    private static @Nullable Completion query(Call call) {
-        if (FencedSessions.areUndeclared()) {
+    private static @Nullable Completion query(Call call) throws SQLException {
+        Object executor = call.target();
+        if (FencedSessions.areUndeclared() || CacheRules.locksAreGlobal() && isInAutoCommit(executor)) {
             expireAll();
         }
-        Object executor = call.target();
         // Nested selects need the cache to resolve circular references.
         if (EXPIRED.get() == null || !Objects.equals(Members.field(executor, "queryStack"), 0)
                 || (Boolean) Members.get(executor, "isClosed")) {
@@ -101,6 +104,15 @@ final class MyBatisSessionCaches {
         };
     }
 
+    /** Another branch of the same global transaction can then change a row that the session has locked. */
+    private static boolean isInAutoCommit(Object executor) throws SQLException {
+        Object transaction = Members.field(executor, "transaction");
+        Object connection = transaction != null && Members.has(transaction, "connection")
+                ? Members.field(transaction, "connection")
+                : null;
+        return connection instanceof Connection && ((Connection) connection).getAutoCommit();
+    }
+
     @SuppressWarnings("unchecked")
     private static Map<Object, Object> resultsOf(Object executor) {
         return (Map<Object, Object>) Objects
@@ -117,7 +129,7 @@ final class MyBatisSessionCaches {
     private static IllegalStateException refusal() {
         return new IllegalStateException(
                 Veto.refuse(
-                        "MyBatis would return an object that it has cached before a lock or an xid, or in a fenced method without @Transactional."
+                        "MyBatis would return an object that it has cached before a lock or an xid, or outside @Transactional."
                                 + " Keep the first result, or give the query flushCache=true"));
     }
 }

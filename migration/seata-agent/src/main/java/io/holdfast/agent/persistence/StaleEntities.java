@@ -91,8 +91,10 @@ final class StaleEntities {
     }
 
     private static void requireCurrent(Object session, LockedRows rows) throws SQLException {
+        // Outside a transaction, a row cannot be compared, and another branch of the global one may have changed it.
+        boolean isComparable = (Boolean) Members.get(session, "isTransactionInProgress");
         for (LoadedEntity entity : LoadedEntity.allOf(session)) {
-            boolean isStale = entity.wasUpdatedWhileStale();
+            boolean isStale = entity.wasUpdatedWhileStale() || !isComparable;
             if ((isStale || entity.canBeStale()) && rows.mayInclude(entity)
                     && (isStale || !entity.staleProperties().isEmpty())) {
                 throw new SQLException(refuse(entity));

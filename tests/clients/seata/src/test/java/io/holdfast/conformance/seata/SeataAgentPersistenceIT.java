@@ -360,6 +360,20 @@ class SeataAgentPersistenceIT {
     }
 
     @Test
+    void sessionOutsideALocalTransactionDoesNotHideTheWriteOfAnotherBranch() throws Exception {
+        for (String lock : List.of("addToObject", "lockNative")) {
+            String xid = shop.begin();
+            assertThatThrownBy(() -> shop.scenario(xid, "Entities.runInScope", account.id(),
+                    lock + " addInTransaction " + lock)).hasMessageFindingMatch("has cached before|" + STALE);
+            shop.rollback(xid);
+        }
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Entities.runInScope", account.id(), "lockMapper addInTransaction lockMapper"))
+                .isEqualTo("110");
+        shop.commit(xid);
+    }
+
+    @Test
     void caughtRollbackOfUnflushedWritesVetoes() throws Exception {
         for (String steps : List.of("lockNative add fail", "addInBatch fail")) {
             String xid = shop.begin();
