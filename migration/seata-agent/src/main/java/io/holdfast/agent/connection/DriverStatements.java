@@ -79,6 +79,8 @@ final class DriverStatements {
             check(connection, sql, effect, participation);
             if (participation == Participation.XA) {
                 XaVisibility.check(connection, sql, effect);
+            } else if (effect == Effect.NONE && ForwardedXid.isIgnored()) {
+                XaVisibility.checkOutsideBranch(ForwardedXid.unbound().get(), sql);
             }
             Optional.ofNullable(FencedWork.countRows(call, connection, statements, effect))
                     .ifPresent(resultChecks::add);

@@ -48,7 +48,7 @@ final class Isolation {
     /** Returns the check of the statement's result, if it needs one. */
     static @Nullable Completion check(Call call, Connection connection, String text, boolean isPostgres)
             throws Exception {
-        if (Waiver.UNLOCKED_TABLES.listsAll() || !ApplicationStatement.recognize(connection)) {
+        if (Waiver.UNLOCKED_TABLES.listsAll() && !XaWrites.areHidden() || !ApplicationStatement.recognize(connection)) {
             return null;
         }
         Completion leave = Scope.INTERNAL.enter();
@@ -139,7 +139,7 @@ final class Isolation {
         if (isInsertion() || sql.is(0, "update") && !PhaseTwo.current().isPresent()) {
             for (Optional<String> selection : fence.selectionsOf(target)) {
                 if (!selection.isPresent() || !access.selectsByKey(selection.get())) {
-                    throw TableAccess.refuse(target,
+                    throw access.refuse(target,
                             "is searched before a write, which locks only the rows that match",
                             "Select one row by a unique key, without a function");
                 }
@@ -177,11 +177,11 @@ final class Isolation {
         }
         if (skipsDuplicates()
                 && (text == null || !isInsertion() || sql.contains("select") || sql.contains(")", ",", "("))) {
-            throw TableAccess.refuse(table, "may have duplicates that a statement skips without a lock",
+            throw access.refuse(table, "may have duplicates that a statement skips without a lock",
                     "Insert one row at a time");
         }
         if (!isInsertion() && (text == null || !access.selectsByKey(text))) {
-            throw TableAccess.refuse(table, "is searched, which locks only the rows that match",
+            throw access.refuse(table, "is searched, which locks only the rows that match",
                     text == null
                             ? "Send one statement at a time, or batch a PreparedStatement"
                             : "Select one row by a unique key, without a function");
@@ -201,7 +201,7 @@ final class Isolation {
                 HeldLocks.add(connection, table);
             }
         } else if (!isProtected && (!isInsertion() || skipsDuplicates())) {
-            String reason = TableAccess.describe(table,
+            String reason = access.describe(table,
                     "had no confirmed match for a statement, which has thus locked nothing",
                     "Roll back in that case");
             String xid = Seata.xid();
@@ -222,7 +222,7 @@ final class Isolation {
     }
 
     private void afterViolation(String table, Throwable violation) throws SQLException {
-        String reason = TableAccess.describe(table, "has a constraint that has rejected a write",
+        String reason = access.describe(table, "has a constraint that has rejected a write",
                 "Do not rely on the violation");
         if (mode == Participation.XA) {
             // The conflicting row is committed, but does not stay locked.

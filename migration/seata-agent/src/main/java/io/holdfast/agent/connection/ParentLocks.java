@@ -83,8 +83,8 @@ final class ParentLocks {
                 || value instanceof UUID || value instanceof Temporal || value instanceof Date;
     }
 
-    private static SQLException refusal(ForeignKey key) {
-        return TableAccess.refuse(key.parent, "is referenced under a lock that ends at the prepare",
+    private SQLException refusal(ForeignKey key) {
+        return access.refuse(key.parent, "is referenced under a lock that ends at the prepare",
                 "In one INSERT or UPDATE, give each column of the foreign key " + key.columns
                         + " as a constant or parameter, exactly as it is stored");
     }

@@ -30,7 +30,7 @@ final class TableAccess {
 
     /** Whether a statement on the table needs no row lock of its own. */
     boolean isCovered(String table) {
-        return isWaived(table)
+        return (isWaived(table) && !XaWrites.areHiddenIn(connection, table))
                 || Waiver.ownerOf(table).filter(owner -> HeldLocks.include(connection, owner)).isPresent();
     }
 
@@ -72,11 +72,15 @@ final class TableAccess {
                 .anyMatch(selection::determines);
     }
 
-    static SQLException refuse(String table, String problem, String remedy) {
+    SQLException refuse(String table, String problem, String remedy) {
         return new SQLException(Veto.refuse(describe(table, problem, remedy)));
     }
 
-    static String describe(String table, String problem, String remedy) {
+    String describe(String table, String problem, String remedy) {
+        if (isWaived(table) && XaWrites.areHiddenIn(connection, table)) {
+            return table + " " + problem + ", and could miss the writes of an earlier XA branch of its own transaction."
+                    + " Use the table in one local transaction";
+        }
         return table + " " + problem + ", so the result can " + anomaly() + ". "
                 + Waiver.ownerOf(table)
                         .map(owner -> "First lock the row of " + owner + " with FOR UPDATE in this local transaction")

@@ -29,15 +29,30 @@ final class XaVisibility {
         checkRowLocks(connection, sql, effect);
         if (Scope.XA_TEMPLATE.isEntered()) {
             if (effect == Effect.WRITE) {
-                Tables.of(sql).forEach(table -> WRITTEN.add(keyOf(table), true));
-            }
-        } else if (effect == Effect.NONE && !sql.is(0, "show")) {
-            for (String table : Tables.of(sql)) {
-                if (WRITTEN.get(keyOf(table)) != null && !Waiver.UNMANAGED_TABLES.lists(table)) {
-                    throw new SQLException(Veto.refuse("a read of " + table
-                            + " past Seata's XA proxy could miss the writes of its own transaction."
-                            + " Read through the connection that has written"));
+                for (String table : Tables.of(sql)) {
+                    WRITTEN.add(keyOf(table), true);
+                    XaWrites.add(connection, table);
                 }
+            }
+        } else if (effect == Effect.NONE) {
+            checkOutsideBranch(String.valueOf(Seata.xid()), sql);
+        }
+    }
+
+    /** For a read past the proxy, or in a request that has not bound its xid. */
+    static void checkOutsideBranch(String xid, Tokens sql) throws SQLException {
+        if (sql.is(0, "show")) {
+            return;
+        }
+        for (String table : Tables.of(sql)) {
+            if (WRITTEN.get(keyOf(xid, table)) != null && !Waiver.UNMANAGED_TABLES.lists(table)) {
+                String reason = "a read of " + table
+                        + " past Seata's XA proxy could miss the writes of its own transaction."
+                        + " Read through the connection that has written";
+                if (Seata.xid() == null) {
+                    Veto.cast(xid, reason);
+                }
+                throw new SQLException(Veto.refuse(reason));
             }
         }
     }
@@ -55,6 +70,10 @@ final class XaVisibility {
     }
 
     private static String keyOf(String name) {
-        return Seata.xid() + " " + name;
+        return keyOf(String.valueOf(Seata.xid()), name);
+    }
+
+    private static String keyOf(String xid, String name) {
+        return xid + " " + name;
     }
 }

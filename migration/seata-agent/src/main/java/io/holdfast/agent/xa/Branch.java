@@ -1,5 +1,6 @@
 package io.holdfast.agent.xa;
 
+import io.holdfast.agent.connection.XaWrites;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import java.sql.SQLException;
@@ -22,6 +23,7 @@ final class Branch {
     private static final String READ_ONLY = "PhaseOne_RDONLY";
 
     final long id;
+    final XaWrites writes = new XaWrites();
 
     private final String xid;
     private final Xid name;
@@ -56,6 +58,7 @@ final class Branch {
         lease.resource.end(name, XAResource.TMSUCCESS);
         boolean isReadOnly = lease.resource.prepare(name) == XAResource.XA_RDONLY;
         state = State.PREPARED;
+        writes.markPrepared(xid);
         if (isReadOnly && Members.has(Seata.type(STATUSES), READ_ONLY)) {
             report(READ_ONLY);
         }

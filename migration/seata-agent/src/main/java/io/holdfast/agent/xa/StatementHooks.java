@@ -41,8 +41,14 @@ final class StatementHooks {
         if (session.isAutoCommit()) {
             session.lease.rules.prepareAutoCommit((Statement) call.argument(2));
         }
-        session.execute(() -> call.returnInstead(
-                Members.call(call.argument(1), "execute", call.argument(2), call.arguments()[3])));
+        session.execute(() -> {
+            Runnable leave = Objects.requireNonNull(session.branch()).writes.enter();
+            try {
+                call.returnInstead(Members.call(call.argument(1), "execute", call.argument(2), call.arguments()[3]));
+            } finally {
+                leave.run();
+            }
+        });
     }
 
     private static @Nullable Completion checkSql(Object proxy, Call call) throws SQLException {

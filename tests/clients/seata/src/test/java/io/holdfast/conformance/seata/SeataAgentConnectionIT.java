@@ -126,6 +126,32 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void laterXaBranchCannotMissTheWritesOfAnEarlierOne() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5"));
+        try (Server tolerant = Server.launch("seata.acceptedRisks: [xa-visibility]");
+                Application bank = new Application(ClientVersion.SELECTED, "xa-branches", dialect, List.of(tolerant),
+                        Application.WITH_AGENT, "driver.mode=xa")) {
+            for (String later : List.of("select count(*) from account", "delete from account where id = 'ID'",
+                    "delete from account where balance = -7")) {
+                if (dialect == Dialect.MARIADB && later.contains("ID")) {
+                    // It would wait for the lock of the prepared row.
+                    continue;
+                }
+                String id = Database.newId();
+                String xid = bank.begin();
+                bank.scenario(xid, "Sessions.proxied", "insert into account (id, balance) values ('" + id + "', -7)");
+                bank.scenario(xid, "Sessions.proxied", "begin", later.replace("ID", id), "commit");
+                assertThatThrownBy(() -> bank.commit(xid)).hasMessageContaining("an earlier XA branch");
+            }
+
+            Account other = deployment.orders.newAccount();
+            String transfer = bank.begin(account.addWithXa(-5), other.addWithXa(5));
+            assertThat(bank.commit(transfer)).isEqualTo("Committed");
+            assertThat(List.of(account.balance(), other.balance())).containsExactly(95, 105);
+        }
+    }
+
+    @Test
     void xaRefusesWorkPastItsProxy() throws Exception {
         try (Application bank = deployment.start("xa-sessions", Application.WITH_AGENT, "driver.mode=xa")) {
             String xid = bank.begin();
@@ -137,6 +163,11 @@ class SeataAgentConnectionIT {
             bank.join(reader, account.addWithXa(1));
             assertThat(bank.scenario(reader, "Sessions.unproxied", account.select())).contains("could miss the writes");
             assertThatThrownBy(() -> bank.commit(reader)).hasMessageContaining("cannot commit");
+
+            String caller = bank.begin(deployment.orders.newAccount().addWithXa(1));
+            assertThat(bank.scenario("", "Provider.callWithHeader", "Holdfast-Seata-Xid", caller, account.select()))
+                    .contains("could miss the writes");
+            assertThatThrownBy(() -> bank.commit(caller)).hasMessageContaining("cannot commit");
 
             bank.transactional(account.addWithXa(5));
             eventually(() -> assertThat(account.balance()).isEqualTo(105));
