@@ -1,6 +1,7 @@
 package driver;
 
 import java.math.BigDecimal;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -29,6 +30,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -288,6 +290,15 @@ public final class Machines {
     public boolean marked(String order, Item item) {
         new SimpleTransactionStatus().setRollbackOnly();
         return true;
+    }
+
+    public boolean routed(String order, Item item) throws SQLException {
+        IsolationLevelDataSourceRouter router = new IsolationLevelDataSourceRouter();
+        router.setTargetDataSources(Map.of());
+        router.setDefaultTargetDataSource(Databases.pool("orders"));
+        router.afterPropertiesSet();
+        router.getConnection().close();
+        return pay(order, item);
     }
 
     public boolean error(String order, Item item) {

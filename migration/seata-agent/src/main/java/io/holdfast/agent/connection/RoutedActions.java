@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Refuses an action or state whose database or schema depends on its thread. Phase 2 and recoveries run on other threads, would find no
  * fence row, and would report an empty rollback. Thread-safe.
  */
-final class RoutedActions {
+public final class RoutedActions {
     private static final String SUPPORT = "org.springframework.transaction.support.";
     private static final List<String> PRODUCTS = Arrays.asList("PostgreSQL", "MariaDB", "MySQL");
     private static final Map<DataSource, Optional<Location>> DEFAULTS = Collections
@@ -40,6 +40,7 @@ final class RoutedActions {
     /** The connection that an action or state has last taken outside a Spring transaction, with its source. */
     private static final ThreadLocal<Map<DataSource, Connection>> UNBOUND = ThreadLocal
             .withInitial(Collections::emptyMap);
+    private static final ThreadLocal<Boolean> IS_ASYNCHRONOUS = ThreadLocal.withInitial(() -> false);
     private static final ThreadPoolExecutor PROBE = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(), task -> {
                 Thread thread = new Thread(task, "holdfast-agent-probe");
@@ -67,7 +68,23 @@ final class RoutedActions {
                         call -> takeConnection(call, call.arguments()[0])),
                 Hook.on(ElementMatchers.nameEndsWith(".AbstractRoutingDataSource"),
                         ElementMatchers.named("getConnection"),
-                        call -> takeConnection(call, call.target())));
+                        RoutedActions::route));
+    }
+
+    /** Returns the code that ends the state. */
+    public static Runnable enterState(boolean isAsynchronous) {
+        boolean outer = IS_ASYNCHRONOUS.get();
+        IS_ASYNCHRONOUS.set(isAsynchronous);
+        return () -> IS_ASYNCHRONOUS.set(outer);
+    }
+
+    /** The engine's executor has lost the routing of the caller, so a comparison with another thread would find no difference. */
+    private static @Nullable Completion route(Call call) {
+        if (IS_ASYNCHRONOUS.get() && applies()) {
+            throw new IllegalStateException(
+                    refuse("is routed on a thread of the engine, without the values of its caller"));
+        }
+        return takeConnection(call, call.target());
     }
 
     /** The client's fence takes its connection before phase 2 could restore any routing. */

@@ -24,14 +24,15 @@ final class Outcomes {
         return null;
     }
 
-    /** After a crash before the first write or after the last compensation, the engine would report a commit. */
+    /** Before the first write or after the last compensation, the engine would report a commit, or ask for a recovery that continues the instance. */
     static void ofCompensation(Call search) {
         Run run = new Run(search.argument(0));
         Instance instance = run.instance();
         List<?> remaining = (List<?>) search.result();
         if ((remaining == null || remaining.isEmpty()) && run.isRequestedCompensation()
                 && instance.review().violations.isEmpty()
-                && (Instance.hasStatus(instance.target, "RU") || instance.hasBegunCompensation())) {
+                && (Instance.hasStatus(instance.target, "RU") || Instance.hasStatus(instance.target, "UN")
+                        || instance.hasBegunCompensation())) {
             Members.call(instance.target, "setCompensationStatus", Instance.status("RU"));
         }
     }

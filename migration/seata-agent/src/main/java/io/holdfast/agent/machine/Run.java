@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A view of Seata's {@code ProcessContext}, which lasts for one start, continuation or compensation. */
@@ -26,6 +27,10 @@ final class Run {
 
     boolean isRequestedCompensation() {
         return variable("VAR_NAME_OPERATION_NAME").equals(constant("OPERATION_NAME_COMPENSATE"));
+    }
+
+    boolean isAsynchronous() {
+        return Objects.equals(Members.call(context, "getVariable", constant("VAR_NAME_IS_ASYNC_EXECUTION")), true);
     }
 
     List<?> inputs() {

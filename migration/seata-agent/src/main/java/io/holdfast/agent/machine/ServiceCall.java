@@ -1,6 +1,7 @@
 package io.holdfast.agent.machine;
 
 import io.holdfast.agent.connection.LocalRollbacks;
+import io.holdfast.agent.connection.RoutedActions;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
@@ -57,7 +58,9 @@ final class ServiceCall {
         shared.addAll(Arrays.asList((Object[]) call.argument(2)));
         String before = review.isStrict() ? log.fingerprint(shared) : null;
         BooleanSupplier hasRolledBack = LocalRollbacks.watchMarks();
+        Runnable leave = RoutedActions.enterState(step.run.isAsynchronous());
         return () -> {
+            leave.run();
             List<String> modified = restoreVariables();
             step.require(before == null || before.equals(log.fingerprint(shared)),
                     "it has modified an argument, which its retry or compensation needs. Return the new value as an Output");

@@ -38,7 +38,8 @@ final class ThreadContext {
     static void requireNoTransaction(Object machine) {
         if (Seata.xid() != null) {
             throw new IllegalStateException(Veto.refuse("the state machine " + machine
-                    + " cannot run inside a global transaction. Call the engine outside it, or unbind a forwarded xid until it returns"));
+                    + " cannot run inside a global transaction. Call the engine outside it."
+                    + " If it is independent, or a calling state compensates it, unbind a forwarded xid until it returns"));
         }
         if (Spring.isInTransaction()) {
             throw new IllegalStateException(Veto.refuse("the state machine " + machine

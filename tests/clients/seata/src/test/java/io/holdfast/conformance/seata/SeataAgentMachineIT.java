@@ -227,6 +227,30 @@ class SeataAgentMachineIT {
     }
 
     @Test
+    void asynchronousStateCannotUseARoutingDataSource() throws Exception {
+        deploy("database", SALE.replace("pay", "routed"));
+
+        call("startAsync", order.id());
+
+        eventually(() -> assertThat(order.effects()).containsExactly("reserve", "refund", "release"));
+        eventually(() -> assertThat(server.output()).contains("is routed on a thread of the engine"));
+    }
+
+    @Test
+    void cancellationBeforeTheFirstWriteIsFinal() throws Exception {
+        deploy("database", SALE.replace("\"CompensateState\": \"Release\"", "\"IsForUpdate\": false")
+                .replaceFirst("(?m)^ *\"Release\".*\n", ""));
+        order.fail("reserve", 1_000);
+        assertThat(start("sale")).startsWith("UN/null");
+
+        // The server may be retrying the state.
+        eventually(() -> assertThat(call("compensate", xid())).contains("/SU"));
+
+        eventually(() -> assertThat(shop.status(xid())).isEqualTo("Rollbacked"));
+        assertThat(order.effects()).isEmpty();
+    }
+
+    @Test
     void listFromTheLogKeepsItsText() throws Exception {
         deploy("database", SALE.replace("pay", "print"));
 
