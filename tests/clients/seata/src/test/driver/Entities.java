@@ -25,6 +25,7 @@ import javax.persistence.JoinColumn;
 import javax.persistence.LockModeType;
 import javax.persistence.ManyToOne;
 import javax.persistence.OneToMany;
+import javax.persistence.SequenceGenerator;
 import javax.persistence.Table;
 import javax.persistence.TableGenerator;
 import javax.persistence.Version;
@@ -162,6 +163,16 @@ final class Entities {
         String holder;
     }
 
+    @Entity(name = "voucher")
+    @Table(name = "coupon")
+    public static class Voucher {
+        @Id
+        @GeneratedValue(generator = "vouchers")
+        @SequenceGenerator(name = "vouchers", sequenceName = "voucher_keys", allocationSize = 1)
+        long id;
+        String holder;
+    }
+
     public interface Balances {
         @Select("select balance from account where id = #{id}")
         int read(String id);
@@ -203,7 +214,7 @@ final class Entities {
     private Entities(DataSource source) throws Exception {
         Configuration configuration = new Configuration().addAnnotatedClass(Account.class)
                 .addAnnotatedClass(Pouch.class).addAnnotatedClass(Coupon.class).addAnnotatedClass(DynamicPouch.class)
-                .addAnnotatedClass(LoosePouch.class)
+                .addAnnotatedClass(LoosePouch.class).addAnnotatedClass(Voucher.class)
                 .setProperty("hibernate.cache.use_second_level_cache", "false")
                 .setProperty("hibernate.jdbc.batch_size", "10");
         if (System.getProperty("driver.url").startsWith("jdbc:mysql")) {
@@ -334,6 +345,12 @@ final class Entities {
                 coupon.holder = id;
                 entities.persist(coupon);
                 yield coupon.id;
+            }
+            case "voucher" -> {
+                Voucher voucher = new Voucher();
+                voucher.holder = id;
+                entities.persist(voucher);
+                yield voucher.id;
             }
             case "increment" ->
                 new MySQLMaxValueIncrementer(jdbc.getDataSource(), "key_counter", "next_val").nextLongValue();

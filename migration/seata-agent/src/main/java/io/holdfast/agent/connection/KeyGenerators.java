@@ -1,5 +1,6 @@
 package io.holdfast.agent.connection;
 
+import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
@@ -25,6 +26,9 @@ final class KeyGenerators {
         return Arrays.asList(
                 Hook.on(namedOneOf(HIBERNATE + "jdbc.internal.JdbcIsolationDelegate",
                         HIBERNATE + "jta.internal.JtaIsolationDelegate"), named("delegateWork"), call -> generate()),
+                // The client cannot parse the query of a MariaDB sequence.
+                Hook.on(nameStartsWith("org.hibernate.id.enhanced.SequenceStructure$"), named("getNextValue"),
+                        call -> Participation.current() == Participation.AT ? generate() : null),
                 Hook.on(named(SPRING + "MySQLMaxValueIncrementer"), named("getNextKey"), call -> generate()),
                 // It shares the connection of its caller, and so cannot leave an XA branch. No rollback resets its counter.
                 Hook.on(named(SPRING + "AbstractIdentityColumnMaxValueIncrementer"), named("getNextKey"),

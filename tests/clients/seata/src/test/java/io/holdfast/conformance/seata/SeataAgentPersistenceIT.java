@@ -77,6 +77,7 @@ class SeataAgentPersistenceIT {
                     parent_holder varchar(64), parent_slot int, points int, primary key (holder, slot))""");
         orders.execute("create table coupon (id bigint primary key, holder varchar(64))");
         orders.execute("create table coupon_keys (sequence_name varchar(64) primary key, next_val bigint)");
+        orders.execute("create sequence voucher_keys start with 1000000");
         orders.execute("create table key_counter (id int primary key, next_val bigint)");
         orders.execute("insert into key_counter values (1, 0)");
     }
@@ -324,6 +325,17 @@ class SeataAgentPersistenceIT {
         }
         assertThat(account.balance()).isEqualTo(100);
         assertThat(deployment.orders.column("select id from coupon")).isEmpty();
+    }
+
+    @Test
+    void entityWithASequenceIsInsertedAndRolledBack() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL || hibernate != Hibernate.V5, "its default dialect has no sequences");
+        String xid = shop.begin();
+        String query = "select holder from coupon where id = " + runLocal(xid, "voucher");
+        assertThat(deployment.orders.column(query)).containsExactly(account.id());
+
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(deployment.orders.column(query)).isEmpty();
     }
 
     @Test
