@@ -13,13 +13,13 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * A global transaction as the origin of tasks. It lasts until its launcher decides, or the last thread of a service releases it. A fenced
+ * A global transaction as the origin of tasks. It lasts until it commits, or for a minute after it has left this process or rolled back. A fenced
  * method has one of its own. Thread-safe.
  */
 final class Origin {
 
-    /** The first refusal usually ends the transaction while other tasks are still about to write. */
-    private static final long AFTER_VETO_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** A task that nobody waits for can still be about to write. */
+    private static final long GRACE_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_HELD = 100_000;
     private static final Map<String, Origin> HELD = Collections.synchronizedMap(new LinkedHashMap<String, Origin>() {
         @Override
@@ -38,6 +38,8 @@ final class Origin {
     private volatile boolean hasEnded;
     private volatile boolean isVetoed;
     private volatile long vetoNanos;
+    private volatile boolean hasLeft;
+    private volatile long leftNanos;
 
     Origin(String xid, Submitter submitter) {
         this.submitter = submitter;
@@ -56,9 +58,11 @@ final class Origin {
         hold(xid).isLaunchedHere = true;
     }
 
-    static void decide(String xid) {
+    static void decide(String xid, boolean isRollback) {
         Origin origin = HELD.remove(xid);
-        if (origin != null) {
+        if (origin != null && isRollback) {
+            origin.leave();
+        } else if (origin != null) {
             origin.end();
         }
     }
@@ -70,7 +74,17 @@ final class Origin {
             }
             HELD.remove(xid, this);
         }
-        end();
+        leave();
+    }
+
+    /** For the end of its work in this process, while the transaction is not known to commit. */
+    void leave() {
+        leftNanos = System.nanoTime();
+        hasLeft = true;
+    }
+
+    private boolean isActive() {
+        return !hasEnded && (!hasLeft || System.nanoTime() - leftNanos < GRACE_NANOS);
     }
 
     void end() {
@@ -84,16 +98,18 @@ final class Origin {
     }
 
     boolean restrictsTasks() {
-        return !hasEnded || isVetoed && System.nanoTime() - vetoNanos < AFTER_VETO_NANOS;
+        return isActive() || isVetoed && System.nanoTime() - vetoNanos < GRACE_NANOS;
     }
 
     /** Returns false once it is too late to prevent the commit. A refusal could then lose work without anyone noticing. */
     boolean veto(String reason) {
         vetoing.lock();
         try {
-            if (!hasEnded && !isVetoed && preventCommit(reason)) {
+            if (isActive() && !isVetoed) {
+                boolean isPrevented = preventCommit(reason);
                 vetoNanos = System.nanoTime();
-                isVetoed = true;
+                isVetoed = isPrevented;
+                hasEnded = !isPrevented;
             }
             return isVetoed;
         } finally {

@@ -158,7 +158,7 @@ final class ThreadOrigins {
             request = null;
             suspended.end();
             leave.run();
-            origin.end();
+            origin.leave();
         };
     }
 
@@ -173,7 +173,11 @@ final class ThreadOrigins {
         fence = origin;
         return () -> {
             fence = outer;
-            origin.end();
+            if (origin.submitter == Submitter.FENCED_TRY) {
+                origin.leave();
+            } else {
+                origin.end();
+            }
         };
     }
 

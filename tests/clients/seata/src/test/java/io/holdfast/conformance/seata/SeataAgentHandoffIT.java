@@ -163,13 +163,32 @@ class SeataAgentHandoffIT {
     @Test
     void workAfterTheEndIsAllowed() throws Exception {
         run(service, "forget:gate:write");
-        assertThat(service.scenario("", "Handoffs.release")).isEqualTo(DONE);
         run(shop, "forget:gate:write");
-        assertCommits(101);
+        assertCommits(100);
+        assertThat(service.scenario("", "Handoffs.release")).isEqualTo(DONE);
         assertThat(shop.scenario("", "Handoffs.release")).isEqualTo(DONE);
         assertThat(run(service, "pool write")).as("under a binding that outlasts the commit").isEqualTo(DONE);
         assertThat(account.balance()).isEqualTo(103);
         assertThat(deployment.server.output()).doesNotContain(xid + ":late:");
+    }
+
+    @Test
+    void aTaskThatOutlastsItsRequestVetoesTheCommit() throws Exception {
+        run(service, "forget:gate:write");
+
+        assertThat(service.scenario("", "Handoffs.release")).contains(REFUSED);
+        assertVetoed();
+    }
+
+    @Test
+    void aTaskThatOutlastsARollbackIsRefused() throws Exception {
+        run(service, "forget:gate:write");
+        run(shop, "forget:gate:write");
+        shop.rollback(xid);
+
+        assertThat(service.scenario("", "Handoffs.release")).contains(REFUSED);
+        assertThat(shop.scenario("", "Handoffs.release")).contains(REFUSED);
+        assertThat(account.balance()).isEqualTo(100);
     }
 
     @Test
