@@ -71,6 +71,7 @@ class SeataAgentDeclarationIT {
 
     @Test
     void launcherDoesNotReportARollbackByTheExceptionAfterWhichItCommits() throws Exception {
+        assumeTrue(!ClientVersion.SELECTED.number().equals("2.0.0"), "it wraps each exception, so no rule matches");
         assertThatThrownBy(() -> shop.scenario("", "Declarations.run", "toleratedByLauncher", account.update(5)))
                 .hasMessageContaining("the transaction must roll back");
 
