@@ -70,7 +70,7 @@ final class TableAdmission {
     private static void requireNoDefect(Catalog catalog, Table table) throws SQLException {
         for (TableDefect defect : TableDefect.values()) {
             if (!defect.isVerifiedPerWrite() && defect.affects(catalog, table)) {
-                throw new Refusal("the table " + table + " has " + defect.description()
+                throw new Refusal("the table " + table + " has " + defect.describe(catalog, table)
                         + "; change it, or test its rollbacks and add it to " + Waiver.TABLES.property());
             }
         }

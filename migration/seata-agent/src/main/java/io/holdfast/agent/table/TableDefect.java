@@ -13,8 +13,8 @@ public enum TableDefect {
     KEY_TYPE("a primary key of a type by which AT clients may not find or compare rows",
             Source.COLUMNS, "column_key = 'PRI' and data_type not in ('tinyint', 'smallint', 'mediumint', 'int',"
                     + " 'bigint', 'decimal', 'char', 'varchar')",
-            "exists (select from pg_index join pg_attribute on attrelid = indrelid and attnum = any(indkey)"
-                    + " where indrelid = c.oid and indisprimary and (indnatts > indnkeyatts or not indimmediate"
+            "exists (select from pg_index where attnum = any(indkey)"
+                    + " and indrelid = c.oid and indisprimary and (indnatts > indnkeyatts or not indimmediate"
                     + " or atttypid <> all('{int2,int4,int8,numeric,bpchar,varchar,text,uuid}'::regtype[])))"),
     UNSIGNED_KEY("an unsigned primary key that can outgrow its signed type",
             Source.COLUMNS,
@@ -27,18 +27,15 @@ public enum TableDefect {
                     + " 'timestamp') and data_type not like '%blob' and column_type <> 'bit(1)'"
                     + " or character_set_name not regexp '^(utf8|ascii|latin1)'"
                     + " or generation_expression <> '' or lower(extra) like '%invisible%'",
-            "exists (select from pg_attribute join pg_type t on t.oid = atttypid where attrelid = c.oid and attnum > 0"
-                    + " and (typname not in ('int2', 'int4', 'int8', 'numeric', 'float8', 'bool', 'bpchar', 'varchar', 'text',"
-                    + " 'uuid', 'bytea', 'jsonb', 'date', 'timestamp', 'timestamptz') or attgenerated <> '' or attidentity = 'a'))"),
+            "typname not in ('int2', 'int4', 'int8', 'numeric', 'float8', 'bool', 'bpchar', 'varchar', 'text',"
+                    + " 'uuid', 'bytea', 'jsonb', 'date', 'timestamp', 'timestamptz') or attgenerated <> '' or attidentity = 'a'"),
     DRIVER_DEPENDENT_COLUMN(
             "a column that only some clients and drivers restore (BLOB, ON UPDATE or fractions of seconds)",
             Source.COLUMNS, "data_type like '%blob' or datetime_precision > 0 or lower(extra) like '%on update%'",
             null),
     COLUMN_NAME("a column name that AT clients may read as an expression",
             Source.COLUMNS, "lower(column_name) regexp " + TableDefect.EXPRESSION,
-            "exists (select from pg_attribute where attrelid = c.oid and not attisdropped"
-                    + " and (lower(attname) = 'user' or attname::text collate \"default\" ~* " + TableDefect.EXPRESSION
-                    + "))"),
+            "lower(attname) = 'user' or attname::text collate \"default\" ~* " + TableDefect.EXPRESSION),
     VERSIONING("system versioning, whose history keeps the writes of a rollback",
             Source.TABLES, "table_type = 'SYSTEM VERSIONED'",
             null),
@@ -73,6 +70,9 @@ public enum TableDefect {
     private static final String EXPRESSION = "'^[0-9]|[^[:alnum:]_]|^(current_(catalog|date|path|role|schema|time|timestamp|user)"
             + "|localtime(stamp)?|utc_(date|time|timestamp)|(session|system)_user|rownum|sysdate|true|false|null)$'";
 
+    /** A dropped column has no type. */
+    private static final String POSTGRES_COLUMNS = " join pg_attribute on attrelid = c.oid and attnum > 0 join pg_type t on t.oid = atttypid";
+
     /** A view of MySQL's {@code information_schema}, and its columns that name a table. */
     private enum Source {
         TABLES("tables", "table_schema", "table_name"),
@@ -80,11 +80,11 @@ public enum TableDefect {
         REFERENCES("referential_constraints", "unique_constraint_schema", "referenced_table_name"),
         TRIGGERS("triggers", "event_object_schema", "event_object_table");
 
-        private final String query;
+        private final String from;
         private final String table;
 
         Source(String view, String schema, String table) {
-            query = "select " + table + " from information_schema." + view + " where " + schema + " = ?";
+            from = " from information_schema." + view + " where " + schema + " = ?";
             this.table = table;
         }
     }
@@ -94,7 +94,10 @@ public enum TableDefect {
     private final @Nullable String mysql;
     private final @Nullable String postgres;
 
-    /** The conditions apply to a row of the source, and of {@code pg_class c}. Each is null if its database has no such defect. */
+    /**
+     * The conditions apply to a row of the source, and of {@code pg_class c}, which for columns is joined with {@code pg_attribute} and
+     * {@code pg_type}. Each is null if its database has no such defect.
+     */
     TableDefect(String description, Source source, @Nullable String mysql, @Nullable String postgres) {
         this.description = description;
         this.source = source;
@@ -119,31 +122,54 @@ public enum TableDefect {
     /** Returns the affected tables of the current database, possibly with repetitions. */
     public List<String> findTables(Catalog catalog) throws SQLException {
         if (catalog.isPostgres()) {
-            return find(catalog, "relkind in ('r', 'p', 'f') and relpersistence <> 't'"
+            return find(catalog, "c.oid::regclass", "relkind in ('r', 'p', 'f') and relpersistence <> 't'"
                     + " and relnamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)");
         }
         String schema = catalog.currentSchema();
-        List<String> tables = new ArrayList<>(find(catalog, "true", schema));
-        tables.removeAll(catalog.column(Source.TABLES.query + " and table_type = 'VIEW'", schema));
+        List<String> tables = new ArrayList<>(find(catalog, source.table, "true", schema));
+        tables.removeAll(catalog.column("select table_name" + Source.TABLES.from + " and table_type = 'VIEW'", schema));
         return tables;
+    }
+
+    /** Takes a result of {@link #findTables}. Returns nothing for a defect of the whole table. */
+    public List<String> findColumns(Catalog catalog, String table) throws SQLException {
+        return findColumns(catalog, catalog.currentSchema(), table, table);
+    }
+
+    /** The description, with the affected columns. */
+    String describe(Catalog catalog, Table table) throws SQLException {
+        List<String> columns = findColumns(catalog, table.schema, table.name, table.sql);
+        return columns.isEmpty() ? description : description + " (" + String.join(", ", columns) + ")";
+    }
+
+    private List<String> findColumns(Catalog catalog, String schema, String name, String nameInSql)
+            throws SQLException {
+        if (source != Source.COLUMNS) {
+            return Collections.emptyList();
+        }
+        return catalog.isPostgres()
+                ? find(catalog, "attname", "c.oid = ?::regclass", nameInSql)
+                : find(catalog, "column_name", "table_name = ?", schema, name);
     }
 
     /** Includes the partitions of the table. */
     boolean affects(Catalog catalog, Table table) throws SQLException {
         List<String> found = catalog.isPostgres()
-                ? find(catalog,
+                ? find(catalog, "1",
                         "c.oid = any(array(select ?::regclass::oid union select relid::oid from pg_partition_tree(?::regclass)))",
                         table.sql, table.sql)
-                : find(catalog, source.table + " = ?", table.schema, table.name);
+                : find(catalog, "1", source.table + " = ?", table.schema, table.name);
         return !found.isEmpty();
     }
 
-    private List<String> find(Catalog catalog, String scope, String... parameters) throws SQLException {
+    private List<String> find(Catalog catalog, String result, String scope, String... parameters) throws SQLException {
         String condition = catalog.isPostgres() ? postgres : mysql;
         if (condition == null) {
             return Collections.emptyList();
         }
-        String select = catalog.isPostgres() ? "select c.oid::regclass from pg_class c where " : source.query + " and ";
-        return catalog.column(select + scope + " and (" + condition + ")", parameters);
+        String from = catalog.isPostgres()
+                ? " from pg_class c" + (source == Source.COLUMNS ? POSTGRES_COLUMNS : "") + " where "
+                : source.from + " and ";
+        return catalog.column("select " + result + from + scope + " and (" + condition + ")", parameters);
     }
 }

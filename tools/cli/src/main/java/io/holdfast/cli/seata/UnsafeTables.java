@@ -43,9 +43,14 @@ final class UnsafeTables {
             case COLUMN_TYPE, DRIVER_DEPENDENT_COLUMN, VERSIONING, NAMESAKE -> false;
             default -> true;
         };
-        return report(defect.description(),
+        List<String> tables = unaccepted(
                 defect.findTables(catalog).stream().filter(table -> affectsClientTables || !isOfClient(table))
                         .toList());
+        List<String> columns = new ArrayList<>();
+        for (String table : tables) {
+            defect.findColumns(catalog, table).forEach(column -> columns.add(table + "." + column));
+        }
+        return report(defect.description(), tables, columns);
     }
 
     /** The only defect that also affects XA branches and fenced actions. */
@@ -56,7 +61,9 @@ final class UnsafeTables {
     /** Too slow for the pause of a switch. */
     List<Finding> checkValues() throws SQLException {
         return report(ValueScan.DEFECT,
-                new ValueScan(database, catalog).findTables(table -> !accepted.contains(table) && !isOfClient(table)));
+                unaccepted(new ValueScan(database, catalog)
+                        .findTables(table -> !accepted.contains(table) && !isOfClient(table))),
+                List.of());
     }
 
     /** PostgreSQL qualifies the tables outside the search path. */
@@ -65,12 +72,16 @@ final class UnsafeTables {
         return clientTables.stream().anyMatch(name::equalsIgnoreCase) || name.startsWith("seata_state_");
     }
 
-    private List<Finding> report(String defect, List<String> found) {
-        List<String> tables = found.stream().filter(table -> !accepted.contains(table)).distinct().sorted().toList();
+    private List<String> unaccepted(List<String> tables) {
+        return tables.stream().filter(table -> !accepted.contains(table)).distinct().sorted().toList();
+    }
+
+    private List<Finding> report(String defect, List<String> tables, List<String> columns) {
         return tables.isEmpty()
                 ? List.of()
                 : List.of(new Finding(Status.BLOCKED, database.url() + ": tables with " + defect + ": "
                         + String.join(",", tables)
-                        + ". Keep branches out of each or test its rollbacks, then add --accept-table"));
+                        + ". Keep branches out of each or test its rollbacks, then add --accept-table"
+                        + (columns.isEmpty() ? "" : ". Columns: " + String.join(", ", columns))));
     }
 }

@@ -164,7 +164,11 @@ class SeataCheckIT {
         expect(1, "tables with " + defect, "");
         assertThat(CheckRun.of(arguments(" --wait 5s")).output()).doesNotContain("Waiting")
                 .containsOnlyOnce("tables with " + defect);
-        assertThat(CheckRun.ofSchema("--database " + url).code()).isOne();
+        CheckRun schema = CheckRun.ofSchema("--database " + url);
+        assertThat(schema.code()).isOne();
+        if (defect.startsWith("a column")) {
+            assertThat(schema.output()).contains("Columns: item.");
+        }
         expect(0, "Safe", " --accept-table other,item");
         execute("drop table if exists part, item");
     }

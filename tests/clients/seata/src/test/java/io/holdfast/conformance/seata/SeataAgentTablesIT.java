@@ -157,6 +157,11 @@ class SeataAgentTablesIT {
     }
 
     @Test
+    void refusalNamesTheUnsafeColumn() throws Exception {
+        refuses("may not restore (v);", table("time", "'10:00:00'"), UPDATE);
+    }
+
+    @Test
     void unsafeTablesAreRefusedUnlessAccepted() throws Exception {
         refuses("an engine", table("int", "1", "alter table %s " + either("engine MyISAM", "set unlogged")), UPDATE);
         refuses("a trigger", table("int", "1", "create trigger audit before update on %s for each row "
