@@ -65,7 +65,8 @@ final class TransactionJson {
         ObjectNode json = common(transaction).put("branches", transaction.branches().size()).put("branchesDone",
                 Diagnosis.branchesDone(transaction));
         if (transaction.hasResources() && Incident.of(transaction).isEmpty()) {
-            transaction.branches().stream().map(branch -> Objects.requireNonNull(branch.resource()).type()).distinct()
+            transaction.branches().stream().filter(branch -> !branch.isRefused())
+                    .map(branch -> Objects.requireNonNull(branch.resource()).type()).distinct()
                     .forEach(type -> json.withArrayProperty("resourceTypes").add(type.name().toLowerCase(Locale.ROOT)));
         }
         Diagnosis diagnosis = Diagnosis.ofListed(transaction, calls);

@@ -21,6 +21,12 @@ class SeataAgentIT {
             String committed = shop.transactional(account.add(5));
             assertThat(account.balance()).isEqualTo(105);
 
+            String empty = shop.begin();
+            shop.scenario(empty, "Vetoes.cast", "no branch");
+            assertThat(server.get("transactions").findParents("gid"))
+                    .filteredOn(listed -> listed.path("gid").asText().equals(empty))
+                    .singleElement().matches(listed -> !listed.has("resourceTypes"), "a veto has no mode");
+
             String local = shop.begin(account.add(1));
             shop.scenario(local, "Vetoes.cast", "first reason");
             assertThatThrownBy(() -> shop.commit(local)).hasMessageContaining("cannot commit: first reason");
