@@ -142,7 +142,7 @@ final class Handoffs {
             }
             case "forget" -> {
                 GATE.drainPermits();
-                forgotten = new FutureTask<>(() -> follow(List.of(step).subList(1, step.length)));
+                forgotten = new FutureTask<>(() -> follow(nestedRoute(step, 1)));
                 new Thread(forgotten).start();
             }
             case "release" -> {
@@ -160,9 +160,13 @@ final class Handoffs {
         return rest.call();
     }
 
-    /** A handler separates the parts of its own steps by slashes. */
     private static List<String> handlerRoute(String[] call) {
-        return Stream.of(call).skip(3).map(step -> step.replace('/', ':')).toList();
+        return nestedRoute(call, 3);
+    }
+
+    /** A nested route separates the parts of its own steps by slashes. */
+    private static List<String> nestedRoute(String[] call, int start) {
+        return Stream.of(call).skip(start).map(step -> step.replace('/', ':')).toList();
     }
 
     private void withPendingEntity(Runnable work) {

@@ -156,7 +156,7 @@ final class ThreadOrigins {
         request = suspended;
         return () -> {
             request = null;
-            suspended.end();
+            suspended.leave();
             leave.run();
             origin.leave();
         };

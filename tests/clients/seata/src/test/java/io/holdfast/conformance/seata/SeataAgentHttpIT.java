@@ -159,6 +159,15 @@ class SeataAgentHttpIT {
         assertThat(received).hasValue(0);
     }
 
+    @Test
+    void aTaskThatOutlastsItsHandlerCannotForwardTheSuspendedXid() {
+        assertThat(handle("NOT_SUPPORTED forget:gate:http/feign/POST/TX_XID/" + managed.getAddress().getPort()))
+                .isEqualTo("done");
+
+        assertThat(service.scenario("", "Handoffs.release")).contains("would rejoin a suspended transaction");
+        assertThat(received).hasValue(0);
+    }
+
     /** The header of its calls has the xid of the request. */
     private String handle(String route) {
         return service.scenario("", "Provider.relay", "TX_XID", xid, "bind:" + xid + " " + route, xid);
