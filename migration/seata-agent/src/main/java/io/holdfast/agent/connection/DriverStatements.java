@@ -60,6 +60,7 @@ final class DriverStatements {
         Participation participation = Participation.current();
         if (participation == Participation.NONE && !ForwardedXid.isIgnored() && !LostXid.isPresent()
                 && !FencedWork.isOn(connection) && !canMixWithBranch(call, connection)) {
+            refuseUncommittedReads(call, connection);
             return null;
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
@@ -105,6 +106,9 @@ final class DriverStatements {
         if (participation != Participation.NONE || LostXid.isPresent()) {
             Optional.ofNullable(Isolation.check(call, connection, text, isPostgres)).ifPresent(resultChecks::add);
         }
+        if (participation == Participation.NONE) {
+            refuseUncommittedReads(call, connection);
+        }
         return Scope.INTERNAL.enter(() -> {
             Throwable failure = call.failure();
             if (session != null) {
@@ -118,6 +122,12 @@ final class DriverStatements {
                 resultCheck.run();
             }
         });
+    }
+
+    private static void refuseUncommittedReads(Call call, Connection connection) throws SQLException {
+        if (UncommittedReads.areChecked()) {
+            UncommittedReads.refuse(connection, Tokens.split(sqlOf(call), Driver.of(call.type()) == Driver.POSTGRESQL));
+        }
     }
 
     /** No check may precede such a statement, because its query would take PostgreSQL's snapshot before the lock. */

@@ -11,6 +11,8 @@ enum Scope {
     XA_TEMPLATE,
     /** Seata's AT connection commits or rolls back. */
     PROXY,
+    /** The client undoes an AT branch, or refreshes the metadata of its tables. */
+    AT_MAINTENANCE,
     /** A driver, a pool or the Saga store runs its own statements. */
     INTERNAL,
     /** The template of {@code @GlobalTransactional} begins a transaction. */

@@ -16,6 +16,7 @@ final class Tables {
 
     private static final int MAX_OWNERS = 100_000;
     private static final Map<String, Participation> OWNERS = new ConcurrentHashMap<>();
+    private static volatile boolean hasAtTables;
 
     private Tables() {
     }
@@ -39,13 +40,31 @@ final class Tables {
     }
 
     static void claim(Connection connection, String table, Participation user) throws SQLException {
-        String name = connection.getCatalog() + "." + table;
+        String name = qualify(connection, table);
         Participation owner = OWNERS.size() < MAX_OWNERS ? OWNERS.putIfAbsent(name, user) : OWNERS.get(name);
         if (owner != null && owner != user && !Waiver.SHARED_TABLES.lists(table)) {
             throw new SQLException(Veto.refuse("the table " + name + " is used both in AT mode and by a TCC or Saga"
                     + " action, which ignores global locks. Use one mode per table, or list it in "
                     + Waiver.SHARED_TABLES.property() + " if the modes never share a row"));
         }
+        if (user == Participation.AT && owner != user) {
+            // A shared table has undecided rows, whichever mode has used it first.
+            OWNERS.replace(name, user);
+            hasAtTables = true;
+        }
+    }
+
+    static boolean hasAtTables() {
+        return hasAtTables;
+    }
+
+    /** Whether this process has written the table in AT mode. */
+    static boolean isAtTable(Connection connection, String table) throws SQLException {
+        return OWNERS.get(qualify(connection, table)) == Participation.AT;
+    }
+
+    private static String qualify(Connection connection, String table) throws SQLException {
+        return connection.getCatalog() + "." + table;
     }
 
     /** The names in their order, without schemas. */

@@ -18,6 +18,7 @@ public enum Waiver {
     UNMANAGED_HOSTS("unmanagedHosts"),
     UNMANAGED_TOPICS("unmanagedTopics"),
     UNLOCKED_TABLES("unlockedTables"),
+    UNCOMMITTED_READS("uncommittedReads"),
     OWNED_TABLES("ownedTables"),
     SHARED_TABLES("sharedTables"),
     HIDDEN_TRIGGERS("acceptHiddenTriggers"),
@@ -82,7 +83,7 @@ public enum Waiver {
         }
         if (entry.contains(ALL)
                 && !(entry.equals(ALL) && (this == UNLOCKED_TABLES || this == NO_FENCE || this == UNMANAGED_HOSTS
-                        || this == UNMANAGED_TOPICS))) {
+                        || this == UNMANAGED_TOPICS || this == UNCOMMITTED_READS))) {
             throw new IllegalArgumentException(property + " has the entry " + entry + "; allowed: complete names");
         }
     }

@@ -55,6 +55,7 @@ class SeataAgentIsolationIT {
                     deployment.start("isolated-" + mode, Application.WITH_AGENT, "driver.mode=" + mode,
                             "driver.actions=Scripted",
                             "holdfast.agent.unlockedTables=region,heading", "holdfast.agent.ownedTables=Entry:Account",
+                            "holdfast.agent.uncommittedReads=receipt",
                             "holdfast.agent.actionsWithoutFence=", "holdfast.agent.unmanagedFunctions=next_key"));
         }
         shop = SHOPS.get(key);
@@ -91,8 +92,42 @@ class SeataAgentIsolationIT {
                 withId("insert into receipt (id, code) values (ID, ID)"),
                 withId("delete from receipt where (code = ID)"), "commit");
         assertCommits("select 1", withId("select id from account where ID = id for update"), write);
-        assertThat(shop.scenario("", "Sessions.proxied", account.select())).isEmpty();
         assertThat(account.balance()).isEqualTo(102);
+    }
+
+    @Test
+    void undecidedRowIsNotReadOutsideATransaction() throws Exception {
+        start("at");
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Sessions.proxied", write)).isEmpty();
+
+        for (String source : List.of("Sessions.proxied", "Sessions.unproxied")) {
+            for (String read : List.of(account.select(), lock, "plain: select count(*) from region, account")) {
+                assertThat(shop.scenario("", source, read)).contains("account is read outside a global transaction");
+                assertThat(shop.scenario("", source, "begin", read, "commit")).contains("uncommittedReads");
+            }
+        }
+
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(shop.lockedBalance(account)).isEqualTo(100);
+    }
+
+    @Test
+    void declaredAndUnwrittenTablesAreReadOutsideATransaction() throws Exception {
+        start("at");
+        deployment.orders.execute("create table if not exists tariff (id int primary key)");
+        assertCommits("delete from region where id > 0", withId("insert into receipt (id, code) values (ID, ID)"));
+
+        assertThat(shop.scenario("", "Sessions.proxied", "select * from region", "select * from tariff",
+                withId("exists: select * from receipt where id = ID"))).isEmpty();
+    }
+
+    @Test
+    void xaTablesAreReadOutsideATransaction() throws Exception {
+        start("xa");
+        assertCommits(write);
+
+        assertThat(shop.scenario("", "Sessions.proxied", "exists: " + account.select())).isEmpty();
     }
 
     @ParameterizedTest
