@@ -9,6 +9,7 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.sql.Types;
 import javax.sql.DataSource;
@@ -163,6 +164,12 @@ final class Sessions {
             case "commit" -> connection.commit();
             case "rollback" -> connection.rollback();
             case "rollbackToSavepoint" -> connection.rollback(connection.setSavepoint());
+            case "nested" -> {
+                Savepoint savepoint = connection.setSavepoint();
+                String[] parts = argument.split(": ", 2);
+                step(parts[0], parts[parts.length - 1]);
+                connection.releaseSavepoint(savepoint);
+            }
             case "readOnly" -> connection.setReadOnly(true);
             case "unwrap" -> connection = connection.createStatement().getConnection();
             case "wrap" -> connection = original;

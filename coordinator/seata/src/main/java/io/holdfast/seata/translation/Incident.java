@@ -136,7 +136,8 @@ public enum Incident {
             "an action was refused. TCC needs the agent or the risk tcc-mode, and Saga the risk saga-actions; see"
                     + " \"Modes\" in docs/reference/seata.md. Then settle this transaction"),
     LOCKING_READ(
-            "an application uses FOR UPDATE or @GlobalLock, whose lock ends with its local transaction. If a later one relies on that read,"
+            "an application uses FOR UPDATE or @GlobalLock. Under @GlobalLock, without the agent, or with unlockedTables=*, that lock can end"
+                    + " with its local transaction. If a later one relies on such a read,"
                     + " join them and check the business data for lost updates. Accept the risk locking-reads, then settle this"
                     + " transaction"),
     CHANGED_KEY(

@@ -1,5 +1,6 @@
 package io.holdfast.agent.statement;
 
+import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.setting.Waiver;
 import java.util.ArrayList;
@@ -12,6 +13,18 @@ import org.jspecify.annotations.Nullable;
 final class ReadLocks {
 
     private ReadLocks() {
+    }
+
+    /** The release of a savepoint keeps its lock keys, but drops an empty undo log. */
+    static Hook hook() {
+        return Hook.onSeata("rm.datasource.ConnectionContext", "releaseSavepoint",
+                call -> (Boolean) Members.get(call.target(), "hasUndoLog") ? () -> restoreBranch(call.target()) : null);
+    }
+
+    private static void restoreBranch(Object context) {
+        if (!(Boolean) Members.get(context, "hasUndoLog")) {
+            requireBranch(context);
+        }
     }
 
     /** Call this while the database still locks the rows. */

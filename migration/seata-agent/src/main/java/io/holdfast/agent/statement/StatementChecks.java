@@ -33,7 +33,7 @@ public final class StatementChecks {
     public static List<Hook> hooks() {
         List<Hook> hooks = new ArrayList<>(Bindings.hooks());
         hooks.addAll(AbortedTransactions.hooks());
-        Collections.addAll(hooks, LastKeys.hook(),
+        Collections.addAll(hooks, LastKeys.hook(), ReadLocks.hook(),
                 Hook.onSeata("rm.datasource.AbstractConnectionProxy",
                         ElementMatchers.named("prepareStatement").and(ElementMatchers.takesArguments(1)),
                         StatementChecks::requestKeys),

@@ -123,7 +123,7 @@ final class Rollback {
             }
         }
         for (TableDefect defect : TableDefect.values()) {
-            if (defect.writesDuringRollback() && defect.affects(session.catalog, table)) {
+            if (defect.writesOtherRows() && defect.affects(session.catalog, table)) {
                 throw dirty(undoItem, "it has " + defect.description() + "; remove that or add the table to "
                         + Waiver.TABLES.property() + ", and retry the rollback");
             }

@@ -7,9 +7,10 @@ import io.holdfast.agent.sql.RecentVerdicts;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Decides whether an AT branch may write a table. Thread-safe. */
+/** Decides whether an AT branch or a {@code @GlobalLock} method may write a table. Thread-safe. */
 final class TableAdmission {
 
     /** Includes the one commit setting that each session can change. */
@@ -20,6 +21,7 @@ final class TableAdmission {
             + " from pg_class c where oid = ?::regclass";
     private static final Pattern NEXT_KEY = Pattern.compile(" AUTO_INCREMENT=\\d+");
     private static final RecentVerdicts<TableShape> ADMITTED = new RecentVerdicts<>();
+    private static final RecentVerdicts<Table> LOCKABLE = new RecentVerdicts<>();
 
     private TableAdmission() {
     }
@@ -31,10 +33,23 @@ final class TableAdmission {
                     requireUndoLog(session);
                     Table table = Table.resolve(session.catalog, nameInSql);
                     if (!isAccepted(table)) {
-                        requireNoDefect(session.catalog, table);
+                        requireNoDefect(session.catalog, table, defect -> !defect.isVerifiedPerWrite(),
+                                "change it, or test its rollbacks and");
                     }
                     return new TableShape(session, table);
                 });
+    }
+
+    /** Such a write is never undone, but the client checks only the locks of the rows that it names. */
+    static void admitUnderGlobalLock(Session session, String nameInSql) throws SQLException {
+        LOCKABLE.get(Arrays.asList(session.resourceId(), nameInSql), () -> {
+            Table table = Table.resolve(session.catalog, nameInSql);
+            if (!isAccepted(table)) {
+                requireNoDefect(session.catalog, table, TableDefect::writesOtherRows,
+                        "@GlobalLock would miss the locks of the other rows. Change it, or if no AT branch uses those rows,");
+            }
+            return table;
+        });
     }
 
     static boolean isAccepted(Table table) {
@@ -67,11 +82,12 @@ final class TableAdmission {
         }
     }
 
-    private static void requireNoDefect(Catalog catalog, Table table) throws SQLException {
+    private static void requireNoDefect(Catalog catalog, Table table, Predicate<TableDefect> matters, String remedy)
+            throws SQLException {
         for (TableDefect defect : TableDefect.values()) {
-            if (!defect.isVerifiedPerWrite() && defect.affects(catalog, table)) {
+            if (matters.test(defect) && defect.affects(catalog, table)) {
                 throw new Refusal("the table " + table + " has " + defect.describe(catalog, table)
-                        + "; change it, or test its rollbacks and add it to " + Waiver.TABLES.property());
+                        + "; " + remedy + " add it to " + Waiver.TABLES.property());
             }
         }
         requireVisibleTriggers(catalog, table.schema, table.toString());

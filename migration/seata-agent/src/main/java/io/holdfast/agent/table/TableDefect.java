@@ -114,8 +114,8 @@ public enum TableDefect {
         return this == UNSIGNED_KEY || this == DRIVER_DEPENDENT_COLUMN || this == NAMESAKE;
     }
 
-    /** Whether a rollback can change other rows than those of its images. */
-    boolean writesDuringRollback() {
+    /** Whether a write or its rollback can change other rows than those of its images. */
+    boolean writesOtherRows() {
         return this == CASCADE || this == TRIGGER || this == WRITING_FUNCTION;
     }
 

@@ -54,11 +54,14 @@ final class Write {
     static @Nullable Completion onExecution(Call call) throws SQLException {
         Object proxy = Members.get(Objects.requireNonNull(Members.field(call.target(), "statementProxy")),
                 "getConnectionProxy");
+        Session session = Session.of(proxy);
         if (!(Boolean) Members.get(Members.get(proxy, "getContext"), "inGlobalTransaction")) {
-            // A write under @GlobalLock is never undone.
+            if (Session.isSupported(session.dataSource)) {
+                Object recognizer = Objects.requireNonNull(Members.field(call.target(), "sqlRecognizer"));
+                TableAdmission.admitUnderGlobalLock(session, (String) Members.get(recognizer, "getTableName"));
+            }
             return KeyLocks.enter(proxy, call.target());
         }
-        Session session = Session.of(proxy);
         if (!Session.isSupported(session.dataSource)) {
             throw new Refusal("AT writes to " + Session.typeOf(session.dataSource)
                     + " cannot be verified; use MariaDB, MySQL or PostgreSQL, or another mode");

@@ -81,7 +81,7 @@ final class UnsafeTables {
                 ? List.of()
                 : List.of(new Finding(Status.BLOCKED, database.url() + ": tables with " + defect + ": "
                         + String.join(",", tables)
-                        + ". Keep branches out of each or test its rollbacks, then add --accept-table"
+                        + ". Keep branches and @GlobalLock out of each or test its rollbacks, then add --accept-table"
                         + (columns.isEmpty() ? "" : ". Columns: " + String.join(", ", columns))));
     }
 }

@@ -95,6 +95,40 @@ class SeataAgentIsolationIT {
         assertThat(account.balance()).isEqualTo(102);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"nested: ", "nested: nested: "})
+    void lockOfAReadSurvivesTheReleaseOfItsSavepoint(String nesting) throws Exception {
+        start("at");
+        String reader = shop.begin();
+        assertThat(shop.scenario(reader, "Sessions.proxied", "begin", nesting + lock, "commit")).isEmpty();
+
+        String rival = shop.begin();
+        assertThat(shop.scenario(rival, "Sessions.proxied", write)).containsIgnoringCase("lock");
+        shop.rollback(rival);
+
+        assertThat(shop.commit(reader)).isEqualTo("Committed");
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"patron, cascade", "sponsor, set null"})
+    void globalLockCannotCascadeToLockedRows(String parent, String rule) throws Exception {
+        start("at");
+        String child = parent + "_coupon";
+        deployment.orders.execute("create table " + parent + " (id int primary key)",
+                "create table " + child + " (id int primary key, owner int, used int, foreign key (owner) references "
+                        + parent + " (id) on delete " + rule + ")",
+                "insert into " + parent + " values (1)", "insert into " + child + " values (1, 1, 0)");
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Sessions.proxied", "update " + child + " set used = 1 where id = 1")).isEmpty();
+
+        assertThat(shop.scenario("", "Sessions.locked", "delete from " + parent + " where id = 1"))
+                .contains("would miss the locks of the other rows");
+
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        assertCommits("exists: select id from " + child + " where id = 1 and owner = 1 and used = 0 for update");
+    }
+
     @Test
     void undecidedRowIsNotReadOutsideATransaction() throws Exception {
         start("at");
