@@ -36,6 +36,7 @@ public final class ConnectionChecks {
                 Hook.onSeata("rm.datasource.sql.struct.cache.AbstractTableMetaCache", "refresh",
                         call -> Scope.AT_MAINTENANCE.enter()),
                 ApplicationStatement.hook(),
+                FencedAdvice.hook(),
                 HiddenFailures.hook(),
                 HiddenFailures.hookOnTccHooks(),
                 LargeObjects.hook(),

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,7 @@ final class FencedWork {
 
     private static final ThreadLocal<@Nullable FencedWork> CURRENT = new ThreadLocal<>();
 
+    final FencedAdvice advice = new FencedAdvice();
     private final String action;
     private final Submitter submitter;
     /** Null in phase 2. */
@@ -124,8 +126,10 @@ final class FencedWork {
     }
 
     private static Completion enterPhaseTwo(Call call, PhaseTwo phase) {
+        Method method = (Method) call.argument(0);
         Completion leave = enter(phase.xid, phase.action, Submitter.FENCED_PHASE_TWO);
-        FencedSessions.enterMethod(call.argument(1), ((Method) call.argument(0)).getName());
+        Objects.requireNonNull(CURRENT.get()).advice.expectPhaseTwo(call.argument(1), method.getName());
+        FencedSessions.enterMethod(call.argument(1), method.getName());
         return leave;
     }
 
@@ -202,6 +206,10 @@ final class FencedWork {
         if (failure != null) {
             throw new IllegalStateException(Veto.refuse(failure));
         }
+        if (advice.hasHiddenPhaseTwo()) {
+            throw new IllegalStateException(Veto.refuse("an aspect has skipped the phase 2 of " + action
+                    + ", or hidden its failure. Remove that fallback: Holdfast repeats a call that throws"));
+        }
         if (!sessions.hasEnteredMethod() && !Waiver.PARTIAL_FENCE.lists(action)) {
             throw new IllegalStateException(Veto.refuse(
                     "the action " + action + " would get a phase 2 without its Try. Let no aspect or cache skip it,"
@@ -246,8 +254,12 @@ final class FencedWork {
         // The count of a routine, or of several statements, does not cover all their rows.
         boolean isCounted = statements.size() == 1
                 && statements.get(0).is(0, "insert", "update", "delete", "replace", "merge");
-        return () -> current.hasChangedRows |= call.failure() == null
-                && (!isCounted || RowCounts.of(call).anyMatch(count -> count != 0));
+        return () -> {
+            if (call.failure() == null && (!isCounted || RowCounts.of(call).anyMatch(count -> count != 0))) {
+                current.hasChangedRows = true;
+                current.advice.noteWrite();
+            }
+        };
     }
 
     private void checkWrite(Connection connection, Tokens sql) throws SQLException {

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A fence merges the local transactions of its method, and commits them after the method has returned. */
@@ -239,5 +241,17 @@ class SeataAgentFenceIT {
         }
         commit("Fenced.onConnection", "call orders.credit()", "call: {call credit()}");
         assertThat(account.balance()).isEqualTo(110);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"retry, true", "fallback, false", "skip, true"})
+    void confirmBehindAnAspectTakesEffectOnce(String aspect, String proxiesClass) throws Exception {
+        try (Application ledger = Deployment.on(dialect).start("resilient", Application.WITH_AGENT)) {
+            String xid = ledger.begin();
+            ledger.scenario(xid, "Resilient.run", aspect, proxiesClass, account.update(1));
+            ledger.commit(xid);
+            Eventually.eventually(() -> assertThat(ledger.status(xid)).isEqualTo("Committed"));
+        }
+        assertThat(account.balance()).isEqualTo(103);
     }
 }
