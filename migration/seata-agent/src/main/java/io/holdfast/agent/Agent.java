@@ -4,6 +4,7 @@ import io.holdfast.agent.connection.ConnectionChecks;
 import io.holdfast.agent.declaration.DeclarationChecks;
 import io.holdfast.agent.handoff.HandoffChecks;
 import io.holdfast.agent.hook.Installation;
+import io.holdfast.agent.lifecycle.LifecycleChecks;
 import io.holdfast.agent.machine.MachineChecks;
 import io.holdfast.agent.persistence.PersistenceChecks;
 import io.holdfast.agent.protocol.ProtocolHooks;
@@ -38,7 +39,8 @@ public final class Agent {
         }
         // On a shared method, later checks run inside earlier ones. A statement thus sees the refusals of its table.
         Installation.install(instrumentation,
-                Stream.of(HandoffChecks.hooks(), ProtocolHooks.hooks(), StatementChecks.hooks(),
+                Stream.of(HandoffChecks.hooks(), ProtocolHooks.hooks(), LifecycleChecks.hooks(),
+                        StatementChecks.hooks(),
                         TableChecks.hooks(),
                         ConnectionChecks.hooks(),
                         PersistenceChecks.hooks(),

@@ -26,6 +26,7 @@ public enum Waiver {
     LOCAL_ROLLBACKS("acceptLocalRollbacks"),
     ROUTED_ACTIONS("acceptRoutedActions"),
     REACTIVE_HANDLERS("acceptReactiveHandlers"),
+    UNFINISHED_RUNNERS("acceptUnfinishedRunners"),
     XA_LISTENERS("acceptXaListeners"),
     SHARED_XA_BRANCHES("acceptSharedXaBranches"),
     PROCEDURES("proceduresWithoutCommit"),

@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,6 +165,10 @@ final class Application implements AutoCloseable {
         }
         JsonNode failure = JSON.createObjectNode().put("error", end);
         pending.values().forEach(future -> future.complete(failure));
+    }
+
+    String output() throws IOException {
+        return Files.readString(log);
     }
 
     void kill() {
