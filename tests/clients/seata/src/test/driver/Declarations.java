@@ -98,6 +98,8 @@ public final class Declarations {
             case "caughtUnproxied" -> bean.required(() -> discard(() -> unproxied.required(failing)));
             case "participant" -> discard(() -> bean.required(failing));
             case "toleratedByLauncher" -> bean.tolerant(() -> bean.required(failing));
+            case "similarName" -> bean.pending(write, new PostponedTooOften());
+            case "nestedName" -> discard(() -> bean.pending(write, new Declined.Pending()));
             case "unlisted" -> bean.narrow(failing);
             case "unfinished" -> bean.returning(write, new CompletableFuture<>());
             case "failedFuture" -> bean.returning(write, CompletableFuture.failedFuture(new SQLException()));
@@ -127,6 +129,15 @@ public final class Declarations {
     @Retention(RetentionPolicy.RUNTIME)
     @interface Business {
     }
+
+    static class Declined extends RuntimeException {
+
+        static class Pending extends Declined {}
+    }
+
+    static class Postponed extends RuntimeException {}
+
+    static class PostponedTooOften extends RuntimeException {}
 
     interface Generic<T> {
         @GlobalTransactional
@@ -206,6 +217,12 @@ public final class Declarations {
         public Object returning(Runnable work, Object result) {
             work.run();
             return result;
+        }
+
+        @GlobalTransactional(rollbackFor = Declined.class, noRollbackFor = {Declined.Pending.class, Postponed.class})
+        public void pending(Runnable work, RuntimeException outcome) {
+            work.run();
+            throw outcome;
         }
 
         @GlobalLock

@@ -29,6 +29,7 @@ final class TransactionScope {
     private final @Nullable String outerXid = Seata.xid();
     private @Nullable String launchedXid;
     private @Nullable Call launcher;
+    private @Nullable RollbackRules rules;
     private boolean hasFailed;
 
     private TransactionScope() {
@@ -82,6 +83,13 @@ final class TransactionScope {
         return scope;
     }
 
+    /** The rules of the launcher take precedence over those of a method that it overrides. */
+    void adopt(RollbackRules declared) {
+        if (rules == null) {
+            rules = declared;
+        }
+    }
+
     String launchedXid() {
         return Objects.requireNonNull(launchedXid);
     }
@@ -113,11 +121,14 @@ final class TransactionScope {
         if (scope == null) {
             return;
         }
-        if (scope.hasFailed) {
+        Throwable failure = (Throwable) call.argument(0);
+        if (scope.hasFailed || scope.rules != null && scope.rules.demandRollback(failure)) {
             call.returnInstead(true);
+        } else if (scope.rules != null && scope.rules.demandCommit(failure)) {
+            call.returnInstead(false);
         } else if (scope.launchedXid == null && scope.outerXid != null && Objects.equals(call.result(), true)) {
             fail(scope.outerXid, "the participant " + Members.call(call.target(), "getName") + " has thrown "
-                    + call.argument(0).getClass().getName());
+                    + failure.getClass().getName());
         }
     }
 

@@ -5,12 +5,10 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
-import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.bytebuddy.description.annotation.AnnotationDescription;
-import net.bytebuddy.description.type.TypeDescription;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the body of a method with {@code @GlobalTransactional} or {@code @GlobalLock}. */
@@ -56,6 +54,9 @@ final class TransactionalBody {
                     Veto.refuse(method + " has @GlobalTransactional, but within an action or a state, its writes commit"
                             + " locally and no rollback undoes them. Call a method with one local transaction"));
         }
+        if (isLauncher && transaction != null) {
+            Objects.requireNonNull(TransactionScope.launcherOf(xid)).adopt(new RollbackRules(transaction));
+        }
         // Under the annotation of a class, a method may catch the exception of another of its own.
         boolean isBoundary = isLauncher || !declaration.isImplicit;
         return () -> {
@@ -65,7 +66,8 @@ final class TransactionalBody {
             Throwable failure = call.failure();
             if (failure == null) {
                 Results.requireFinished(call.result(), method);
-            } else if (isBoundary && transaction != null && xid != null && rollsBack(transaction, failure)) {
+            } else if (isBoundary && transaction != null && xid != null
+                    && new RollbackRules(transaction).demandRollback(failure)) {
                 TransactionScope.fail(xid, method + " has thrown " + failure.getClass().getName());
                 if (isLauncher) {
                     TransactionScope.requireRollback(xid);
@@ -79,27 +81,5 @@ final class TransactionalBody {
         return Stream.of(new Throwable().getStackTrace()).map(StackTraceElement::getClassName)
                 .filter(name -> !DISPATCH.matcher(name).lookingAt()).skip(1).limit(1)
                 .anyMatch(caller -> CONTAINER.matcher(caller).lookingAt());
-    }
-
-    /** Given any rule, the client commits after an exception that matches none. That is never intended for an unchecked one. */
-    private static boolean rollsBack(AnnotationDescription transaction, Throwable failure) {
-        List<String> rollback = patterns(transaction, "rollbackFor");
-        List<String> commit = patterns(transaction, "noRollbackFor");
-        for (Class<?> type = failure.getClass(); type != null; type = type.getSuperclass()) {
-            if (rollback.stream().anyMatch(type.getName()::contains)) {
-                return true;
-            }
-            if (commit.stream().anyMatch(type.getName()::contains)) {
-                return false;
-            }
-        }
-        return rollback.isEmpty() || failure instanceof RuntimeException || failure instanceof Error;
-    }
-
-    private static List<String> patterns(AnnotationDescription transaction, String element) {
-        return Stream.concat(
-                Stream.of(transaction.getValue(element).resolve(TypeDescription[].class)).map(TypeDescription::getName),
-                Stream.of(transaction.getValue(element + "ClassName").resolve(String[].class)))
-                .collect(Collectors.toList());
     }
 }

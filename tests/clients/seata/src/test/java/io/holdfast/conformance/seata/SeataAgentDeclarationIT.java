@@ -70,6 +70,14 @@ class SeataAgentDeclarationIT {
     }
 
     @Test
+    void ruleOfANestedExceptionIsNotThatOfItsOuterClass() throws Exception {
+        assumeTrue(!ClientVersion.SELECTED.number().equals("2.0.0"), "it wraps each exception, so no rule matches");
+        shop.scenario("", "Declarations.run", "nestedName", account.update(5));
+
+        assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @Test
     void launcherDoesNotReportARollbackByTheExceptionAfterWhichItCommits() throws Exception {
         assumeTrue(!ClientVersion.SELECTED.number().equals("2.0.0"), "it wraps each exception, so no rule matches");
         assertThatThrownBy(() -> shop.scenario("", "Declarations.run", "toleratedByLauncher", account.update(5)))
@@ -92,6 +100,7 @@ class SeataAgentDeclarationIT {
             notSuspended,    NOT_SUPPORTED
             caught,          must roll back
             caughtUnproxied, must roll back
+            similarName,     PostponedTooOften
             unlisted,        business failure
             unfinished,      unfinished work
             inAction,        within an action or a state
