@@ -2,6 +2,7 @@ package io.holdfast.agent.machine;
 
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.value.Equivalence;
+import io.holdfast.agent.value.Initializers;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ final class LogFormat {
     }
 
     boolean preserves(Object value) {
-        return serializer == null || Equivalence.EXACT.holds(value, readBack(value));
+        return serializer == null || Equivalence.EXACT.holds(value, readBack(value)) && !Initializers.affect(value);
     }
 
     /** A serializer can treat the value of a map differently. */

@@ -13,6 +13,7 @@ import java.util.Date;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -61,7 +62,7 @@ public enum Equivalence {
         if (isSameObject(value, copy)) {
             return true;
         }
-        if (value == null || copy == null || depth > MAX_DEPTH
+        if (value == null || copy == null || depth > MAX_DEPTH || !hasSameLookups(value, copy)
                 || this == EXACT && !(kind(value).equals(kind(copy)) && holdsForOmittedState(value, copy, depth + 1))) {
             return false;
         }
@@ -83,6 +84,22 @@ public enum Equivalence {
                                     actual.get(entry.getKey()), depth + 1));
         }
         return value.equals(copy) || this == CONVERTED && text(value).equals(text(copy));
+    }
+
+    /** A map or set can ignore case without showing a comparator, as the rows of {@code JdbcTemplate} do. */
+    private static boolean hasSameLookups(Object value, Object copy) {
+        if (value instanceof Map && copy instanceof Map) {
+            return hasSameLookups(((Map<?, ?>) value).keySet(), ((Map<?, ?>) copy).keySet());
+        }
+        return !(value instanceof Set && copy instanceof Set)
+                || ignoresCase((Set<?>) value) == ignoresCase((Set<?>) copy);
+    }
+
+    private static boolean ignoresCase(Set<?> keys) {
+        Set<?> exact = new HashSet<>(keys);
+        return exact.stream().filter(String.class::isInstance).map(String.class::cast)
+                .flatMap(key -> Stream.of(key.toUpperCase(Locale.ROOT), key.toLowerCase(Locale.ROOT)))
+                .anyMatch(variant -> !exact.contains(variant) && keys.contains(variant));
     }
 
     private Equivalence untyped() {
@@ -195,7 +212,7 @@ public enum Equivalence {
                         .filter(field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic());
     }
 
-    private static Map<?, ?> properties(Object value) {
+    static Map<?, ?> properties(Object value) {
         if (value instanceof Map) {
             // A sorted map would reject a key of another type.
             return new HashMap<>((Map<?, ?>) value);

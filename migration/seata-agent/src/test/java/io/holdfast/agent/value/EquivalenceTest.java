@@ -90,4 +90,15 @@ class EquivalenceTest {
         assertThat(Equivalence.isPlainData(cycle)).isFalse();
         assertThat(Equivalence.isPlainData(List.of(Map.of("@type", "Delivery")))).isFalse();
     }
+
+    @Test
+    void wrapperKeepsIgnoringCase() {
+        Map<String, Integer> sorted = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        sorted.put("feecents", 30);
+        Map<String, Integer> row = Collections.unmodifiableMap(sorted);
+
+        assertThat(EXACT.holds(row, new HashMap<>(row))).isFalse();
+        assertThat(CONVERTED.holds(row.keySet(), new HashSet<>(row.keySet()))).isFalse();
+        assertThat(EXACT.holds(Map.of("fee", 1, "FEE", 2), new HashMap<>(Map.of("fee", 1, "FEE", 2)))).isTrue();
+    }
 }
