@@ -60,7 +60,7 @@ final class DriverStatements {
         Participation participation = Participation.current();
         if (participation == Participation.NONE && !ForwardedXid.isIgnored() && !LostXid.isPresent()
                 && !FencedWork.isOn(connection) && !canMixWithBranch(call, connection)) {
-            refuseUncommittedReads(call, connection);
+            checkOutside(call, connection);
             return null;
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
@@ -107,7 +107,7 @@ final class DriverStatements {
             Optional.ofNullable(Isolation.check(call, connection, text, isPostgres)).ifPresent(resultChecks::add);
         }
         if (participation == Participation.NONE) {
-            refuseUncommittedReads(call, connection);
+            checkOutside(call, connection);
         }
         return Scope.INTERNAL.enter(() -> {
             Throwable failure = call.failure();
@@ -124,9 +124,9 @@ final class DriverStatements {
         });
     }
 
-    private static void refuseUncommittedReads(Call call, Connection connection) throws SQLException {
-        if (UncommittedReads.areChecked()) {
-            UncommittedReads.refuse(connection, Tokens.split(sqlOf(call), Driver.of(call.type()) == Driver.POSTGRESQL));
+    private static void checkOutside(Call call, Connection connection) throws SQLException {
+        if (OutsideStatements.areChecked()) {
+            OutsideStatements.check(connection, Tokens.split(sqlOf(call), Driver.of(call.type()) == Driver.POSTGRESQL));
         }
     }
 

@@ -194,7 +194,7 @@ final class Isolation {
         if (failure != null) {
             if (!isProtected && failure instanceof SQLException
                     && String.valueOf(((SQLException) failure).getSQLState()).matches(CONSTRAINT_VIOLATION)) {
-                afterViolation(table, failure);
+                afterViolation(table, (SQLException) failure);
             }
         } else if (hasMatched(call)) {
             if (keepsGlobalLock()) {
@@ -221,8 +221,9 @@ final class Isolation {
                         && (effect == Effect.LOCK || isInsertion());
     }
 
-    private void afterViolation(String table, Throwable violation) throws SQLException {
-        String reason = access.describe(table, "has a constraint that has rejected a write",
+    private void afterViolation(String table, SQLException violation) throws SQLException {
+        String reason = access.describe(table,
+                "has a constraint that has rejected a write (SQLSTATE " + violation.getSQLState() + ")",
                 "Do not rely on the violation");
         if (mode == Participation.XA) {
             // The conflicting row is committed, but does not stay locked.

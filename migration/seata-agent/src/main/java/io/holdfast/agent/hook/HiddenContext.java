@@ -8,7 +8,13 @@ import java.util.Objects;
 /** Makes the client pass statements through. Unlike an {@code unbind}, this is no boundary at which other hooks flush or veto. */
 public final class HiddenContext {
 
+    private static final ThreadLocal<Boolean> IS_ENTERED = ThreadLocal.withInitial(() -> false);
+
     private HiddenContext() {
+    }
+
+    public static boolean isEntered() {
+        return IS_ENTERED.get();
     }
 
     /** Hides the xid and the {@code @GlobalLock} of this thread, and returns the code that restores them. */
@@ -21,6 +27,11 @@ public final class HiddenContext {
                 hidden.put(key, value);
             }
         }
-        return () -> hidden.forEach((key, value) -> Members.call(context, "put", key, value));
+        boolean wasEntered = isEntered();
+        IS_ENTERED.set(true);
+        return () -> {
+            IS_ENTERED.set(wasEntered);
+            hidden.forEach((key, value) -> Members.call(context, "put", key, value));
+        };
     }
 }

@@ -147,6 +147,26 @@ class SeataAgentIsolationIT {
     }
 
     @Test
+    void writeOutsideATransactionCannotDependOnAnUndecidedRow() throws Exception {
+        start("at");
+        String xid = shop.begin();
+        assertThat(
+                shop.scenario(xid, "Sessions.proxied", write, withId("insert into receipt (id, code) values (ID, ID)")))
+                .isEmpty();
+
+        for (String sql : List.of(write, "insert into region select balance from account where id = ID",
+                "delete from receipt where id = ID")) {
+            assertThat(shop.scenario("", "Sessions.unproxied", withId(sql)))
+                    .contains("depends on rows of the AT table");
+        }
+        assertThat(shop.scenario("", "Sessions.proxied", withId("insert into receipt (id) values (concat(ID, '+'))")))
+                .isEmpty();
+
+        assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
     void declaredAndUnwrittenTablesAreReadOutsideATransaction() throws Exception {
         start("at");
         deployment.orders.execute("create table if not exists tariff (id int primary key)");

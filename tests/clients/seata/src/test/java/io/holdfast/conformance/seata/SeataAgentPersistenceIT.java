@@ -218,12 +218,15 @@ class SeataAgentPersistenceIT {
             // On PostgreSQL, Hibernate 7 returns null instead, and fails the local commit.
             assertThatThrownBy(() -> strict.scenario("", "Entities.run", account.id(), "load", ""))
                     .hasMessageFindingMatch("is read without a lock|UnexpectedRollbackException");
-            String xid = strict.begin();
-            strict.scenario(xid, "Entities.run", account.id(),
-                    (needsNativeLocks() ? "lockNative" : "lockFind") + " add merge", "");
-            strict.commit(xid);
+            // The second time, the agent knows the table as an AT table.
+            for (int i = 0; i < 2; i++) {
+                String xid = strict.begin();
+                strict.scenario(xid, "Entities.run", account.id(),
+                        (needsNativeLocks() ? "lockNative" : "lockFind") + " add merge", "");
+                strict.commit(xid);
+            }
         }
-        assertThat(account.balance()).isEqualTo(110);
+        assertThat(account.balance()).isEqualTo(120);
     }
 
     @Test
