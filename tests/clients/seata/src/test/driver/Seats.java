@@ -4,6 +4,7 @@ import java.io.File;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -99,6 +100,10 @@ public final class Seats {
             case "modified" -> seat.reserve(null, order, new Typed(item), context -> {
                 item.price = BigDecimal.ZERO;
                 return context.getActionContext().put("value", "B") != null;
+            });
+            case "replaced" -> seat.reserve(null, order, plain, context -> {
+                context.setActionContext(new HashMap<>(Map.of("value", "B")));
+                return true;
             });
             case "subclass" -> seat.reserve(null, order, new Subclassed(), context -> true);
             case "capped" ->

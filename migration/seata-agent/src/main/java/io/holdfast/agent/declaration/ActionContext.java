@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class ActionContext {
 
     private static final String ENVELOPE = "actionContext";
+    private static final Pattern CLIENT_KEYS = Pattern.compile("useTCCFence|actionName|sys::.*");
 
     private final Object context;
     private Map<?, ?> sent = Collections.emptyMap();
@@ -106,7 +108,20 @@ final class ActionContext {
         });
     }
 
+    /** A report replaces the whole context, from which phase 2 also learns whether to use its fence. */
+    private void requireRegisteredEntries() {
+        sent.forEach((key, value) -> {
+            if (CLIENT_KEYS.matcher(String.valueOf(key)).matches()
+                    ? !Objects.equals(value, values().get(key))
+                    : parameterKeys.contains(key) && !values().containsKey(key)) {
+                throw new RefusedActionException(name(),
+                        "has removed or replaced '" + key + "' in its context. Only add to the existing map");
+            }
+        });
+    }
+
     private void requireReadable(String json, List<ContextEntry> parameters) {
+        requireRegisteredEntries();
         modifiedKeys().filter(parameterKeys::contains).findAny().ifPresent(key -> {
             throw new RefusedActionException(name(),
                     "has modified its parameter '" + key + "', which phase 2 needs. Compute it before the call");
