@@ -22,6 +22,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -180,6 +181,16 @@ final class Sessions {
             case "resume" -> GlobalTransactionContext.getCurrentOrCreate().resume(new SuspendedResourcesHolder(xid));
             case "globalBegin" -> GlobalTransactionContext.createNew().begin();
             case "globalCommit" -> GlobalTransactionContext.reload(xid).commit();
+            case "current" -> {
+                Object transaction = GlobalTransactionContext.getCurrentOrCreate();
+                for (String method : argument.split(" ")) {
+                    try {
+                        ReflectionTestUtils.invokeMethod(transaction, method);
+                    } catch (IllegalStateException e) {
+                        throw new SQLException(e);
+                    }
+                }
+            }
             case "mode" -> RootContext.bindBranchType(BranchType.valueOf(argument));
             case "elsewhere" -> new JdbcTemplate(Databases.pool("orders")).update(argument);
             case "exists" -> {

@@ -37,6 +37,7 @@ public final class ConnectionChecks {
                         call -> Scope.AT_MAINTENANCE.enter()),
                 ApplicationStatement.hook(),
                 FencedAdvice.hook(),
+                ParticipantDecisions.hook(),
                 HiddenFailures.hook(),
                 HiddenFailures.hookOnTccHooks(),
                 LargeObjects.hook(),

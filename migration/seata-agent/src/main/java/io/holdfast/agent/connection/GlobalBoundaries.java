@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Vetoes a global transaction that ends, or leaves a service, before the local transactions with its writes. */
 public final class GlobalBoundaries {
 
-    private static final String TRANSACTION = "tm.api.DefaultGlobalTransaction";
+    static final String TRANSACTION = "tm.api.DefaultGlobalTransaction";
     /** The xids that this process has begun and not decided. The launcher's transaction object keeps each alive. */
     private static final Set<String> LAUNCHED = Collections
             .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
@@ -80,7 +80,7 @@ public final class GlobalBoundaries {
 
     private static @Nullable Completion decide(Call call) {
         String xid = (String) Members.call(call.target(), "getXid");
-        if (xid != null && String.valueOf(Members.field(call.target(), "role")).equals("Launcher")) {
+        if (xid != null && isLauncher(call.target())) {
             if (call.name().equals("commit")) {
                 DECIDED_HERE.getOrDefault(xid, Optional.empty()).ifPresent(reason -> Veto.cast(xid, reason));
             }
@@ -92,6 +92,15 @@ public final class GlobalBoundaries {
             }
         }
         return null;
+    }
+
+    static boolean isLauncher(Object transaction) {
+        return String.valueOf(Members.field(transaction, "role")).equals("Launcher");
+    }
+
+    /** Whether this process has begun it through the API, and not by an annotation. */
+    static boolean isLaunchedByApplication(String xid) {
+        return LAUNCHED.contains(xid) && !DECIDED_HERE.containsKey(xid);
     }
 
     /** For the end of a transactional method. It is too late to refuse the work that it has done without its xid. */

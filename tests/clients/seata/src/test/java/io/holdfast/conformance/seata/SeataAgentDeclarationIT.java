@@ -155,6 +155,7 @@ class SeataAgentDeclarationIT {
             false,        has returned false,        try cancel
             throws,       has thrown,                try cancel
             modified,     modified its parameter,    try cancel
+            replaced,     removed or replaced,       try cancel
             reassigned,   modified its parameter,    try cancel
             proxy,        fields of the proxy,       ''
             capped,       modified its parameter,    try cancel
@@ -337,5 +338,33 @@ class SeataAgentDeclarationIT {
         assertThatThrownBy(() -> shop.scenario(xid, "Fenced.callWidened"))
                 .hasMessageContaining("loses the class of 'hash'");
         assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("cannot commit");
+    }
+
+    @Test
+    void participantLeavesTheCommitToItsLauncher() throws Exception {
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Sessions.proxied", account.update(5), "current: begin commit")).isEmpty();
+
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+        assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @Test
+    void rollbackOfAParticipantPreventsTheCommit() {
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Sessions.proxied", account.update(5), "current: begin rollback")).isEmpty();
+
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("has called rollback()");
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"commit", "rollback"})
+    void launcherCannotDecideThroughAnotherObject(String decision) throws Exception {
+        assertThat(shop.scenario("", "Sessions.proxied", "current: begin", account.update(5), "current: " + decision,
+                account.update(7),
+                "unbind")).contains(decision + "() has no effect");
+
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
     }
 }
