@@ -29,6 +29,7 @@ final class Execution {
     private static final List<Class<?>> STREAMS = Arrays.asList(InputStream.class, Reader.class, Blob.class, Clob.class,
             SQLXML.class);
     private static final String CALLBACK = "statementCallback";
+    private static final String REPEATED_BATCH = "the client cannot repeat a batch after a lock conflict. Run it in a local transaction";
 
     private final Object statement;
     private final Object connection;
@@ -99,6 +100,7 @@ final class Execution {
         requireAgreement(effect instanceof Effect.Write);
         Unverifiable.require(outcome == null || !streamIndexes().findAny().isPresent(),
                 "the client cannot repeat a write with a stream or LOB after a lock conflict. Run it in a local transaction");
+        Unverifiable.require(outcome == null || parameterSets.size() == 1, REPEATED_BATCH);
         Effect.Write write = (Effect.Write) Objects.requireNonNull(effect);
         Object executor = call.target();
         Object callback = Objects.requireNonNull(Members.field(executor, CALLBACK));
@@ -134,8 +136,7 @@ final class Execution {
 
     private void verify(Effect.Write write, Outcome attempt, @Nullable Object result) throws SQLException {
         try {
-            Unverifiable.require(attempt.counts.length == parameterSets.size(),
-                    "the client cannot repeat a batch after a lock conflict. Run it in a local transaction");
+            Unverifiable.require(attempt.counts.length == parameterSets.size(), REPEATED_BATCH);
             Unverifiable.require(!(result instanceof Boolean) || !isReturningInsert(),
                     "the client can consume its RETURNING rows as keys. Request the generated keys instead, or read the row FOR UPDATE");
             write.verify(attempt);
