@@ -251,11 +251,8 @@ final class FencedWork {
         if (current == null || !current.uses(connection) || effect != Effect.WRITE) {
             return null;
         }
-        // The count of a routine, or of several statements, does not cover all their rows.
-        boolean isCounted = statements.size() == 1
-                && statements.get(0).is(0, "insert", "update", "delete", "replace", "merge");
         return () -> {
-            if (call.failure() == null && (!isCounted || RowCounts.of(call).anyMatch(count -> count != 0))) {
+            if (call.failure() == null && RowCounts.indicateChange(call, statements)) {
                 current.hasChangedRows = true;
                 current.advice.noteWrite();
             }

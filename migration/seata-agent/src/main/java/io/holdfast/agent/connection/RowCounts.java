@@ -1,9 +1,11 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.sql.Tokens;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -30,5 +32,20 @@ final class RowCounts {
             return LongStream.of((long[]) result);
         }
         return LongStream.of(result instanceof Number ? ((Number) result).longValue() : 0);
+    }
+
+    /** For a successful write. The count of a routine, or of several statements, does not cover all their rows, so they pass. */
+    static boolean indicateChange(Call write, List<Tokens> statements) throws SQLException {
+        Tokens sql = statements.get(0);
+        if (statements.size() > 1 || !sql.is(0, "insert", "update", "delete", "replace", "merge", "with")) {
+            return true;
+        }
+        return !keepsDuplicate(sql) && of(write).anyMatch(count -> count != 0);
+    }
+
+    /** For {@code ON DUPLICATE KEY UPDATE id = id}, drivers count a duplicate like a new row. */
+    private static boolean keepsDuplicate(Tokens sql) {
+        int last = sql.size() - 1;
+        return sql.is(last - 4, "key") && sql.is(last - 3, "update") && sql.name(last - 2).equals(sql.name(last));
     }
 }

@@ -45,18 +45,19 @@ class SeataAgentFenceIT {
     static void start(Dialect dialect, Hibernate hibernate) throws Exception {
         dialect.database("orders").execute(Database.FENCE_TABLE,
                 "create table allotment (id varchar(64) primary key, owner varchar(64))",
-                "create table posting (id varchar(64) primary key)");
+                "create table posting (id varchar(64) primary key)", "create table tally (id int)");
         shop = Deployment.on(dialect).start("fenced", Application.WITH_AGENT, hibernate.classPathOption(),
                 "driver.mode=at",
                 "driver.actions=Fenced", "holdfast.agent.proceduresWithoutCommit=credit",
-                "holdfast.agent.unlockedTables=",
+                "holdfast.agent.unlockedTables=tally",
                 "holdfast.agent.ownedTables=posting:account");
     }
 
     @AfterParameterizedClassInvocation
     static void stop(Dialect dialect) throws Exception {
         shop.close();
-        dialect.database("orders").execute("drop table tcc_fence_log", "drop table allotment", "drop table posting");
+        dialect.database("orders").execute("drop table tcc_fence_log", "drop table allotment", "drop table posting",
+                "drop table tally");
     }
 
     private String commit(String scenario, String... arguments) {
@@ -93,6 +94,10 @@ class SeataAgentFenceIT {
             assertRefused("has changed no row", "Fenced.reserving", step);
         }
 
+        assertRefused("has changed no row", "Fenced.reserving", dialect == Dialect.POSTGRESQL
+                ? "with fee as (select 1) update tally set id = id where id = 0"
+                : "insert into account (id, balance) values ('" + account.id()
+                        + "', 0) on duplicate key update id = id");
         commit("Fenced.reserving", declined, account.update(-5));
         commit("Fenced.reserving", "batch: " + account.update(-5));
         commit("Fenced.onConnection", declined);
