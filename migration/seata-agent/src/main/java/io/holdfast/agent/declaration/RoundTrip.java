@@ -2,7 +2,7 @@ package io.holdfast.agent.declaration;
 
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.value.Equivalence;
-import io.holdfast.agent.value.Initializers;
+import io.holdfast.agent.value.Portability;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -46,7 +46,7 @@ final class RoundTrip {
         try {
             Class<?> type = value instanceof Enum ? ((Enum<?>) value).getDeclaringClass() : Equivalence.kind(value);
             return Equivalence.EXACT.holds(value, type.isInstance(read) ? read : convert(read, type))
-                    && !Initializers.affect(value);
+                    && Portability.holds(value, RoundTrip::write);
         } catch (RuntimeException e) {
             // The library cannot convert it back.
             return false;

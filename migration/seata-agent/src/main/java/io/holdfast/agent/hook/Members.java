@@ -79,8 +79,13 @@ public final class Members {
     }
 
     public static @Nullable Object field(Object target, String name) {
+        return read(target, findField(target, name));
+    }
+
+    public static @Nullable Object read(Object target, Field field) {
         try {
-            return findField(target, name).get(target);
+            field.setAccessible(true);
+            return field.get(target);
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }

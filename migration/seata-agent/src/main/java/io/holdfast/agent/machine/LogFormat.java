@@ -2,7 +2,7 @@ package io.holdfast.agent.machine;
 
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.value.Equivalence;
-import io.holdfast.agent.value.Initializers;
+import io.holdfast.agent.value.Portability;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,8 @@ final class LogFormat {
     }
 
     boolean preserves(Object value) {
-        return serializer == null || Equivalence.EXACT.holds(value, readBack(value)) && !Initializers.affect(value);
+        return serializer == null
+                || Equivalence.EXACT.holds(value, readBack(value)) && Portability.holds(value, this::write);
     }
 
     /** A serializer can treat the value of a map differently. */

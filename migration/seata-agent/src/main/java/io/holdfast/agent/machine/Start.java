@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.value.Portability;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +57,8 @@ final class Start {
                 checkParameter(review, settings.logFormat(), String.valueOf(name), value);
             }
         });
+        review.require(review.isWaived() || !Portability.sharesIdentity(instance.startParameters()),
+                "two start parameters share an object without equals, which the state log would duplicate. Pass its id instead");
         // The caller could modify its values during the run. With the waiver, it may rely on a state that modifies them.
         if (IS_ASYNCHRONOUS.get() && review.isStrict()) {
             instance.startParameters().entrySet().stream().filter(entry -> entry.getValue() != null)

@@ -16,11 +16,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,9 @@ public enum Equivalence {
     UNTYPED;
 
     private static final int MAX_DEPTH = 64;
+    /** Their fields only hold their elements. */
+    private static final Pattern PLAIN_COLLECTIONS = Pattern.compile("java\\.|com\\.google\\.|com\\.alibaba\\.fastjson"
+            + "|kotlin\\.collections\\.(Empty|builders)|org\\.hibernate\\.collection\\.");
     private static final List<Class<?>> UNORDERED = Arrays.asList(HashMap.class, HashSet.class,
             ConcurrentHashMap.class);
 
@@ -50,8 +56,20 @@ public enum Equivalence {
         if (depth > MAX_DEPTH || value instanceof Map && properties(value).containsKey("@type")) {
             return false;
         }
-        Collection<?> parts = isSequence(value) ? elements(value) : properties(value).values();
-        return parts.stream().allMatch(part -> isPlainData(part, depth + 1));
+        return parts(value).stream().allMatch(part -> isPlainData(part, depth + 1));
+    }
+
+    /** The objects of the application's classes within a value, once per reference. It must be {@link #isPlainData plain data}. */
+    static Stream<Object> beans(@Nullable Object value) {
+        if (value == null || !isSequence(value) && !hasProperties(value)) {
+            return Stream.empty();
+        }
+        Stream<Object> nested = parts(value).stream().flatMap(Equivalence::beans);
+        return isSequence(value) || value instanceof Map ? nested : Stream.concat(Stream.of(value), nested);
+    }
+
+    private static Collection<?> parts(Object value) {
+        return isSequence(value) ? elements(value) : properties(value).values();
     }
 
     public boolean holds(@Nullable Object value, @Nullable Object copy) {
@@ -116,18 +134,24 @@ public enum Equivalence {
                                                 : untyped();
     }
 
-    /** JSON omits transient fields, a comparator, and the fields that a subclass adds to a collection. */
+    /** JSON omits transient fields, a comparator, default properties, and the fields of a custom collection. */
     private boolean holdsForOmittedState(Object value, Object copy, int depth) {
-        boolean extendsCollection = value instanceof ArrayList || value instanceof HashMap || value instanceof HashSet;
+        boolean extendsCollection = (value instanceof Collection || value instanceof Map)
+                && !PLAIN_COLLECTIONS.matcher(value.getClass().getName()).lookingAt();
+        if (!Objects.equals(comparator(value), comparator(copy))
+                || value instanceof Properties
+                        && !((Properties) value).keySet().containsAll(((Properties) value).stringPropertyNames())) {
+            return false;
+        }
         if (!extendsCollection && (value instanceof Map || !hasProperties(value))) {
-            return Objects.equals(comparator(value), comparator(copy));
+            return true;
         }
         // Bytecode enhancers, such as Hibernate's, mark their own fields with a dollar sign.
         return fields(value.getClass())
                 .filter(field -> !isOfJdk(field.getDeclaringClass()) && !field.getName().contains("$")
                         && (extendsCollection || Modifier.isTransient(field.getModifiers())))
                 .allMatch(field -> field.getDeclaringClass().isInstance(copy) && holdsForField(
-                        Members.field(value, field.getName()), Members.field(copy, field.getName()), depth));
+                        Members.read(value, field), Members.read(copy, field), depth));
     }
 
     private boolean holdsForField(@Nullable Object value, @Nullable Object copy, int depth) {
@@ -138,6 +162,9 @@ public enum Equivalence {
     private static @Nullable Object comparator(Object value) {
         if (value instanceof SortedMap) {
             return ((SortedMap<?, ?>) value).comparator();
+        }
+        if (value instanceof PriorityQueue) {
+            return ((PriorityQueue<?>) value).comparator();
         }
         return value instanceof SortedSet ? ((SortedSet<?>) value).comparator() : null;
     }
@@ -212,14 +239,17 @@ public enum Equivalence {
                         .filter(field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic());
     }
 
-    static Map<?, ?> properties(Object value) {
+    private static Map<?, ?> properties(Object value) {
         if (value instanceof Map) {
             // A sorted map would reject a key of another type.
             return new HashMap<>((Map<?, ?>) value);
         }
         Map<String, @Nullable Object> properties = new HashMap<>();
         fields(value.getClass()).filter(field -> !Modifier.isTransient(field.getModifiers()))
-                .forEach(field -> properties.put(field.getName(), Members.field(value, field.getName())));
+                .forEach(field -> properties.put(
+                        // A subclass can hide a field of the same name.
+                        properties.containsKey(field.getName()) ? field.toString() : field.getName(),
+                        Members.read(value, field)));
         return properties;
     }
 }

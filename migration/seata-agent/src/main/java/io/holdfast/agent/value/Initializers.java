@@ -7,36 +7,37 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds fields that an initializer would set instead of the JSON parser. They survive a round trip here, but can differ on another thread, host or
  * day.
  */
-public final class Initializers {
+final class Initializers {
 
     private Initializers() {
     }
 
-    /** The value must have survived a round trip, which bounds its depth. */
-    public static boolean affect(@Nullable Object value) {
-        if (value == null) {
-            return false;
-        }
-        if (Equivalence.isSequence(value)) {
-            return Equivalence.elements(value).stream().anyMatch(Initializers::affect);
-        }
-        return Equivalence.hasProperties(value) && (!(value instanceof Map) && affectFieldsOf(value)
-                || Equivalence.properties(value).values().stream().anyMatch(Initializers::affect));
+    /** @param value plain data, of which {@code json} is the stored form */
+    static boolean affect(Object value, String json) {
+        String names = normalize(json);
+        return Equivalence.beans(value).anyMatch(bean -> affectFieldsOf(bean, names));
     }
 
-    private static boolean affectFieldsOf(Object bean) {
+    /** Covers the naming strategies of JSON libraries. */
+    private static String normalize(String text) {
+        return text.replace("_", "").replace("-", "").toLowerCase(Locale.ROOT).replace("\"is", "\"");
+    }
+
+    private static boolean affectFieldsOf(Object bean, String storedNames) {
         List<Field> readOnly = Equivalence.fields(bean.getClass())
-                .filter(field -> hasData(bean, field) && !isWritable(bean, field)).collect(Collectors.toList());
+                .filter(field -> hasData(bean, field)
+                        && !(isWritable(bean, field) && storedNames.contains(normalize('"' + field.getName() + '"'))))
+                .collect(Collectors.toList());
         if (readOnly.isEmpty()) {
             return false;
         }
@@ -63,7 +64,7 @@ public final class Initializers {
 
     /** Excludes defaults, empty collections, locks, the fields of bytecode enhancers, and transient collaborators such as loggers. */
     private static boolean hasData(Object bean, Field field) {
-        Object value = Members.field(bean, field.getName());
+        Object value = Members.read(bean, field);
         if (value == null || value instanceof Lock || value.getClass() == Object.class
                 || field.getName().contains("$")) {
             return false;

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
@@ -100,5 +101,44 @@ class EquivalenceTest {
         assertThat(EXACT.holds(row, new HashMap<>(row))).isFalse();
         assertThat(CONVERTED.holds(row.keySet(), new HashSet<>(row.keySet()))).isFalse();
         assertThat(EXACT.holds(Map.of("fee", 1, "FEE", 2), new HashMap<>(Map.of("fee", 1, "FEE", 2)))).isTrue();
+    }
+
+    static final class Tariff extends TreeMap<String, Integer> {
+        private static final long serialVersionUID = 1;
+
+        int fee;
+    }
+
+    static class Charge {
+        int amount;
+    }
+
+    static final class Surcharge extends Charge {
+        int amount;
+    }
+
+    @Test
+    void hiddenStateIsCompared() {
+        Tariff tariff = new Tariff();
+        tariff.fee = 7;
+        Charge charge = new Surcharge();
+        charge.amount = 100;
+        Properties defaults = new Properties();
+        defaults.setProperty("fee", "7");
+
+        assertThat(EXACT.holds(tariff, new Tariff())).isFalse();
+        assertThat(EXACT.holds(charge, new Surcharge())).isFalse();
+        assertThat(EXACT.holds(new Properties(defaults), new Properties())).isFalse();
+        assertThat(EXACT.holds(List.of(new Tariff(), new Surcharge(), defaults),
+                List.of(new Tariff(), new Surcharge(), defaults.clone()))).isTrue();
+    }
+
+    @Test
+    void objectWithoutEqualsCannotOccurTwice() {
+        Charge charge = new Charge();
+        Delivery delivery = new Delivery(2, DayOfWeek.MONDAY);
+
+        assertThat(Portability.holds(List.of(charge, List.of(charge)), Object::toString)).isFalse();
+        assertThat(Portability.holds(List.of(charge, new Charge(), delivery, delivery), Object::toString)).isTrue();
     }
 }

@@ -44,12 +44,13 @@ class InitializersTest {
         cart.lines.add(new Line("tea", DayOfWeek.MONDAY));
         cart.total = 5;
 
-        assertThat(Initializers.affect(Map.of("cart", cart))).isFalse();
+        assertThat(Initializers.affect(Map.of("cart", cart), "{\"version\":1,\"open\":true}")).isFalse();
+        assertThat(Initializers.affect(cart, "{\"version\":1}")).as("a field that JSON omits").isTrue();
     }
 
     @Test
     void initializedFieldIsFoundAtAnyDepth() {
         assertThat(List.of(new Payment(), new Refund(5), Map.of("payments", List.of(new Payment()))))
-                .allMatch(Initializers::affect);
+                .allMatch(value -> Initializers.affect(value, ""));
     }
 }
