@@ -8,10 +8,12 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.lang.reflect.Constructor;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.logging.Logger;
@@ -64,7 +66,7 @@ final class Rollback {
         return null;
     }
 
-    static @Nullable Completion onUndo(Call call) throws SQLException {
+    static @Nullable Completion onUndo(Call call) throws SQLException, ReflectiveOperationException {
         Rollback rollback = CURRENT.get();
         if (rollback == null) {
             return null;
@@ -74,6 +76,7 @@ final class Rollback {
         RollbackLocations.require(session);
         TimeZones.requireThoseOfWriter(session, rollback.context);
         rollback.order = null;
+        requireAllColumns(session, Members.get(call.target(), "getSqlUndoLog"));
         return () -> {
             if (rollback.order != null && UndoOrder.isViolation(call.failure()) && rollback.order.retry()) {
                 call.returnInstead(null);
@@ -126,6 +129,26 @@ final class Rollback {
             if (defect.writesOtherRows() && defect.affects(session.catalog, table)) {
                 throw dirty(undoItem, "it has " + defect.description() + "; remove that or add the table to "
                         + Waiver.TABLES.property() + ", and retry the rollback");
+            }
+        }
+    }
+
+    /** A deleted row would return with the current default of a new column, and miss its backfill. The query also locks the definition. */
+    private static void requireAllColumns(Session session, Object undoItem)
+            throws SQLException, ReflectiveOperationException {
+        if (!Members.get(undoItem, "getSqlType").toString().equals("DELETE") || !changesRows(undoItem)) {
+            return;
+        }
+        String name = (String) Members.get(undoItem, "getTableName");
+        List<Cell> deleted = Image.before(undoItem).rows().get(0);
+        try (Statement statement = session.connection.createStatement();
+                ResultSet none = statement.executeQuery("select * from " + name + " limit 0")) {
+            for (int i = 1; i <= none.getMetaData().getColumnCount(); i++) {
+                String column = none.getMetaData().getColumnName(i);
+                if (deleted.stream().noneMatch(cell -> cell.column().equalsIgnoreCase(column))) {
+                    throw dirty(undoItem,
+                            "the column " + column + " was added after the DELETE; restore the rows yourself");
+                }
             }
         }
     }

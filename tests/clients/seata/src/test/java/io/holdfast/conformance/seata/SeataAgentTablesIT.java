@@ -270,6 +270,16 @@ class SeataAgentTablesIT {
     }
 
     @Test
+    void laterColumnBlocksTheRollbackOfADelete() throws Exception {
+        String table = table("int", "1");
+        String xid = write(table, DELETE);
+        database.execute("alter table " + table + " add cents int default 0");
+
+        assertBlocked(xid);
+        assertThat(shop.output()).contains("the column cents was added");
+    }
+
+    @Test
     void laterTriggerBlocksTheRollback() throws Exception {
         String audit = table("int", "1", either("alter table %s engine MyISAM",
                 "create function audit() returns trigger language plpgsql as 'begin update %s set n = 9; return new; end'"));
