@@ -20,6 +20,7 @@ public final class DeclarationChecks {
         hooks.addAll(ActionCall.hooks());
         hooks.addAll(ContextConversions.hooks());
         hooks.addAll(Fence.hooks());
+        hooks.addAll(FenceStore.hooks());
         hooks.add(Hook.onSeata("rm.DefaultResourceManager", "registerResource", ActionResource::register));
         hooks.add(Hook.on(AnnotatedTypes::contains, ElementMatchers.failSafe(Declaration::exists),
                 DeclarationChecks::enterBody));

@@ -2,8 +2,10 @@ package io.holdfast.conformance.seata;
 
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,17 +19,22 @@ class SeataAgentLifecycleIT {
     @AutoClose
     private final Server server;
     @AutoClose
-    private final RawClient launcher;
+    private @Nullable RawClient launcher;
     private final Order order;
 
     SeataAgentLifecycleIT() throws Exception {
         server = Server.launch("seata.acceptedRisks: []").awaitReady();
-        launcher = RawClient.java(server, "launcher");
         order = Dialect.MARIADB.database("orders").newOrder();
     }
 
     private Application launch(String... properties) throws Exception {
         return new Application(ClientVersion.SELECTED, "ledger", Dialect.MARIADB, List.of(server), properties);
+    }
+
+    /** Connects only now, because the server closes an idle connection. */
+    private void decide(byte[] request) throws Exception {
+        launcher = RawClient.java(server, "launcher");
+        launcher.send(request);
     }
 
     private String reserve(Application ledger) {
@@ -49,7 +56,7 @@ class SeataAgentLifecycleIT {
         String xid = reserveAndCrash();
         try (Application ledger = launch(Application.WITH_AGENT, "driver.pause=" + stage)) {
             ledger.scenario("", "BootService.start");
-            launcher.send(Requests.commit(xid));
+            decide(Requests.commit(xid));
             eventually(() -> assertThat(ledger.output()).contains("phase 2 is postponed"));
 
             ledger.scenario("", "BootService.resume");
@@ -73,7 +80,7 @@ class SeataAgentLifecycleIT {
         try (Application ledger = launch(Application.WITH_AGENT, "driver.pause=end",
                 "holdfast.agent.acceptUnfinishedRunners=true")) {
             ledger.scenario("", "BootService.start");
-            launcher.send(Requests.commit(xid));
+            decide(Requests.commit(xid));
 
             eventually(() -> assertThat(order.effects()).containsExactly("credit"));
         }
@@ -82,7 +89,7 @@ class SeataAgentLifecycleIT {
     @Test
     void shutdownWaitsForARunningConfirm() throws Exception {
         try (Application ledger = launch(Application.WITH_AGENT, "driver.pause=confirm")) {
-            launcher.send(Requests.commit(reserve(ledger)));
+            decide(Requests.commit(reserve(ledger)));
             ledger.scenario("", "BootService.closeWhilePaused");
 
             ledger.scenario("", "BootService.resume");
@@ -95,11 +102,33 @@ class SeataAgentLifecycleIT {
     void confirmThatOutlastsTheShutdownIsAnIncident() throws Exception {
         try (Application ledger = launch(Application.WITH_AGENT, "driver.pause=confirm")) {
             String xid = reserve(ledger);
-            launcher.send(Requests.commit(xid));
+            decide(Requests.commit(xid));
 
             ledger.scenario("", "BootService.closeWhilePaused");
 
             eventually(() -> assertThat(server.output()).contains("destroyed its beans", xid + ":late:"));
+        }
+    }
+
+    @Test
+    void cancelFindsItsRenamedFenceAfterACleanupAndARestart() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.0"), "older clients apply the name at startup");
+        Database database = order.database();
+        database.execute(Database.FENCE_TABLE.replace("tcc_fence_log", "stock_fence_log"));
+        String xid;
+        try (Application ledger = launch(Application.WITH_AGENT, "driver.actions=Fenced")) {
+            ledger.scenario("", "RenamedFence.configure", "stock_fence_log");
+            xid = ledger.begin();
+            ledger.scenario(xid, "Fenced.execute");
+            database.execute(
+                    "insert into stock_fence_log values ('" + xid + "', 1, 'other', 3, '2020-01-01', '2020-01-01')");
+            assertThat(ledger.scenario("", "RenamedFence.clean")).isEqualTo("1");
+        }
+        try (Application ledger = launch(Application.WITH_AGENT, "driver.actions=Fenced")) {
+            ledger.scenario("", "RenamedFence.configure", "stock_fence_log");
+            decide(Requests.rollback(xid));
+
+            eventually(() -> assertThat(database.column("select status from stock_fence_log")).containsExactly("3"));
         }
     }
 }
