@@ -43,6 +43,9 @@ public final class MachineChecks {
                         ElementMatchers.named("executeUpdate").and(ElementMatchers.takesArguments(3)), LogWrite::enter),
                 Hook.onSeata(EngineSettings.STORE, "recordStateMachineRestarted",
                         call -> afterReturn(call, () -> Cancellation.record(call))),
+                Hook.onSeata("saga.engine.strategy.impl.DefaultStatusDecisionStrategy",
+                        "setMachineStatusBasedOnStateListAndException",
+                        call -> afterReturn(call, () -> Outcomes.ofFailure(new Instance(call.argument(0))))),
                 StoredExceptions.hook(),
                 Hook.onSeata(EngineSettings.STORE, "branchReport", EngineSettings::skipUnregisteredState)))
                 .collect(Collectors.toList());

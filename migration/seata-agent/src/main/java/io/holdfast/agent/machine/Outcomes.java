@@ -24,6 +24,16 @@ final class Outcomes {
         return null;
     }
 
+    /** A recovery discounts an attempt before it has stored its retry. If that fails, the engine would report a failure without effects. */
+    static void ofFailure(Instance instance) {
+        List<?> states = instance.states();
+        Object last = states.isEmpty() ? null : states.get(states.size() - 1);
+        if (last != null && Instance.hasStatus(instance.target, "FA") && !Instance.hasStatus(last, "FA")
+                && (Boolean) Members.get(last, "isIgnoreStatus")) {
+            Members.call(instance.target, "setStatus", Instance.status("UN"));
+        }
+    }
+
     /** Before the first write or after the last compensation, the engine would report a commit, or ask for a recovery that continues the instance. */
     static void ofCompensation(Call search) {
         Run run = new Run(search.argument(0));
