@@ -33,6 +33,8 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.support.SimpleTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Scenarios for state machines under the agent, and the service of their states. */
@@ -285,6 +287,27 @@ public final class Machines {
     @Async
     public boolean later(String order, Item item) {
         return pay(order, item);
+    }
+
+    public boolean suspended(String order, Item item) {
+        String xid = RootContext.unbind();
+        try {
+            return new TransactionTemplate(new DataSourceTransactionManager(DATABASE)).execute(status -> {
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCompletion(int outcome) {
+                        throw new IllegalStateException("planned failure");
+                    }
+                });
+                return true;
+            });
+        } finally {
+            RootContext.bind(xid);
+        }
+    }
+
+    public boolean nested(String order, Item item) throws Exception {
+        return Sessions.run(DATABASE, "begin", "savepoint s", "rollback to savepoint s", "commit").isEmpty();
     }
 
     public boolean marked(String order, Item item) {

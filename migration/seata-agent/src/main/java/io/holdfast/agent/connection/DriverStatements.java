@@ -165,6 +165,11 @@ final class DriverStatements {
             throw new SQLException(Veto.refuse(
                     "SET STATEMENT hides its statement from the checks. Use a query timeout or a session variable"));
         }
+        if (participation != Participation.NONE && weakensCommits(sql) && !Waiver.NON_DURABLE_COMMITS.isSet()) {
+            throw new SQLException(Veto
+                    .refuse("without synchronous_commit, a crash can lose an acknowledged branch. Leave it on, or set "
+                            + Waiver.NON_DURABLE_COMMITS.property()));
+        }
         if (effect == Effect.NONE) {
             return;
         }
@@ -172,7 +177,9 @@ final class DriverStatements {
             if (participation == Participation.XA && sql.is(0, "set") && Scope.XA_TEMPLATE.isEntered()) {
                 throw new SQLException(Veto.refuse("SET autocommit would outlast its XA branch. Call setAutoCommit()"));
             }
-            if (Scope.XA_TEMPLATE.isEntered() && sql.is(0, "rollback")) {
+            if ((Scope.XA_TEMPLATE.isEntered()
+                    || participation == Participation.ACTION && (sql.contains("to") || !FencedWork.isOn(connection)))
+                    && sql.is(0, "rollback")) {
                 LocalRollbacks.toSavepoint();
             }
             if (participation == Participation.XA && !Scope.XA_TEMPLATE.isEntered()
@@ -210,6 +217,11 @@ final class DriverStatements {
         if (effect == Effect.WRITE && !Scope.XA_TEMPLATE.isEntered() && !connection.getAutoCommit()) {
             LocalTransaction.addWrite(connection, isAt ? ProxyConnections.currentBuffer() : null);
         }
+    }
+
+    private static boolean weakensCommits(Tokens sql) {
+        return sql.is(0, "set") && sql.contains("synchronous_commit")
+                && !sql.is(sql.size() - 1, "on", "default", "remote_apply");
     }
 
     private static void refuseInheritedTcc(Tokens sql) throws SQLException {

@@ -55,6 +55,7 @@ final class HiddenFailures {
             return;
         }
         Optional.ofNullable(UNDER_LOCK.get()).filter(List::isEmpty).ifPresent(reasons -> reasons.add(reason));
+        RunningState.xid().ifPresent(machine -> Veto.cast(machine, reason));
         PhaseTwo.current().ifPresent(call -> Veto.raiseIncident(call.xid, reason));
     }
 }

@@ -67,9 +67,8 @@ public final class LocalRollbacks {
 
     /** The branches that have followed the savepoint would remain. */
     static void toSavepoint() {
-        if (Seata.mode() != Seata.Mode.SAGA) {
-            preventCommit(Seata.xid(), "a local transaction was rolled back to a savepoint");
-        }
+        preventCommit(RunningState.xid().orElse(Seata.xid()),
+                "a local transaction was rolled back to a savepoint, or by a statement");
     }
 
     /** For a driver's rollback of writes. */

@@ -20,6 +20,8 @@ enum Participation {
         if (mode == Seata.Mode.AT || Seata.requiresGlobalLock()) {
             return AT;
         }
-        return mode != Seata.Mode.NONE || PhaseTwo.current().isPresent() ? ACTION : NONE;
+        return mode != Seata.Mode.NONE || PhaseTwo.current().isPresent() || RunningState.xid().isPresent()
+                ? ACTION
+                : NONE;
     }
 }

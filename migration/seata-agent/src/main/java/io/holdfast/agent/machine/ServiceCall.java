@@ -2,6 +2,7 @@ package io.holdfast.agent.machine;
 
 import io.holdfast.agent.connection.LocalRollbacks;
 import io.holdfast.agent.connection.RoutedActions;
+import io.holdfast.agent.connection.RunningState;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
@@ -59,7 +60,9 @@ final class ServiceCall {
         String before = review.isStrict() ? log.fingerprint(shared) : null;
         BooleanSupplier hasRolledBack = LocalRollbacks.watchMarks();
         Runnable leave = RoutedActions.enterState(step.run.isAsynchronous());
+        Runnable leaveState = RunningState.enter();
         return () -> {
+            leaveState.run();
             leave.run();
             List<String> modified = restoreVariables();
             step.require(before == null || before.equals(log.fingerprint(shared)),

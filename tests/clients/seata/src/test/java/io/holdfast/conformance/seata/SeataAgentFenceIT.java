@@ -105,6 +105,12 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void tryCannotWeakenItsCommit() throws Exception {
+        assertRefused("without synchronous_commit", "Fenced.execute", account.update(5),
+                "set local synchronous_commit = off");
+    }
+
+    @Test
     void fenceDoesNotCommitAFailedInnerTransaction() throws Exception {
         assertRefused("would keep its writes", "Fenced.withFallback", account.update(5));
     }

@@ -97,6 +97,32 @@ class SeataAgentMachineLogIT {
         assertThat(order.effects()).containsExactly("reserve", "pay", "refund", "release");
     }
 
+    @ParameterizedTest
+    @CsvSource({"suspended, which Spring only logs", "nested, to a savepoint"})
+    void lostWorkOfAStateIsAnIncident(String method, String reason) throws Exception {
+        deploy(SALE.replace("pay", method));
+
+        assertThat(start("")).startsWith("SU/null");
+
+        String xid = stored("id").getFirst();
+        eventually(() -> assertThat(server.output()).contains(xid + ":late:refused", reason));
+    }
+
+    @Test
+    void retryThatIsNotStoredKeepsTheEarlierAttempt() throws Exception {
+        deploy(SALE.replace("reserve", "reserveInChinese"));
+        assertThatThrownBy(() -> start("")).hasMessageContaining("output_params would change");
+        String xid = stored("id").getFirst();
+        database.execute("update seata_state_machine_inst set gmt_updated = '2020-01-01'",
+                "update seata_state_inst set gmt_started = '2020-01-01'",
+                "alter table seata_state_inst add check (state_id_retried_for is null or machine_inst_id <> '" + xid
+                        + "')");
+
+        assertThatThrownBy(() -> shop.scenario("", "Machines.forward", xid)).hasMessageContaining("CONSTRAINT");
+
+        assertThat(stored("status")).containsExactly("UN");
+    }
+
     @Test
     void changedEndIsNotStored() throws Exception {
         assertThatThrownBy(() -> start("票")).hasMessageContaining("end_params would change");
