@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Isolation {
 
-    /** Includes a number out of range, by which an unsigned column rejects an overdraft. */
-    private static final String CONSTRAINT_VIOLATION = "23...|22003|22001";
+    /** It has the generic SQLSTATE. */
+    private static final int MYSQL_CHECK_VIOLATION = 3819;
 
     private final Connection connection;
     private final TableAccess access;
@@ -193,7 +193,7 @@ final class Isolation {
         Throwable failure = call.failure();
         if (failure != null) {
             if (!isProtected && failure instanceof SQLException
-                    && String.valueOf(((SQLException) failure).getSQLState()).matches(CONSTRAINT_VIOLATION)) {
+                    && dependsOnRows((SQLException) failure)) {
                 afterViolation(table, (SQLException) failure);
             }
         } else if (hasMatched(call)) {
@@ -211,6 +211,12 @@ final class Isolation {
             // The application can still throw its own exception, such as for insufficient funds.
             GlobalBoundaries.preventCommit(xid, reason);
         }
+    }
+
+    /** A constraint violation or a data exception, by which an unsigned column rejects an overdraft. */
+    static boolean dependsOnRows(SQLException failure) {
+        return String.valueOf(failure.getSQLState()).matches("2[23]...")
+                || failure.getErrorCode() == MYSQL_CHECK_VIOLATION;
     }
 
     /** An AT update requests its global lock only at the local commit. Until then, an earlier holder can undo owned rows. */
