@@ -145,7 +145,7 @@ public enum Incident {
                     + " changed, restart its clients and check the rollbacks since. If its values contain underscores, accept the"
                     + " risk key-columns. Then settle this transaction"),
     RETRIED_WRITE(
-            "an application may have written one table in two branches of a transaction. If a retry can cause that, check the"
+            "an application may have written one AT table or XA database in two branches of a transaction. If a retry can cause that, check the"
                     + " transactions that the log names for this incident. Otherwise accept the risk retried-writes. Then settle"
                     + " this transaction"),
     LEAKED_XID(

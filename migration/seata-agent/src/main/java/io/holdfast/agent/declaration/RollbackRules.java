@@ -20,15 +20,22 @@ final class RollbackRules {
     }
 
     /** Given any rule, the client commits after an exception that matches none. That is never intended for an unchecked one. */
-    boolean demandRollback(Throwable failure) {
+    boolean demandRollback(Throwable thrown) {
+        Throwable failure = unwrap(thrown);
         Match match = closestMatch(failure);
         return match == Match.ROLLBACK
                 || match == Match.NONE && (failure instanceof RuntimeException || failure instanceof Error
                         || classes(ROLLBACK).length + patterns(ROLLBACK).length == 0);
     }
 
-    boolean demandCommit(Throwable failure) {
-        return closestMatch(failure) == Match.COMMIT;
+    boolean demandCommit(Throwable thrown) {
+        return closestMatch(unwrap(thrown)) == Match.COMMIT;
+    }
+
+    /** The client 2.0.0 wraps the exception of each intercepted method. */
+    private static Throwable unwrap(Throwable thrown) {
+        Throwable cause = thrown.getCause();
+        return cause != null && "try to proceed invocation error".equals(thrown.getMessage()) ? unwrap(cause) : thrown;
     }
 
     private Match closestMatch(Throwable failure) {

@@ -71,7 +71,6 @@ class SeataAgentDeclarationIT {
 
     @Test
     void ruleOfANestedExceptionIsNotThatOfItsOuterClass() throws Exception {
-        assumeTrue(!ClientVersion.SELECTED.number().equals("2.0.0"), "it wraps each exception, so no rule matches");
         shop.scenario("", "Declarations.run", "nestedName", account.update(5));
 
         assertThat(account.balance()).isEqualTo(105);
@@ -79,7 +78,6 @@ class SeataAgentDeclarationIT {
 
     @Test
     void launcherDoesNotReportARollbackByTheExceptionAfterWhichItCommits() throws Exception {
-        assumeTrue(!ClientVersion.SELECTED.number().equals("2.0.0"), "it wraps each exception, so no rule matches");
         assertThatThrownBy(() -> shop.scenario("", "Declarations.run", "toleratedByLauncher", account.update(5)))
                 .hasMessageContaining("the transaction must roll back");
 
