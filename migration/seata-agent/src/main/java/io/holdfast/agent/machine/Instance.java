@@ -49,6 +49,11 @@ final class Instance {
         return states().stream().anyMatch(state -> (Boolean) Members.get(state, "isForCompensation"));
     }
 
+    /** A compensation with nothing to undo leaves only its status. */
+    boolean isCancelled() {
+        return hasBegunCompensation() || Members.call(target, "getCompensationStatus") != null;
+    }
+
     /** @param attempt one of its states */
     boolean hasEarlierResult(Object attempt) {
         Object name = Members.get(attempt, "getName");

@@ -92,7 +92,7 @@ final class Recovery {
         Review review = instance.review();
         review.require(!Step.isRunning(instance.id()) && (!instance.isRunning() || settings.hasTimedOut(instance)),
                 instance.id() + " is still running. Wait for its end, or after a crash for its timeouts");
-        review.require(direction == Direction.BACKWARD || !instance.hasBegunCompensation(),
+        review.require(direction == Direction.BACKWARD || !instance.isCancelled(),
                 instance.id() + " has begun its compensation. Call compensate(), and start a new instance");
         if (!review.isWaived()) {
             replacements.forEach((name, value) -> review.require(

@@ -247,6 +247,8 @@ class SeataAgentMachineIT {
         eventually(() -> assertThat(call("compensate", xid())).contains("/SU"));
 
         eventually(() -> assertThat(shop.status(xid())).isEqualTo("Rollbacked"));
+        order.repair();
+        assertThatThrownBy(() -> call("forward", xid())).hasMessageContaining("has begun its compensation");
         assertThat(order.effects()).isEmpty();
     }
 
