@@ -45,12 +45,21 @@ public final class GlobalBoundaries {
                 Hook.onSeata("core.context.RootContext", "unbind", call -> () -> unbound((String) call.result())));
     }
 
-    /** A template usually rolls back anyway, so its veto waits for an attempt to commit. Any other launcher can leave that to another process. */
-    public static void preventCommit(String xid, String reason) {
-        if (!DECIDED_HERE.replace(xid, Optional.empty(), Optional.of(reason)) && !DECIDED_HERE.containsKey(xid)
-                && VETOED.add(xid, true)) {
-            Veto.cast(xid, reason);
+    /**
+     * A template usually rolls back anyway, so its veto waits for an attempt to commit. Any other launcher can leave that to another process.
+     *
+     * @return false if the server is unreachable, so that the veto can come too late
+     */
+    public static boolean preventCommit(String xid, String reason) {
+        if (DECIDED_HERE.replace(xid, Optional.empty(), Optional.of(reason)) || DECIDED_HERE.containsKey(xid)
+                || VETOED.get(xid) != null) {
+            return true;
         }
+        boolean isDelivered = Veto.cast(xid, reason);
+        if (isDelivered) {
+            VETOED.add(xid, true);
+        }
+        return isDelivered;
     }
 
     /** JPA and MyBatis can delay writes until the local commit, when the global transaction has already ended. */

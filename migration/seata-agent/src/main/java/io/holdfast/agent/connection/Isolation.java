@@ -205,11 +205,10 @@ final class Isolation {
                     "had no confirmed match for a statement, which has thus locked nothing",
                     "Roll back in that case");
             String xid = Seata.xid();
-            if (xid == null) {
+            // The application can still throw its own exception, such as for insufficient funds.
+            if (xid == null || !GlobalBoundaries.preventCommit(xid, reason)) {
                 throw new SQLException(Veto.refuse(reason));
             }
-            // The application can still throw its own exception, such as for insufficient funds.
-            GlobalBoundaries.preventCommit(xid, reason);
         }
     }
 

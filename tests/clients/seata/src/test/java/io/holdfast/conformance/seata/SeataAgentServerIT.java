@@ -42,6 +42,25 @@ class SeataAgentServerIT {
         }
     }
 
+    @Test
+    void vetoSurvivesAnOutage() throws Exception {
+        Account account = Dialect.MARIADB.database("orders").newAccount();
+        try (Server server = Server.launch("seata.acceptedRisks: []");
+                Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB, List.of(server),
+                        Application.WITH_AGENT, "driver.mode=at", "holdfast.agent.unlockedTables=")) {
+            String xid = shop.begin(account.add(5));
+            server.kill();
+            assertThat(shop.scenario(xid, "Sessions.proxied", account.update(1) + " and balance < 0"))
+                    .contains("no confirmed match");
+
+            server.revive();
+            server.awaitReady();
+
+            eventually(
+                    () -> assertThat(server.get("transactions/" + xid).findValuesAsText("refused")).contains("true"));
+        }
+    }
+
     private static final class VersionProxy implements Endpoint, AutoCloseable {
         private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         private final List<Socket> clients = new CopyOnWriteArrayList<>();
