@@ -27,7 +27,7 @@ public final class HandoffChecks {
         // Its classes must not load within the JDK's scheduling code.
         ThreadOrigins.current();
         return Stream.of(PoolTasks.jdkHooks(), ForkJoinTasks.jdkHooks(), ThreadTasks.jdkHooks(),
-                SharedWorkers.jdkHooks(), HttpClients.jdkHooks()).flatMap(Function.identity())
+                SharedWorkers.jdkHooks(), HttpClients.jdkHooks(), LostResponses.jdkHooks()).flatMap(Function.identity())
                 .collect(Collectors.toList());
     }
 }

@@ -6,6 +6,7 @@ import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.JdkHook;
 import io.holdfast.agent.hook.Members;
@@ -21,10 +22,11 @@ import org.jspecify.annotations.Nullable;
 /** Applies the {@link HttpRule} and the {@link RequestMarker} after the last interceptor of a client. Spring's clients and Feign delegate to these. */
 final class HttpClients {
 
-    private static final String URL_CONNECTION = "sun.net.www.protocol.http.HttpURLConnection";
+    static final String URL_CONNECTION = "sun.net.www.protocol.http.HttpURLConnection";
 
     private interface Adapter {
-        void check(Origin origin, Call call) throws IOException;
+        @Nullable
+        Completion check(Origin origin, Call call) throws IOException;
     }
 
     private HttpClients() {
@@ -44,20 +46,17 @@ final class HttpClients {
         return Stream.of(
                 client("okhttp3.internal.http.CallServerInterceptor", named("intercept"), HttpClients::checkOkHttp),
                 client("org.apache.http.protocol.HttpRequestExecutor", named("execute"),
-                        (origin, call) -> checkApache4(origin, call.argument(0), call.argument(2))),
+                        (origin, call) -> checkApache4(origin, call.argument(0), call.argument(2)).after(call)),
                 client("org.apache.http.impl.nio.client.AbstractClientExchangeHandler", named("requestConnection"),
                         HttpClients::checkApache4Async),
                 client("org.apache.hc.core5.http.impl.io.HttpRequestExecutor", named("execute").and(takesArguments(4)),
-                        (origin, call) -> checkApache5(origin, call.argument(0))));
+                        (origin, call) -> checkApache5(origin, call.argument(0)).after(call)));
     }
 
     private static Hook client(String className, ElementMatcher<? super MethodDescription> methods, Adapter adapter) {
         return Hook.on(named(className), methods, call -> {
             Origin origin = ThreadOrigins.current().caller();
-            if (origin != null) {
-                adapter.check(origin, call);
-            }
-            return null;
+            return origin == null ? null : adapter.check(origin, call);
         });
     }
 
@@ -80,7 +79,7 @@ final class HttpClients {
         }
     }
 
-    private static void checkOkHttp(Origin origin, Call call) throws ProtocolException {
+    private static Completion checkOkHttp(Origin origin, Call call) throws ProtocolException {
         Object request = Members.get(call.argument(0), "request");
         // OkHttp passes this exception to a callback, and does not retry after it.
         HttpRule.check(origin, Members.get(request, "method"), Members.get(request, "url"),
@@ -88,29 +87,32 @@ final class HttpClients {
         RequestMarker.add(origin, Members.get(request, "url"), (name, value) -> Members.setField(call.argument(0),
                 "request",
                 Members.get(Members.get(Members.get(request, "newBuilder"), "header", name, value), "build")));
+        return new LostResponses(origin, Members.get(request, "method"), Members.get(request, "url")).after(call);
     }
 
-    private static void checkApache4Async(Origin origin, Call call) {
+    private static @Nullable Completion checkApache4Async(Origin origin, Call call) {
         Object request = Members.call(call.target(), "getCurrentRequest");
         // A pipeline generates its requests later.
         if (request != null) {
             checkApache4(origin, request, Objects.requireNonNull(Members.field(call.target(), "localContext")));
         }
+        return null;
     }
 
-    private static void checkApache4(Origin origin, Object request, Object context) {
-        checkApache(origin, request, Members.get(Members.get(request, "getRequestLine"), "getMethod"),
+    private static LostResponses checkApache4(Origin origin, Object request, Object context) {
+        return checkApache(origin, request, Members.get(Members.get(request, "getRequestLine"), "getMethod"),
                 String.valueOf(Members.call(context, "getAttribute", "http.target_host")));
     }
 
-    static void checkApache5(Origin origin, Object request) {
-        checkApache(origin, request, Members.get(request, "getMethod"),
+    static LostResponses checkApache5(Origin origin, Object request) {
+        return checkApache(origin, request, Members.get(request, "getMethod"),
                 Members.call(request, "getScheme") + "://" + Members.call(request, "getAuthority"));
     }
 
-    private static void checkApache(Origin origin, Object request, Object method, String url) {
+    private static LostResponses checkApache(Origin origin, Object request, Object method, String url) {
         Object header = Members.call(request, "getFirstHeader", XID);
         HttpRule.check(origin, method, url, header == null ? null : Members.call(header, "getValue"));
         RequestMarker.add(origin, url, (name, value) -> Members.call(request, "setHeader", name, value));
+        return new LostResponses(origin, method, url);
     }
 }

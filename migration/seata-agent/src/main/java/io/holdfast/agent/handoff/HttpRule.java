@@ -81,8 +81,11 @@ final class HttpRule {
     }
 
     static boolean isViolated(Object method, Object url, @Nullable Object xid) {
-        return !HARMLESS.contains(method.toString().toUpperCase(Locale.ROOT))
-                && (xid == null || xid.toString().trim().isEmpty()) && isManaged(url);
+        return (xid == null || xid.toString().trim().isEmpty()) && mayWrite(method, url);
+    }
+
+    static boolean mayWrite(Object method, Object url) {
+        return !HARMLESS.contains(method.toString().toUpperCase(Locale.ROOT)) && isManaged(url);
     }
 
     /** Whether a request of this thread is the work of its transaction. */

@@ -27,6 +27,7 @@ public enum Waiver {
     ROUTED_ACTIONS("acceptRoutedActions"),
     REACTIVE_HANDLERS("acceptReactiveHandlers"),
     UNFINISHED_RUNNERS("acceptUnfinishedRunners"),
+    REPEATED_CALLS("acceptRepeatedCalls"),
     XA_LISTENERS("acceptXaListeners"),
     SHARED_XA_BRANCHES("acceptSharedXaBranches"),
     PROCEDURES("proceduresWithoutCommit"),

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.tools.ToolProvider;
@@ -34,6 +35,7 @@ class SeataAgentHttpIT {
     private static final byte[] TOKEN = "{\"access_token\":\"a\",\"token_type\":\"Bearer\"}"
             .getBytes(StandardCharsets.UTF_8);
 
+    private final AtomicBoolean dropsNextResponse = new AtomicBoolean();
     private final AtomicInteger received = new AtomicInteger();
     private final List<String> markers = new CopyOnWriteArrayList<>();
     private final AtomicReference<Map<String, List<String>>> lastHeaders = new AtomicReference<>();
@@ -69,6 +71,9 @@ class SeataAgentHttpIT {
                         lastHeaders.set(exchange.getRequestHeaders());
                         markers.addAll(exchange.getRequestHeaders().getOrDefault("Holdfast-Seata-Xid", List.of()));
                         exchange.getRequestBody().readAllBytes();
+                        if (dropsNextResponse.getAndSet(false)) {
+                            throw new IOException("planned loss of the connection");
+                        }
                         exchange.getResponseHeaders().add("Content-Type", "application/json");
                         exchange.sendResponseHeaders(200, TOKEN.length);
                         exchange.getResponseBody().write(TOKEN);
@@ -232,5 +237,23 @@ class SeataAgentHttpIT {
     @Test
     void aQueuedCallDoesNotBelongToTheTransactionBeforeIt() {
         assertAllowed("http:okHttpBlock:POST:TX_XID NOT_SUPPORTED http:okHttpQueued:POST:Other", managed, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"urlConnection", "okHttp", "okHttpAsync", "apache4", "apache5"})
+    void aWriteThatLosesItsResponsePreventsTheCommit(String client) {
+        dropsNextResponse.set(true);
+
+        run(shop, "http:" + client + ":POST:TX_XID", managed);
+
+        assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("has lost its response");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"restTemplate", "apache4"})
+    void aReadMayBeRepeated(String client) {
+        dropsNextResponse.set(true);
+
+        assertAllowed("http:" + client + ":GET:TX_XID", managed, 2);
     }
 }
