@@ -6,11 +6,16 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** Reads the result of a driver's statement without consuming it. */
 final class RowCounts {
+
+    private static final Pattern SELF_ASSIGNMENTS = Pattern
+            .compile("duplicate key update(?: (\\S+) = (?:\\1|values? \\( \\1 \\))(?: ,)?)+$");
 
     private RowCounts() {
     }
@@ -40,12 +45,15 @@ final class RowCounts {
         if (statements.size() > 1 || !sql.is(0, "insert", "update", "delete", "replace", "merge", "with")) {
             return true;
         }
-        return !keepsDuplicate(sql) && of(write).anyMatch(count -> count != 0);
+        long ambiguous = keepsDuplicate(sql) ? 1 : 0;
+        return of(write).anyMatch(count -> count != 0 && count != ambiguous);
     }
 
-    /** For {@code ON DUPLICATE KEY UPDATE id = id}, drivers count a duplicate like a new row. */
+    /** For {@code ON DUPLICATE KEY UPDATE id = id} or {@code id = VALUES(id)}, drivers count a duplicate like a new row. */
     private static boolean keepsDuplicate(Tokens sql) {
-        int last = sql.size() - 1;
-        return sql.is(last - 4, "key") && sql.is(last - 3, "update") && sql.name(last - 2).equals(sql.name(last));
+        return sql.contains("duplicate", "key")
+                && SELF_ASSIGNMENTS
+                        .matcher(IntStream.range(0, sql.size()).mapToObj(sql::name).collect(Collectors.joining(" ")))
+                        .find();
     }
 }

@@ -97,7 +97,7 @@ class SeataAgentFenceIT {
         assertRefused("has changed no row", "Fenced.reserving", dialect == Dialect.POSTGRESQL
                 ? "with fee as (select 1) update tally set id = id where id = 0"
                 : "insert into account (id, balance) values ('" + account.id()
-                        + "', 0) on duplicate key update id = id");
+                        + "', 0) on duplicate key update id = values(id), balance = balance");
         commit("Fenced.reserving", declined, account.update(-5));
         commit("Fenced.reserving", "batch: " + account.update(-5));
         commit("Fenced.onConnection", declined);
