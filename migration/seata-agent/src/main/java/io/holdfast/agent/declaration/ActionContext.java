@@ -4,6 +4,8 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.value.Portability;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.HashMap;
@@ -142,7 +144,11 @@ final class ActionContext {
         values().forEach((key, value) -> {
             if (!RoundTrip.preserves(value, read.get(key))) {
                 throw new RefusedActionException(name(),
-                        "would read another value of '" + key + "' in phase 2. Pass it as a string");
+                        "would read another value of '" + key + "' in phase 2. Pass it as a string"
+                                + (Portability.dependsOnTimeZone(value)
+                                        ? ". If all instances have one time zone, a Date only needs "
+                                                + Waiver.LEGACY_DATES.property()
+                                        : ""));
             }
         });
         parameters.stream().filter(ContextEntry::changesAsDeclared).findAny().ifPresent(parameter -> {

@@ -28,6 +28,7 @@ public enum Waiver {
     REACTIVE_HANDLERS("acceptReactiveHandlers"),
     UNFINISHED_RUNNERS("acceptUnfinishedRunners"),
     REPEATED_CALLS("acceptRepeatedCalls"),
+    LEGACY_DATES("acceptLegacyDates"),
     XA_LISTENERS("acceptXaListeners"),
     SHARED_XA_BRANCHES("acceptSharedXaBranches"),
     PROCEDURES("proceduresWithoutCommit"),

@@ -61,11 +61,17 @@ public enum Equivalence {
 
     /** The objects of the application's classes within a value, once per reference. It must be {@link #isPlainData plain data}. */
     static Stream<Object> beans(@Nullable Object value) {
-        if (value == null || !isSequence(value) && !hasProperties(value)) {
+        return contents(value).filter(part -> !(part instanceof Map) && hasProperties(part));
+    }
+
+    /** Plain data and everything within it, except nulls and the keys of maps. */
+    static Stream<Object> contents(@Nullable Object value) {
+        if (value == null) {
             return Stream.empty();
         }
-        Stream<Object> nested = parts(value).stream().flatMap(Equivalence::beans);
-        return isSequence(value) || value instanceof Map ? nested : Stream.concat(Stream.of(value), nested);
+        return isSequence(value) || hasProperties(value)
+                ? Stream.concat(Stream.of(value), parts(value).stream().flatMap(Equivalence::contents))
+                : Stream.of(value);
     }
 
     private static Collection<?> parts(Object value) {

@@ -5,7 +5,9 @@ import static io.holdfast.agent.value.Equivalence.EXACT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigDecimal;
+import java.sql.Timestamp;
 import java.time.DayOfWeek;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -140,5 +142,11 @@ class EquivalenceTest {
 
         assertThat(Portability.holds(List.of(charge, List.of(charge)), Object::toString)).isFalse();
         assertThat(Portability.holds(List.of(charge, new Charge(), delivery, delivery), Object::toString)).isTrue();
+    }
+
+    @Test
+    void legacyDateIsNotPortable() {
+        assertThat(Portability.holds(Map.of("days", List.of(new Timestamp(0))), Object::toString)).isFalse();
+        assertThat(Portability.holds(List.of(LocalDate.of(2027, 1, 4)), Object::toString)).isTrue();
     }
 }
