@@ -192,7 +192,9 @@ final class Isolation {
         boolean isProtected = access.isCovered(table);
         Throwable failure = call.failure();
         if (failure != null) {
-            if (!isProtected && failure instanceof SQLException
+            // A key of an owned table can conflict with the undecided row of another owner.
+            boolean isReliable = mode == Participation.AT ? TableAccess.isWaived(table) : isProtected;
+            if (!isReliable && failure instanceof SQLException
                     && dependsOnRows((SQLException) failure)) {
                 afterViolation(table, (SQLException) failure);
             }

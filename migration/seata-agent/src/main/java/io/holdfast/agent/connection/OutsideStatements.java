@@ -4,6 +4,7 @@ import io.holdfast.agent.cache.Recent;
 import io.holdfast.agent.hook.HiddenContext;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.TableReferences;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
@@ -29,7 +30,7 @@ final class OutsideStatements {
             if (sql.is(0, "insert", "update", "delete", "replace", "merge")) {
                 checkWrite(connection, sql);
             } else if (sql.is(0, "table", "copy") || sql.contains("select")) {
-                checkReads(connection, TableReferences.in(sql));
+                checkReads(connection, sql);
             }
         }
     }
@@ -48,8 +49,15 @@ final class OutsideStatements {
         }
     }
 
-    private static void checkReads(Connection connection, List<String> tables) throws SQLException {
-        for (String table : tables) {
+    private static void checkReads(Connection connection, Tokens sql) throws SQLException {
+        for (String table : TableReferences.in(sql)) {
+            if (Effect.of(sql) != Effect.NONE && mayBeUndecided(connection, table)
+                    && !Waiver.SHARED_TABLES.lists(table)) {
+                throw refusal("the AT table " + table
+                        + " is read outside a global transaction, where a lock does not wait for undecided writes."
+                        + " Give this thread its own @GlobalLock, which tasks and called services do not inherit. "
+                        + Waiver.UNCOMMITTED_READS.property() + " covers only plain reads");
+            }
             if (!Waiver.UNCOMMITTED_READS.lists(table) && mayBeUndecided(connection, table)) {
                 throw refusal("the AT table " + table
                         + " is read outside a global transaction, so the result can include writes that are rolled back later."

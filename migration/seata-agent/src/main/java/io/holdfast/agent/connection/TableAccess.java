@@ -83,7 +83,9 @@ final class TableAccess {
         }
         return table + " " + problem + ", so the result can " + anomaly() + ". "
                 + Waiver.ownerOf(table)
-                        .map(owner -> "First lock the row of " + owner + " with FOR UPDATE in this local transaction")
+                        .map(owner -> HeldLocks.include(connection, owner)
+                                ? remedy
+                                : "First lock the row of " + owner + " with FOR UPDATE in this local transaction")
                         .orElse(remedy + ", or list it in " + Waiver.OWNED_TABLES.property() + " or "
                                 + Waiver.UNLOCKED_TABLES.property());
     }

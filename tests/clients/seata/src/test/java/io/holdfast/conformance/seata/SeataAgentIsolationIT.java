@@ -177,6 +177,28 @@ class SeataAgentIsolationIT {
     }
 
     @Test
+    void lockOutsideATransactionIsNoUncommittedRead() throws Exception {
+        start("at");
+        assertCommits(withId("insert into receipt (id, code) values (ID, ID)"));
+
+        assertThat(shop.scenario("", "Sessions.proxied", withId("select * from receipt where id = ID for update")))
+                .contains("its own @GlobalLock");
+    }
+
+    @Test
+    void duplicateInAnOwnedTableMayBeUndecided() throws Exception {
+        start("at");
+        String insert = withId("insert into entry (id) values (ID)");
+        String rival = shop.begin();
+        assertThat(shop.scenario(rival, "Sessions.proxied", READ_COMMITTED, "begin",
+                deployment.orders.newAccount().select() + " for update", insert, "commit")).isEmpty();
+
+        assertRefused("Do not rely on the violation", READ_COMMITTED, "begin", lock, insert, "commit");
+
+        assertThat(shop.rollback(rival)).isEqualTo("Rollbacked");
+    }
+
+    @Test
     void xaTablesAreReadOutsideATransaction() throws Exception {
         start("xa");
         assertCommits(write);
