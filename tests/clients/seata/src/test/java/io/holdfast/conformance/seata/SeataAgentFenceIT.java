@@ -257,7 +257,8 @@ class SeataAgentFenceIT {
     @ParameterizedTest
     @CsvSource({"retry, true", "fallback, false", "skip, true"})
     void confirmBehindAnAspectTakesEffectOnce(String aspect, String proxiesClass) throws Exception {
-        try (Application ledger = Deployment.on(dialect).start("resilient", Application.WITH_AGENT)) {
+        try (Application ledger = Deployment.on(dialect).start("resilient", Application.WITH_AGENT,
+                "--add-opens=java.base/java.lang.reflect=ALL-UNNAMED")) {
             String xid = ledger.begin();
             ledger.scenario(xid, "Resilient.run", aspect, proxiesClass, account.update(1));
             ledger.commit(xid);
