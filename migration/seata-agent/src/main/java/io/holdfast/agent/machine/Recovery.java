@@ -90,6 +90,9 @@ final class Recovery {
 
     private void admit(Instance instance, EngineSettings settings) {
         Review review = instance.review();
+        review.require(!LogClock.isShifted(instance),
+                instance.id()
+                        + " has started in another time zone, or by a wrong clock. Recover it in that zone, or correct its gmt_* columns");
         review.require(!Step.isRunning(instance.id()) && (!instance.isRunning() || settings.hasTimedOut(instance)),
                 instance.id() + " is still running. Wait for its end, or after a crash for its timeouts");
         review.require(direction == Direction.BACKWARD || !instance.isCancelled(),

@@ -123,6 +123,20 @@ class SeataAgentMachineLogIT {
         assertThat(stored("status")).containsExactly("UN");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {-8, 1})
+    void instanceOfAnotherTimeZoneIsNotRecovered(int hours) throws Exception {
+        assertThat(start("")).startsWith("SU/null");
+        String xid = stored("id").getFirst();
+        database.execute("update seata_state_machine_inst set gmt_started = gmt_started + interval " + hours
+                + " hour where id = '" + xid + "'");
+
+        assertThatThrownBy(() -> shop.scenario("", "Machines.compensate", xid))
+                .hasMessageContaining("another time zone");
+
+        assertThat(order.effects()).containsExactly("reserve", "pay");
+    }
+
     @Test
     void changedEndIsNotStored() throws Exception {
         assertThatThrownBy(() -> start("票")).hasMessageContaining("end_params would change");
