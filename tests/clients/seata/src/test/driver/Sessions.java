@@ -105,6 +105,21 @@ final class Sessions {
         return beans.getBean(Boundaries.class).locked(() -> withListener(beans, sql).toString());
     }
 
+    /** Takes a query, and the local propagation with which it runs while a Spring transaction has suspended its xid. */
+    static Object readWhileSuspended(ApplicationContext beans, String... arguments) {
+        DataSource source = beans.getBean(Databases.class).source("orders");
+        TransactionTemplate local = new TransactionTemplate(new DataSourceTransactionManager(source));
+        return local.execute(outer -> {
+            String suspended = RootContext.unbind();
+            try {
+                local.setPropagationBehaviorName("PROPAGATION_" + arguments[1]);
+                return local.execute(inner -> new JdbcTemplate(source).queryForObject(arguments[0], String.class));
+            } finally {
+                RootContext.bind(suspended);
+            }
+        });
+    }
+
     static Object rollbackOnly(ApplicationContext beans, String... none) {
         new TransactionTemplate(new DataSourceTransactionManager(beans.getBean(Databases.class).source("orders")))
                 .executeWithoutResult(status -> status.setRollbackOnly());

@@ -123,6 +123,7 @@ public final class GlobalBoundaries {
 
     private static void unbound(@Nullable String xid) {
         if (xid != null) {
+            SuspendedSessions.note();
             DROPPED.set(Scope.SUSPENSION.isInnermost() ? null : xid);
         }
         if (xid != null && !Scope.SUSPENSION.isInnermost() && !LAUNCHED.contains(xid)

@@ -58,6 +58,11 @@ final class OutsideStatements {
                         + " Give this thread its own @GlobalLock, which tasks and called services do not inherit. "
                         + Waiver.UNCOMMITTED_READS.property() + " covers only plain reads");
             }
+            if (mayBeUndecided(connection, table) && SuspendedSessions.areInUse()) {
+                throw refusal("the AT table " + table
+                        + " is read in the session of a suspended transaction, which would keep its undecided values."
+                        + " Give the read its own local transaction, with Spring's REQUIRES_NEW");
+            }
             if (!Waiver.UNCOMMITTED_READS.lists(table) && mayBeUndecided(connection, table)) {
                 throw refusal("the AT table " + table
                         + " is read outside a global transaction, so the result can include writes that are rolled back later."

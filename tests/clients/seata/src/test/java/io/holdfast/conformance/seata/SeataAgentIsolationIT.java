@@ -199,6 +199,19 @@ class SeataAgentIsolationIT {
     }
 
     @Test
+    void readOutsideATransactionCannotShareItsSession() throws Exception {
+        start("at");
+        assertCommits(withId("insert into receipt (id, code) values (ID, ID)"));
+        String read = withId("select count(*) from receipt where id = ID");
+        String xid = shop.begin();
+
+        assertThat(shop.scenario(xid, "Sessions.readWhileSuspended", read, "REQUIRES_NEW")).isEqualTo("1");
+        assertThatThrownBy(() -> shop.scenario(xid, "Sessions.readWhileSuspended", read, "REQUIRED"))
+                .hasMessageContaining("session of a suspended transaction");
+        shop.rollback(xid);
+    }
+
+    @Test
     void xaTablesAreReadOutsideATransaction() throws Exception {
         start("xa");
         assertCommits(write);
