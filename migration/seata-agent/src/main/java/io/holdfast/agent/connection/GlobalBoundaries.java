@@ -42,7 +42,10 @@ public final class GlobalBoundaries {
                 Hook.onSeata("tm.api.TransactionalTemplate", "beginTransaction", call -> Scope.TEMPLATE_BEGIN.enter()),
                 Hook.onSeata(TRANSACTION, namedOneOf("commit", "rollback"), GlobalBoundaries::decide),
                 Hook.onSeata(TRANSACTION, "suspend", call -> Scope.SUSPENSION.enter()),
-                Hook.onSeata("core.context.RootContext", "unbind", call -> () -> unbound((String) call.result())));
+                Hook.onSeata("core.context.RootContext", "unbind", call -> {
+                    SuspendedSessions.beforeUnbind();
+                    return () -> unbound((String) call.result());
+                }));
     }
 
     /**
@@ -123,7 +126,6 @@ public final class GlobalBoundaries {
 
     private static void unbound(@Nullable String xid) {
         if (xid != null) {
-            SuspendedSessions.note();
             DROPPED.set(Scope.SUSPENSION.isInnermost() ? null : xid);
         }
         if (xid != null && !Scope.SUSPENSION.isInnermost() && !LAUNCHED.contains(xid)

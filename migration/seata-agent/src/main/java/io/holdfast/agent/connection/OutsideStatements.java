@@ -21,7 +21,8 @@ final class OutsideStatements {
     }
 
     static boolean areChecked() {
-        return Tables.hasAtTables() && !Waiver.UNLOCKED_TABLES.listsAll() && !HiddenContext.isEntered()
+        return !Waiver.UNLOCKED_TABLES.listsAll() && (Tables.hasAtTables() || SuspendedSessions.areInUse())
+                && !HiddenContext.isEntered()
                 && !Scope.AT_MAINTENANCE.isEntered() && !Scope.INTERNAL.isEntered();
     }
 
@@ -58,8 +59,9 @@ final class OutsideStatements {
                         + " Give this thread its own @GlobalLock, which tasks and called services do not inherit. "
                         + Waiver.UNCOMMITTED_READS.property() + " covers only plain reads");
             }
-            if (mayBeUndecided(connection, table) && SuspendedSessions.areInUse()) {
-                throw refusal("the AT table " + table
+            // Another instance may have written the table.
+            if (!TableAccess.isWaived(table) && SuspendedSessions.areInUse()) {
+                throw refusal("the table " + table
                         + " is read in the session of a suspended transaction, which would keep its undecided values."
                         + " Give the read its own local transaction, with Spring's REQUIRES_NEW");
             }

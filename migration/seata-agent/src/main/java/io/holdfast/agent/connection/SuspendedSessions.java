@@ -1,5 +1,6 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.hook.Spring;
 import java.util.Collections;
 import java.util.Set;
@@ -14,13 +15,15 @@ final class SuspendedSessions {
     private SuspendedSessions() {
     }
 
-    /** Call this when the thread unbinds an xid. */
-    static void note() {
-        Spring.boundResources().stream().filter(SuspendedSessions::isHolder).forEach(HOLDERS::add);
+    static void beforeUnbind() {
+        if (Seata.mode() == Seata.Mode.AT) {
+            Spring.boundResources().stream().filter(SuspendedSessions::isHolder).forEach(HOLDERS::add);
+        }
     }
 
     static boolean areInUse() {
-        return Spring.boundResources().stream().filter(SuspendedSessions::isHolder).anyMatch(HOLDERS::contains);
+        return !HOLDERS.isEmpty()
+                && Spring.boundResources().stream().filter(SuspendedSessions::isHolder).anyMatch(HOLDERS::contains);
     }
 
     /** Other resources, such as the metadata of a repository method, outlive their transaction. */

@@ -201,8 +201,8 @@ class SeataAgentIsolationIT {
     @Test
     void readOutsideATransactionCannotShareItsSession() throws Exception {
         start("at");
-        assertCommits(withId("insert into receipt (id, code) values (ID, ID)"));
-        String read = withId("select count(*) from receipt where id = ID");
+        deployment.orders.execute("create table notice (id int primary key)", "insert into notice values (1)");
+        String read = "select count(*) from notice";
         String xid = shop.begin();
 
         assertThat(shop.scenario(xid, "Sessions.readWhileSuspended", read, "REQUIRES_NEW")).isEqualTo("1");
