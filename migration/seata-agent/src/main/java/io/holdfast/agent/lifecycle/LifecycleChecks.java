@@ -43,7 +43,7 @@ public final class LifecycleChecks {
                 Hook.onSeata("rm.RMClient", "init", call -> noteUseOfSeata()),
                 Hook.onSeata("rm.DefaultResourceManager", "registerResource", call -> noteUseOfSeata()),
                 Hook.onSeata("rm.AbstractResourceManager", "branchRegister", call -> {
-                    READINESS.joined(String.valueOf(call.arguments()[3]));
+                    STARTUP.get().noteBranch(String.valueOf(call.arguments()[3]));
                     return null;
                 }),
                 phaseTwoOf("rm.tcc.TCCResourceManager"),

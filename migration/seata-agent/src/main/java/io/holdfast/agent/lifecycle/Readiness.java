@@ -16,7 +16,6 @@ final class Readiness {
     }
 
     private final Map<Object, State> contexts = new WeakHashMap<>();
-    /** A runner can wait for its own transactions. */
     private final Recent<Boolean> joinedDuringStartup = new Recent<>();
     private final List<String> runningXids = new ArrayList<>();
     private boolean hasClosedContext;

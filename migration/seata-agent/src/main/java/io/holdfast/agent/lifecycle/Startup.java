@@ -37,6 +37,13 @@ final class Startup {
         };
     }
 
+    /** A runner can wait for its own transactions. A request on another thread would miss what the runner has yet to set up. */
+    void noteBranch(String xid) {
+        if (depth > 0) {
+            readiness.joined(xid);
+        }
+    }
+
     /** Other contexts, such as those of Feign clients, start and close while the application runs. */
     void noteUseOfSeata() {
         Object context = refreshing.peek();

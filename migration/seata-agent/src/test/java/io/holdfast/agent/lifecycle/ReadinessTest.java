@@ -20,6 +20,18 @@ class ReadinessTest {
     }
 
     @Test
+    void onlyTheStartingThreadCompletesItsBranches() {
+        startup.enterRefresh("shop");
+        startup.noteUseOfSeata();
+
+        startup.noteBranch("runner");
+        new Startup(readiness).noteBranch("request");
+
+        assertThat(readiness.tryEnter("runner")).isTrue();
+        assertThat(readiness.tryEnter("request")).isFalse();
+    }
+
+    @Test
     void contextWithoutSeataHasNoEffect() {
         startup.enterRefresh("feign");
         assertThat(readiness.tryEnter("first")).isTrue();
