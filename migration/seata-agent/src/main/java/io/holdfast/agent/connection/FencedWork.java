@@ -252,8 +252,13 @@ final class FencedWork {
             return null;
         }
         return () -> {
-            if (call.failure() == null && RowCounts.indicateChange(call, statements)) {
-                current.hasChangedRows = true;
+            if (call.failure() != null) {
+                return;
+            }
+            boolean isChange = RowCounts.indicateChange(call, statements);
+            current.hasChangedRows |= isChange;
+            // An ambiguous count can stand for an inserted row, which a repetition would find.
+            if (isChange || RowCounts.of(call).anyMatch(count -> count != 0)) {
                 current.advice.noteWrite();
             }
         };
