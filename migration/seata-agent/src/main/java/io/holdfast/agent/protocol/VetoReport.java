@@ -37,8 +37,7 @@ final class VetoReport {
             send();
             return true;
         } catch (Exception e) {
-            Logger.getLogger(Veto.class.getName()).log(Level.SEVERE,
-                    "Cannot deliver the veto of " + xid + ": " + reason, e);
+            logFailure(e);
             if (isUnanswered(e) && UNDELIVERED.offer(this) && !HAS_TIMER.getAndSet(true)) {
                 new Timer("holdfast-vetoes", true).schedule(new TimerTask() {
                     @Override
@@ -51,6 +50,11 @@ final class VetoReport {
         }
     }
 
+    private void logFailure(Exception failure) {
+        Logger.getLogger(Veto.class.getName()).log(Level.SEVERE, "Cannot deliver the veto of " + xid + ": " + reason,
+                failure);
+    }
+
     private static void redeliver() {
         for (VetoReport report; (report = UNDELIVERED.poll()) != null;) {
             try {
@@ -60,6 +64,7 @@ final class VetoReport {
                 if (isUnanswered(e) && UNDELIVERED.offer(report)) {
                     return;
                 }
+                report.logFailure(e);
             }
         }
     }
