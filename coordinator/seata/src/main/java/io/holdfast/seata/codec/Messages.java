@@ -6,6 +6,9 @@ import java.util.regex.Pattern;
 /** Encodes the bodies that the server sends. Thread-safe: no state. */
 public final class Messages {
 
+    /** The first line of the agent's request for AT tables, and of its response. */
+    static final String AT_TABLES = "holdfast-at-tables\n";
+
     /** The agent recognizes Holdfast by its suffix. */
     private static final String SERVER_VERSION = "2.6.0-holdfast";
     /** The Go client cannot read longer errors. */
@@ -37,6 +40,13 @@ public final class Messages {
 
     public static byte[] lockable(boolean isLockable) {
         return success(MessageType.LOCK_QUERY).int16(isLockable ? 1 : 0).toBytes();
+    }
+
+    /** Only a failure has a text, so this has the form of one. */
+    public static byte[] atTables(MessageType type, long waitMillis, String tableLines) {
+        FieldWriter out = new FieldWriter().int16(type.responseCode).flag(false)
+                .text16(AT_TABLES + waitMillis + "\n" + tableLines).int8(0);
+        return (type == MessageType.STATUS ? out.constant(GlobalStatus.UNKNOWN) : out).toBytes();
     }
 
     private static FieldWriter success(MessageType type) {

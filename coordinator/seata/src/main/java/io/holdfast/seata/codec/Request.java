@@ -28,6 +28,21 @@ public sealed interface Request {
     record OfResource(MessageType type, String xid, BranchType branchType, String resourceId, String lockKey,
             byte[] data) implements Request {}
 
+    /**
+     * Holdfast's agent asks for the AT tables of a database, before it uses one of its tables.
+     *
+     * @param type the message that carries it: a status query of a transaction manager, or a report of a resource manager
+     */
+    record AtTables(MessageType type, Use use, String database, String table) implements Request {
+
+        public enum Use {
+            /** The table becomes an AT table. */
+            AT_WRITE,
+            /** The statement relies on the table being none. */
+            UNLOCKED
+        }
+    }
+
     /** Clients before 2.7 send neither the resource nor the type of the branch. */
     @SuppressWarnings("ArrayRecordComponent")
     record BranchReport(String xid, long branchId, BranchStatus status, byte[] data) implements Request {

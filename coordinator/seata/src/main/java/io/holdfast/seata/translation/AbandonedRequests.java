@@ -32,7 +32,7 @@ public final class AbandonedRequests {
                         : null;
             case Request.BranchReport report -> report.status() == BranchStatus.PHASE_ONE_DONE ? null : report.xid();
             case Request.Report report -> report.xid();
-            case Request.Begin _,Request.OfXid _ -> null;
+            case Request.Begin _,Request.OfXid _,Request.AtTables _ -> null;
         });
     }
 

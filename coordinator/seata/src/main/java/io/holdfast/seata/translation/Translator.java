@@ -29,13 +29,15 @@ public final class Translator {
     private final BranchReports reports;
     private final MachineRequests machines;
     private final AbandonedRequests abandoned;
+    private final AtTableRegistry atTables;
 
     /**
      * @param coordinators     the coordinator for an application, with its flow rules
+     * @param engine           without flow rules and access checks
      * @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none
      * @param isSuspended      whether a restore still awaits its review
      */
-    public Translator(Function<String, Coordinator> coordinators, Incident.Recorder incidents,
+    public Translator(Function<String, Coordinator> coordinators, Coordinator engine, Incident.Recorder incidents,
             TranslationOptions options,
             Supplier<String> otherCoordinator, Supplier<CompletableFuture<Boolean>> isSuspended,
             Reachability reachability, InstantSource clock,
@@ -49,6 +51,7 @@ public final class Translator {
         this.machines = new MachineRequests(options, incidents,
                 new MachineReview(options, clock, reachability));
         this.abandoned = new AbandonedRequests(options, incidents);
+        this.atTables = new AtTableRegistry(engine, clock);
         this.reports = new BranchReports(options, incidents, clock);
         this.branches = new BranchRequests(options, incidents, otherCoordinator, registry);
     }
@@ -116,6 +119,7 @@ public final class Translator {
                     : request.branchType() == BranchType.SAGA
                             ? machines.registerState(coordinator, invocation, request.xid())
                             : branches.register(coordinator, invocation, request);
+            case Request.AtTables request -> atTables.execute(request);
             case Request.BranchReport report when report.isVeto() -> branches.veto(coordinator, invocation, report);
             case Request.BranchReport report -> reports.report(coordinator, invocation, report);
         };

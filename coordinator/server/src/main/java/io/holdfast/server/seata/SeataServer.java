@@ -74,7 +74,8 @@ public final class SeataServer implements AutoCloseable {
         Incident.Recorder incidents = Incident.recorder(host.engine());
         Availability availability = new Availability(cluster, clock);
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
-                incidents, config.translation(), () -> otherCoordinator(predecessors), restores::isSuspended,
+                host.engine(), incidents, config.translation(), () -> otherCoordinator(predecessors),
+                restores::isSuspended,
                 availability, clock,
                 host.registry());
         service = new SeataService(config.advertised(), cluster, availability, translator,

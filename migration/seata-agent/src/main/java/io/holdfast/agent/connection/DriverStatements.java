@@ -26,7 +26,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks statements where they reach the driver, so that no pool, wrapper or JDBC method can avoid the check. */
@@ -77,6 +76,9 @@ final class DriverStatements {
                     && sql.is(0, SELECT, "with", "values", "set")
                     && writingFunction(connection, sql, isPostgres) != null;
             Effect effect = hidesWrite ? Effect.WRITE : Effect.of(sql);
+            if (participation != Participation.NONE) {
+                DurableCommits.requireUnchanged(sql, text);
+            }
             check(connection, sql, effect, participation);
             if (participation == Participation.XA) {
                 XaVisibility.check(connection, sql, effect);
@@ -124,9 +126,9 @@ final class DriverStatements {
         });
     }
 
-    private static void checkOutside(Call call, Connection connection) throws SQLException {
+    private static void checkOutside(Call call, Connection connection) throws Exception {
         if (OutsideStatements.areChecked()) {
-            OutsideStatements.check(connection, Tokens.split(sqlOf(call), Driver.of(call.type()) == Driver.POSTGRESQL));
+            OutsideStatements.check(connection, sqlOf(call), Driver.of(call.type()) == Driver.POSTGRESQL);
         }
     }
 
@@ -164,11 +166,6 @@ final class DriverStatements {
         if (participation != Participation.NONE && sql.is(0, "set") && sql.is(1, "statement")) {
             throw new SQLException(Veto.refuse(
                     "SET STATEMENT hides its statement from the checks. Use a query timeout or a session variable"));
-        }
-        if (participation != Participation.NONE && weakensCommits(sql) && !Waiver.NON_DURABLE_COMMITS.isSet()) {
-            throw new SQLException(Veto
-                    .refuse("without synchronous_commit, a crash can lose an acknowledged branch. Leave it on, or set "
-                            + Waiver.NON_DURABLE_COMMITS.property()));
         }
         if (effect == Effect.NONE) {
             return;
@@ -219,11 +216,6 @@ final class DriverStatements {
         }
     }
 
-    private static boolean weakensCommits(Tokens sql) {
-        return sql.is(0, "set") && sql.contains("synchronous_commit")
-                && !sql.is(sql.size() - 1, "on", "default", "remote_apply");
-    }
-
     private static void refuseInheritedTcc(Tokens sql) throws SQLException {
         if (RpcHandler.hasOnlyInheritedTcc() && !Tables.areUnmanaged(sql)) {
             throw new SQLException(
@@ -234,9 +226,7 @@ final class DriverStatements {
     }
 
     private static void refuseDiagnostics(Tokens sql) throws SQLException {
-        if (sql.contains("row_count", "(") || sql.contains("found_rows", "(")
-                || Stream.of("warning_count", "error_count")
-                        .anyMatch(name -> sql.contains("@", "@", name) || sql.contains("@", "session", ".", name))) {
+        if (sql.readsDiagnostics()) {
             throw new SQLException(
                     Veto.refuse(
                             "ROW_COUNT(), FOUND_ROWS() and @@warning_count can describe a query of the client or the agent."

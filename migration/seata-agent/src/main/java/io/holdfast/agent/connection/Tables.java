@@ -1,5 +1,7 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.AtTables;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.TableReferences;
@@ -8,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
@@ -16,7 +19,6 @@ final class Tables {
 
     private static final int MAX_OWNERS = 100_000;
     private static final Map<String, Participation> OWNERS = new ConcurrentHashMap<>();
-    private static volatile boolean hasAtTables;
 
     private Tables() {
     }
@@ -40,31 +42,23 @@ final class Tables {
     }
 
     static void claim(Connection connection, String table, Participation user) throws SQLException {
-        String name = qualify(connection, table);
-        Participation owner = OWNERS.size() < MAX_OWNERS ? OWNERS.putIfAbsent(name, user) : OWNERS.get(name);
-        if (owner != null && owner != user && !Waiver.SHARED_TABLES.lists(table)) {
+        String database = Objects.toString(connection.getCatalog(), "");
+        String name = database + "." + table;
+        boolean isShared = Waiver.SHARED_TABLES.lists(table);
+        boolean isTaken = user == Participation.ACTION && !isShared && !TableAccess.isWaived(table)
+                && AtTables.include(database, table);
+        Participation owner = isTaken
+                ? Participation.AT
+                : OWNERS.size() < MAX_OWNERS ? OWNERS.putIfAbsent(name, user) : OWNERS.get(name);
+        if (owner != null && owner != user && !isShared) {
             throw new SQLException(Veto.refuse("the table " + name + " is used both in AT mode and by a TCC or Saga"
                     + " action, which ignores global locks. Use one mode per table, or list it in "
                     + Waiver.SHARED_TABLES.property() + " if the modes never share a row"));
         }
-        if (user == Participation.AT && owner != user) {
-            // A shared table has undecided rows, whichever mode has used it first.
-            OWNERS.replace(name, user);
-            hasAtTables = true;
+        String xid = Seata.xid();
+        if (user == Participation.AT && xid != null) {
+            AtTables.announce(database, table, xid);
         }
-    }
-
-    static boolean hasAtTables() {
-        return hasAtTables;
-    }
-
-    /** Whether this process has written the table in AT mode. */
-    static boolean isAtTable(Connection connection, String table) throws SQLException {
-        return OWNERS.get(qualify(connection, table)) == Participation.AT;
-    }
-
-    private static String qualify(Connection connection, String table) throws SQLException {
-        return connection.getCatalog() + "." + table;
     }
 
     /** The names in their order, without schemas. */

@@ -6,10 +6,11 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Installation;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Announces the agent, and stops requests that it cannot vouch for. */
@@ -23,7 +24,7 @@ public final class ProtocolHooks {
     }
 
     public static List<Hook> hooks() {
-        return Arrays.asList(
+        return Stream.concat(AtTableRequests.hooks(), Stream.of(
                 Hook.onSeata("core.protocol.AbstractIdentifyRequest", "getExtraData",
                         call -> () -> call.returnInstead(ANNOUNCEMENT + Objects.toString(call.result(), ""))),
                 Hook.onSeata("core.rpc.netty.TmNettyRemotingClient", "onRegisterMsgSuccess", Servers::onRegistration),
@@ -31,7 +32,8 @@ public final class ProtocolHooks {
                 Hook.onSeata("core.context.RootContext", "bind", ProtocolHooks::requireSupport),
                 Hook.onSeata("rm.AbstractResourceManager", "branchRegister", ProtocolHooks::requireSupport),
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", ProtocolHooks::requireSupport),
-                Hook.onSeata("tm.DefaultTransactionManager", "commit", ProtocolHooks::beforeCommit));
+                Hook.onSeata("tm.DefaultTransactionManager", "commit", ProtocolHooks::beforeCommit)))
+                .collect(Collectors.toList());
     }
 
     private static @Nullable Completion requireSupport(Call call) {
@@ -45,12 +47,12 @@ public final class ProtocolHooks {
         return null;
     }
 
-    private static @Nullable Completion beforeCommit(Call call) {
+    private static Completion beforeCommit(Call call) {
         Installation.requireComplete();
         String xid = (String) call.argument(0);
         String reason = Veto.reasonFor(xid);
         if (reason == null) {
-            return null;
+            return () -> explainFailedCommit(call, xid);
         }
         IllegalStateException vetoed = new IllegalStateException(
                 "Holdfast agent: " + xid + " cannot commit: " + reason);
@@ -60,5 +62,13 @@ public final class ProtocolHooks {
             vetoed.addSuppressed(e);
         }
         throw vetoed;
+    }
+
+    /** Holdfast makes any client throw by a response of another type. */
+    private static void explainFailedCommit(Call call, String xid) {
+        if (call.failure() instanceof ClassCastException) {
+            throw new IllegalStateException("Holdfast agent: the server has not confirmed the commit of " + xid
+                    + ", as after a veto, a timeout or an outage. For the outcome, run holdfast tx show " + xid);
+        }
     }
 }

@@ -12,11 +12,14 @@ import java.util.stream.IntStream;
 /** Finds the calls of stored functions and procedures that may read tables. Thread-safe. */
 public final class ReadingRoutines {
 
-    /** Selects their object ids in PostgreSQL, including the built-in functions that take a query or a table as text. */
+    /** Selects the built-in and extension functions of PostgreSQL that take a query or a table as text. */
+    static final String TAKES_QUERY = "proname ~ '^((query|table|schema|database|cursor)_to_xml|ts_stat$|ts_rewrite$|crosstab[234]?$|connectby$|xpath_table$|dblink)'";
+
+    /** Selects their object ids in PostgreSQL. */
     public static final String POSTGRES_IDS = "select p.oid from pg_proc p join pg_language l on l.oid = prolang"
             + " where provolatile <> 'i' and " + WritingFunctions.CAN_USE_TABLES
             + " and pronamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)"
-            + " or proname ~ '^((query|table|schema|database|cursor)_to_xml|ts_stat$|ts_rewrite$|crosstab[234]?$|connectby$|xpath_table$|dblink)'";
+            + " or " + TAKES_QUERY;
 
     private static final String POSTGRES = "select lower(proname), (" + WritingFunctions.TAKES_ROW
             + ")::text from pg_proc where oid in (" + POSTGRES_IDS + ")";

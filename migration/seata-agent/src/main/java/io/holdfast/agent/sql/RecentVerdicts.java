@@ -39,6 +39,10 @@ public final class RecentVerdicts<V> {
 
     private final Map<List<String>, Verdict<V>> verdicts = new ConcurrentHashMap<>();
 
+    void forget(List<String> key) {
+        verdicts.remove(key);
+    }
+
     public V get(List<String> key, Inspection<V> inspection) throws SQLException {
         Verdict<V> known = verdicts.get(key);
         if (known != null && known.tryReuse()) {

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds each business table that a statement names, at any level of nesting. An unknown token in the place of a table counts as one. */
@@ -35,7 +36,7 @@ public final class TableReferences {
     }
 
     private final Tokens sql;
-    private final List<String> tables = new ArrayList<>();
+    private final List<Integer> positions = new ArrayList<>();
     private final Deque<Block> enclosing = new ArrayDeque<>();
     private Block block = new Block();
     private int lastOpening;
@@ -46,11 +47,15 @@ public final class TableReferences {
 
     /** The names in their order, without schemas, and once per reference. */
     public static List<String> in(Tokens sql) {
+        return positionsIn(sql).stream().map(sql::name).collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    static List<Integer> positionsIn(Tokens sql) {
         TableReferences scan = new TableReferences(sql);
         for (int i = 0; i < sql.size(); i++) {
             scan.visit(i);
         }
-        return scan.tables;
+        return scan.positions;
     }
 
     private void visit(int i) {
@@ -90,7 +95,8 @@ public final class TableReferences {
         if (block.expectsTable) {
             return sql.is(i - 1, "(") && sql.is(i, "select", "with", "values");
         }
-        return sql.is(i, "select", "delete") || sql.is(i, AFTER_TABLES) && !sql.is(i - 1, "for", "as")
+        return sql.is(i, "select", "delete") || sql.isPostgres && sql.is(i, "perform")
+                || sql.is(i, AFTER_TABLES) && !sql.is(i - 1, "for", "as")
                 || sql.is(i, "window") && sql.is(i + 2, "as");
     }
 
@@ -135,7 +141,7 @@ public final class TableReferences {
         if (!sql.is(i, "@") && !isOfCatalog(i) && (block.expectsTarget || !sql.is(i + 1, "("))
                 && (sql.is(i - 1, ".", "into", "update") || sql.is(i - 2, "delete")
                         || !block.withNames.contains(sql.name(i)))) {
-            tables.add(sql.name(i));
+            positions.add(i);
         }
     }
 

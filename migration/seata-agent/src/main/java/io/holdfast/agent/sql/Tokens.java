@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** One SQL statement as lowercase words and symbols. A parser would reject valid SQL of some dialects. Immutable. */
 public final class Tokens {
@@ -70,6 +71,12 @@ public final class Tokens {
     List<String> calls() {
         return IntStream.range(0, size()).filter(this::isCall).mapToObj(this::name).distinct().sorted()
                 .collect(Collectors.toList());
+    }
+
+    /** Whether its result would change if another statement preceded it. */
+    public boolean readsDiagnostics() {
+        return contains("row_count", "(") || contains("found_rows", "(") || Stream.of("warning_count", "error_count")
+                .anyMatch(name -> contains("@", "@", name) || contains("@", "session", ".", name));
     }
 
     boolean isCall(int index) {

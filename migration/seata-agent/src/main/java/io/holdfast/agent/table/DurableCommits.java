@@ -1,15 +1,19 @@
 package io.holdfast.agent.table;
 
+import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.RecentVerdicts;
+import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 
 /** Refuses writes to a database that can lose an acknowledged commit. Thread-safe. */
 public final class DurableCommits {
 
+    private static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
     private static final RecentVerdicts<Boolean> VERIFIED = new RecentVerdicts<>();
 
     private DurableCommits() {
@@ -20,6 +24,18 @@ public final class DurableCommits {
             require(Catalog.of(connection, isPostgres));
             return true;
         });
+    }
+
+    /** @param text that of the statement, because tokens omit strings */
+    public static void requireUnchanged(Tokens sql, String text) throws SQLException {
+        boolean weakens = sql.is(0, "set")
+                ? sql.contains(SYNCHRONOUS_COMMIT) && !sql.is(sql.size() - 1, "on", "default", "remote_apply")
+                : sql.contains("set_config", "(") && text.toLowerCase(Locale.ROOT).contains(SYNCHRONOUS_COMMIT);
+        if (weakens && !Waiver.NON_DURABLE_COMMITS.isSet()) {
+            throw new SQLException(Veto
+                    .refuse("without synchronous_commit, a crash can lose an acknowledged branch. Leave it on, or set "
+                            + Waiver.NON_DURABLE_COMMITS.property()));
+        }
     }
 
     static void require(Catalog catalog) throws SQLException {
@@ -33,5 +49,4 @@ public final class DurableCommits {
                             + "=true");
         }
     }
-
 }

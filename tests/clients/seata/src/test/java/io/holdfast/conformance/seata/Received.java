@@ -37,6 +37,10 @@ record Received(int kind, int id, ByteBuffer body) {
         return fields.get();
     }
 
+    String error() {
+        return text(body.duplicate().position(3));
+    }
+
     String xid() {
         return text(result());
     }

@@ -93,6 +93,12 @@ final class Requests {
         return body(13, xid, Long.MIN_VALUE, (byte) 10, "", new LongText(""), AT);
     }
 
+    /** The request of an agent without a transaction manager. */
+    static byte[] atWrite(String database, String table) {
+        return body(13, "", Long.MIN_VALUE + 1, (byte) 2, "",
+                new LongText("holdfast-at-tables\nAT_WRITE\n" + database + "\n" + table), AT);
+    }
+
     static byte[] readOnly(String xid, long branchId) {
         return body(13, xid, branchId, (byte) 13, "", new LongText(""), XA);
     }

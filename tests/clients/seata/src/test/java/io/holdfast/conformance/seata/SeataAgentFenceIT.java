@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("io.holdfast.conformance.seata.SeataAgentPersistenceIT#stacks")
 @SuppressWarnings("NullAway.Init")
 class SeataAgentFenceIT {
+    /** The shared server knows the accounts as an AT table. */
+    private static Server server;
     private static Application shop;
 
     private final Dialect dialect;
@@ -46,7 +48,9 @@ class SeataAgentFenceIT {
         dialect.database("orders").execute(Database.FENCE_TABLE,
                 "create table allotment (id varchar(64) primary key, owner varchar(64))",
                 "create table posting (id varchar(64) primary key)", "create table tally (id int)");
-        shop = Deployment.on(dialect).start("fenced", Application.WITH_AGENT, hibernate.classPathOption(),
+        server = Server.launch("seata.acceptedRisks: []");
+        shop = new Application(ClientVersion.SELECTED, "fenced", dialect, List.of(server), Application.WITH_AGENT,
+                hibernate.classPathOption(),
                 "driver.mode=at",
                 "driver.actions=Fenced", "holdfast.agent.proceduresWithoutCommit=credit",
                 "holdfast.agent.unlockedTables=tally",
@@ -56,6 +60,7 @@ class SeataAgentFenceIT {
     @AfterParameterizedClassInvocation
     static void stop(Dialect dialect) throws Exception {
         shop.close();
+        server.close();
         dialect.database("orders").execute("drop table tcc_fence_log", "drop table allotment", "drop table posting",
                 "drop table tally");
     }
@@ -108,6 +113,8 @@ class SeataAgentFenceIT {
     void tryCannotWeakenItsCommit() throws Exception {
         assertRefused("without synchronous_commit", "Fenced.execute", account.update(5),
                 "set local synchronous_commit = off");
+        assertRefused("without synchronous_commit", "Fenced.execute", account.update(5),
+                "select set_config('synchronous_commit', 'off', true)");
     }
 
     @Test

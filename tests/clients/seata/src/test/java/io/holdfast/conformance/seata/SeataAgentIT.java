@@ -38,6 +38,10 @@ class SeataAgentIT {
             eventually(() -> assertThat(account.balance()).isEqualTo(105));
             assertThat(server.output()).contains("second reason").doesNotContain(":late:");
 
+            String cancelled = shop.begin();
+            shop.rollback(cancelled);
+            assertThatThrownBy(() -> shop.commit(cancelled)).hasMessageContaining("holdfast tx show " + cancelled);
+
             shop.scenario(committed, "Vetoes.cast", "too late");
             eventually(() -> assertThat(server.output()).contains(committed + ":late:refused"));
         }

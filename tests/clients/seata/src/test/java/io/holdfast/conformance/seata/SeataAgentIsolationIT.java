@@ -214,9 +214,10 @@ class SeataAgentIsolationIT {
     @Test
     void xaTablesAreReadOutsideATransaction() throws Exception {
         start("xa");
-        assertCommits(write);
+        deployment.orders.execute("create table voucher (id int primary key)");
+        assertCommits("insert into voucher values (1)");
 
-        assertThat(shop.scenario("", "Sessions.proxied", "exists: " + account.select())).isEmpty();
+        assertThat(shop.scenario("", "Sessions.proxied", "exists: select * from voucher")).isEmpty();
     }
 
     @ParameterizedTest

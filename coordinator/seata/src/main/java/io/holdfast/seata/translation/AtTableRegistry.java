@@ -1,0 +1,99 @@
+package io.holdfast.seata.translation;
+
+import io.holdfast.core.Command;
+import io.holdfast.core.Reply;
+import io.holdfast.core.StoredValue;
+import io.holdfast.engine.Coordinator;
+import io.holdfast.seata.codec.Messages;
+import io.holdfast.seata.codec.Request;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables that agents have written in AT mode, so that other processes can refuse to use their undecided rows. An agent relies on the
+ * absence of a table for a lease, which the first writer waits out. Thread-safe.
+ */
+final class AtTableRegistry {
+
+    static final String NAMESPACE = "seata-at-tables";
+    /** The agent's lease is a little shorter. */
+    static final long LEASE_MILLIS = 4_000;
+    /** A list has to fit into the text of a response. All tables of a database with a longer one count as AT tables. */
+    static final int MAX_LIST_BYTES = 30_000;
+    /** Both leave half of the core's values to others. */
+    private static final int MAX_DATABASES = 5_000;
+    private static final int MAX_TOTAL_CHARS = 4 << 20;
+    private static final String ALL_TABLES = "*";
+    /** Tables that share a slot only wait for each other's leases. */
+    private static final int LEASE_SLOTS = 1 << 16;
+
+    private final AtomicLongArray leaseEndsMillis = new AtomicLongArray(LEASE_SLOTS);
+    private final Coordinator coordinator;
+    private final InstantSource clock;
+
+    AtTableRegistry(Coordinator coordinator, InstantSource clock) {
+        this.coordinator = coordinator;
+        this.clock = clock;
+    }
+
+    CompletableFuture<byte[]> execute(Request.AtTables request) {
+        return switch (request.use()) {
+            case UNLOCKED -> {
+                // A writer stores its table before it reads the lease, so one of both sees the other.
+                leaseEndsMillis.set(slotOf(request), clock.millis() + LEASE_MILLIS);
+                yield find(request).thenApply(stored -> response(request, 0, stored));
+            }
+            case AT_WRITE -> find(request).thenCompose(stored -> add(request, stored))
+                    .thenApply(stored -> response(request, waitMillis(request, stored), stored));
+        };
+    }
+
+    private CompletableFuture<@Nullable StoredValue> find(Request.AtTables request) {
+        return coordinator.values(NAMESPACE, keyOf(request), 1).thenApply(
+                found -> found.isEmpty() || !found.getFirst().key().equals(keyOf(request)) ? null : found.getFirst());
+    }
+
+    /** Without a host, so that proxies and replicas share the list. A connection can lack a database. */
+    private static String keyOf(Request.AtTables request) {
+        return "/" + request.database();
+    }
+
+    private CompletableFuture<StoredValue> add(Request.AtTables request,
+            @Nullable StoredValue stored) {
+        if (stored != null && (stored.value().equals(ALL_TABLES)
+                || List.of(stored.value().split("\n", -1)).contains(request.table()))) {
+            return CompletableFuture.completedFuture(stored);
+        }
+        String list = (stored == null ? "" : stored.value()) + request.table() + "\n";
+        return coordinator.values(NAMESPACE, "", MAX_DATABASES).thenCompose(all -> {
+            if (stored == null && all.size() >= MAX_DATABASES) {
+                throw new IllegalArgumentException("at most " + MAX_DATABASES + " databases may have AT tables");
+            }
+            boolean fits = list.getBytes(StandardCharsets.UTF_8).length <= MAX_LIST_BYTES
+                    && all.stream().mapToInt(each -> each.value().length()).sum() < MAX_TOTAL_CHARS;
+            return Failures.submit(coordinator, new Command.PutValue(NAMESPACE, keyOf(request),
+                    fits ? list : ALL_TABLES, stored == null ? 0 : stored.version()));
+        }).thenCompose(reply -> reply instanceof Reply.Value value
+                ? add(request, value.now())
+                : CompletableFuture.failedFuture(new IllegalArgumentException(((Reply.Refused) reply).message())));
+    }
+
+    /** A lease that was granted after the list had changed relies on nothing. */
+    private long waitMillis(Request.AtTables request, StoredValue stored) {
+        long endMillis = Math.min(leaseEndsMillis.get(slotOf(request)), stored.updatedWallMillis() + LEASE_MILLIS);
+        return Math.clamp(endMillis - clock.millis(), 0, LEASE_MILLIS);
+    }
+
+    private static int slotOf(Request.AtTables request) {
+        return Math.floorMod(Objects.hash(keyOf(request), request.table()), LEASE_SLOTS);
+    }
+
+    private static byte[] response(Request.AtTables request, long waitMillis, @Nullable StoredValue stored) {
+        return Messages.atTables(request.type(), waitMillis, stored == null ? "" : stored.value());
+    }
+}

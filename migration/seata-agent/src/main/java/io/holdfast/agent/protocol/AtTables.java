@@ -1,0 +1,193 @@
+package io.holdfast.agent.protocol;
+
+import io.holdfast.agent.protocol.AtTableRequests.Response;
+import io.holdfast.agent.protocol.AtTableRequests.Use;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** The tables that any process has written in AT mode. The server keeps their names, and leases the absence of a table. Thread-safe. */
+public final class AtTables {
+
+    /** The server's lease is a little longer. */
+    private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(3_500);
+    private static final long RENEW_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
+    /** How long an outage may delay the statements on a database whose tables are known. */
+    private static final long RENEWAL_TIMEOUT_MILLIS = 2_000;
+    private static final long FIRST_TIMEOUT_MILLIS = 20_000;
+    /** A client picks a node at random, even one that is down. */
+    private static final int ATTEMPTS = 10;
+    private static final int THREADS = 4;
+    private static final int MAX_ENTRIES = 100_000;
+    private static final int MAX_NAME_CHARS = 256;
+    private static final String ALL_TABLES = "*";
+
+    private static final Map<String, Set<String>> BY_DATABASE = new ConcurrentHashMap<>();
+    private static final Set<List<String>> ANNOUNCED = ConcurrentHashMap.newKeySet();
+    private static final Map<List<String>, Long> LEASE_STARTS = new ConcurrentHashMap<>();
+    private static final Map<List<String>, Future<?>> RENEWALS = new ConcurrentHashMap<>();
+    /** Its queue has at most one task per table. */
+    private static final ThreadPoolExecutor EXECUTOR = new ThreadPoolExecutor(THREADS, THREADS, 0, TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(), task -> {
+                Thread thread = new Thread(task, "holdfast-at-tables");
+                thread.setDaemon(true);
+                return thread;
+            });
+    private static volatile boolean isServerDown;
+
+    private AtTables() {
+    }
+
+    /** False until the process has started Seata's client. */
+    public static boolean areKnown() {
+        return AtTableRequests.canBeSent();
+    }
+
+    /** Returns once all processes treat the table as an AT table. */
+    public static void announce(String database, String table, String xid) throws SQLException {
+        List<String> key = keyOf(database, table);
+        if (ANNOUNCED.contains(key)) {
+            return;
+        }
+        try {
+            Thread.sleep(request(Use.AT_WRITE, key, xid).waitMillis);
+        } catch (Exception e) {
+            throw refusal("the server has not registered " + table + " as an AT table (" + e + ")", e);
+        }
+        if (ANNOUNCED.size() >= MAX_ENTRIES) {
+            ANNOUNCED.clear();
+        }
+        ANNOUNCED.add(key);
+    }
+
+    /** During an outage, in which no table can be added, the latest list of the database decides. */
+    public static boolean include(String database, String table) throws SQLException {
+        List<String> key = keyOf(database, table);
+        if (!isListed(key) && areKnown()) {
+            requireLease(key);
+        }
+        return isListed(key);
+    }
+
+    public static boolean existIn(String database) throws SQLException {
+        return include(database, ALL_TABLES) || !listOf(normalize(database)).isEmpty();
+    }
+
+    private static boolean isListed(List<String> key) {
+        Set<String> tables = listOf(key.get(0));
+        return tables.contains(key.get(1)) || tables.contains(ALL_TABLES);
+    }
+
+    private static Set<String> listOf(String database) {
+        return BY_DATABASE.getOrDefault(database, Collections.emptySet());
+    }
+
+    private static void requireLease(List<String> key) throws SQLException {
+        Long startNanos = LEASE_STARTS.get(key);
+        long ageNanos = startNanos == null ? Long.MAX_VALUE : System.nanoTime() - startNanos;
+        if (ageNanos < RENEW_AFTER_NANOS) {
+            return;
+        }
+        Future<?> renewal = renew(key);
+        boolean hasList = BY_DATABASE.containsKey(key.get(0));
+        if (hasList && (ageNanos < LEASE_NANOS || isServerDown)) {
+            return;
+        }
+        try {
+            renewal.get(hasList ? RENEWAL_TIMEOUT_MILLIS : FIRST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            isServerDown = true;
+            if (!hasList) {
+                throw refusal("the server has not named the AT tables of " + key.get(0)
+                        + ", so a statement could use undecided rows. Repeat it once Holdfast is reachable", e);
+            }
+        } catch (InterruptedException e) {
+            // Drivers ignore an interrupt too.
+            try {
+                requireLease(key);
+            } finally {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private static Future<?> renew(List<String> key) {
+        FutureTask<Boolean> task = new FutureTask<>(() -> {
+            try {
+                return acquireLease(key);
+            } finally {
+                RENEWALS.remove(key);
+            }
+        });
+        Future<?> running = RENEWALS.putIfAbsent(key, task);
+        if (running != null) {
+            return running;
+        }
+        EXECUTOR.execute(task);
+        return task;
+    }
+
+    private static boolean acquireLease(List<String> key) throws Exception {
+        for (int attempt = 1;; attempt++) {
+            long startNanos = System.nanoTime();
+            try {
+                request(Use.UNLOCKED, key, null);
+                if (LEASE_STARTS.size() >= MAX_ENTRIES) {
+                    LEASE_STARTS.clear();
+                }
+                LEASE_STARTS.put(key, startNanos);
+                return true;
+            } catch (Exception e) {
+                if (isServerDown) {
+                    // The client logs each failure, so the next statement must not cause another one at once.
+                    Thread.sleep(RENEWAL_TIMEOUT_MILLIS);
+                    throw e;
+                }
+                if (attempt == ATTEMPTS) {
+                    isServerDown = true;
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static Response request(Use use, List<String> key, @Nullable String xid) throws Exception {
+        Response response = AtTableRequests.send(use, key.get(0), key.get(1), xid);
+        if (BY_DATABASE.size() >= MAX_ENTRIES) {
+            BY_DATABASE.clear();
+        }
+        // Responses can overtake each other, and a list only grows.
+        BY_DATABASE.computeIfAbsent(key.get(0), database -> ConcurrentHashMap.newKeySet()).addAll(response.tables);
+        isServerDown = false;
+        return response;
+    }
+
+    private static SQLException refusal(String reason, Exception cause) {
+        if (cause instanceof InterruptedException) {
+            Thread.currentThread().interrupt();
+        }
+        return new SQLException(Veto.refuse(reason), cause);
+    }
+
+    private static List<String> keyOf(String database, String table) {
+        return Arrays.asList(normalize(database), normalize(table));
+    }
+
+    private static String normalize(String name) {
+        String line = name.toLowerCase(Locale.ROOT).replace('\n', ' ');
+        return line.substring(0, Math.min(line.length(), MAX_NAME_CHARS));
+    }
+}

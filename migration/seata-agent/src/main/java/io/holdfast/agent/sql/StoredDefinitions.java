@@ -1,0 +1,79 @@
+package io.holdfast.agent.sql;
+
+import io.holdfast.agent.cache.Recent;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The views and routines of one database, with the names that each uses. Immutable. */
+public final class StoredDefinitions {
+
+    /** {@code pg_get_viewdef} would lock the tables of every view. */
+    private static final String POSTGRES = "select distinct 'TABLE', lower(v.relname),"
+            + " coalesce('select from ' || quote_ident(t.relname), 'select ' || quote_ident(f.proname) || '()')"
+            + " from pg_class v join pg_rewrite r on ev_class = v.oid"
+            + " join pg_depend on classid = 'pg_rewrite'::regclass and objid = r.oid and refobjid <> v.oid"
+            + " left join pg_class t on refclassid = 'pg_class'::regclass and t.oid = refobjid"
+            + " left join pg_proc f on refclassid = 'pg_proc'::regclass and f.oid = refobjid"
+            + " where v.relkind in ('v', 'm') and coalesce(t.oid, f.oid) is not null"
+            + " and v.relnamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)"
+            + " union all select 'ROUTINE', lower(proname), case when lanname in ('sql', 'plpgsql') then prosrc else '' end"
+            + " from pg_proc f join pg_language g on g.oid = prolang where f.oid in (" + ReadingRoutines.POSTGRES_IDS
+            + ") and (lanname <> 'c' or " + ReadingRoutines.TAKES_QUERY + ")";
+    /** A user without the privilege sees no definition. */
+    private static final String MYSQL_VIEWS = "select 'TABLE', lower(table_name), coalesce(view_definition, '')"
+            + " from information_schema.views where table_schema = ?";
+    private static final String MYSQL_ROUTINES = "select 'ROUTINE', lower(routine_name), coalesce(routine_definition, '')"
+            + " from information_schema.routines where routine_schema = ? and sql_data_access <> 'NO SQL'";
+
+    private static final RecentVerdicts<StoredDefinitions> KNOWN = new RecentVerdicts<>();
+    private static final Recent<Boolean> USED_NAMES = new Recent<>();
+
+    private final Map<List<Object>, List<Reference>> uses = new HashMap<>();
+
+    private StoredDefinitions(Connection connection, String database, boolean isPostgres) throws SQLException {
+        for (String query : isPostgres
+                ? Collections.singletonList(POSTGRES)
+                : Arrays.asList(MYSQL_VIEWS, MYSQL_ROUTINES)) {
+            for (List<String> row : Queries.rows(connection, query,
+                    isPostgres ? Collections.emptyList() : Collections.singletonList(database))) {
+                uses.computeIfAbsent(Arrays.asList(Reference.Kind.valueOf(row.get(0)), row.get(1)),
+                        key -> new ArrayList<>()).addAll(usesOf(row.get(2), database, isPostgres));
+            }
+        }
+    }
+
+    /** What a view or routine uses directly; empty for any other name. A definition is found at the first use of its name. */
+    public static List<Reference> usedBy(Reference reference, Connection connection, boolean isPostgres)
+            throws SQLException {
+        List<String> key = Arrays.asList(connection.getMetaData().getURL(), reference.database);
+        if (USED_NAMES.add(key + reference.name, true)) {
+            KNOWN.forget(key);
+        }
+        return KNOWN.get(key, () -> new StoredDefinitions(connection, reference.database, isPostgres)).uses
+                .getOrDefault(Arrays.asList(reference.kind, reference.name), Collections.emptyList()).stream()
+                .map(used -> used.through(reference)).collect(Collectors.toList());
+    }
+
+    private static List<Reference> usesOf(String definition, String database, boolean isPostgres) {
+        List<Tokens> statements = Tokens.split(definition, isPostgres);
+        List<Reference> references = new ArrayList<>();
+        if (statements.isEmpty() || statements.stream().anyMatch(sql -> sql.contains("execute"))) {
+            references.add(new Reference(Reference.Kind.UNKNOWN_TABLES, database, "", Effect.NONE));
+        }
+        for (Tokens sql : statements) {
+            // A statement of a routine can begin with a label, a block or a condition.
+            boolean writes = IntStream.range(0, sql.size())
+                    .anyMatch(i -> sql.is(i, "insert", "update", "delete", "replace", "merge") && !sql.is(i + 1, "("));
+            references.addAll(Reference.in(sql, database, writes ? Effect.WRITE : Effect.NONE));
+        }
+        return references;
+    }
+}

@@ -1,0 +1,164 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A process that has never written an AT table does not use its undecided rows. */
+@Tag("nightly")
+@ParameterizedClass
+@MethodSource(Dialect.SELECTED)
+@SuppressWarnings("NullAway.Init")
+class SeataAgentAtTablesIT {
+
+    private static final String REFUSED = "is read outside a global transaction";
+    private static final AtomicInteger TABLES = new AtomicInteger();
+
+    private static Server server;
+    private static Application writer;
+    private static Application reader;
+
+    private final Dialect dialect;
+    private final Database database;
+    private final String table = "payout" + TABLES.incrementAndGet();
+    private final String read = "select * from " + table;
+
+    SeataAgentAtTablesIT(Dialect dialect) throws Exception {
+        this.dialect = dialect;
+        database = dialect.database("orders");
+        database.execute("create table " + table + " (id int primary key)");
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void start(Dialect dialect) throws Exception {
+        server = Server.launch("seata.acceptedRisks: [legacy-postgres]");
+        writer = launch(dialect, "writer", "at");
+        reader = launch(dialect, "reader", "none");
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stop(Dialect dialect) throws Exception {
+        reader.close();
+        writer.close();
+        server.close();
+    }
+
+    private static Application launch(Dialect dialect, String name, String mode) throws Exception {
+        return new Application(ClientVersion.SELECTED, name, dialect, List.of(server), Application.WITH_AGENT,
+                "driver.mode=" + mode, "holdfast.agent.unlockedTables=report_of",
+                "holdfast.agent.uncommittedReads=payout_page");
+    }
+
+    private static String outside(Application application, String... steps) {
+        return application.scenario("", "Sessions.unproxied", steps);
+    }
+
+    private String writeUndecided() {
+        String xid = writer.begin();
+        assertThat(writer.scenario(xid, "Sessions.proxied", "insert into " + table + " (id) values (1)")).isEmpty();
+        return xid;
+    }
+
+    private void createFunction(String name, String query) throws Exception {
+        database.execute(dialect == Dialect.POSTGRESQL
+                ? "create function " + name + "() returns bigint stable language sql as $$ " + query + " $$"
+                : "create function " + name + "() returns bigint reads sql data return (" + query + ")");
+    }
+
+    @Test
+    void pollerIsRefusedFromTheFirstWriteOn() {
+        assertThat(outside(reader, read)).isEmpty();
+        String xid = writeUndecided();
+
+        assertThat(outside(reader, read)).contains(table + " " + REFUSED);
+        assertThat(outside(reader, "delete from " + table)).contains("depends on rows of the AT table");
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void viewsAndRoutinesAreFollowedToTheirTables() throws Exception {
+        database.execute("create view " + table + "_inner as " + read,
+                "create view " + table + "_outer as select * from " + table + "_inner",
+                "create view payout_page as " + read, "create table " + table + "_rate (id int)",
+                "create view " + table + "_rates as " + read + "_rate");
+        createFunction("count_of", "select count(*) from " + table + "_outer");
+        createFunction("report_of", "select count(*) from " + table);
+        createFunction("rate_of", "select count(*) from " + table + "_rates");
+        String xid = writeUndecided();
+
+        assertThat(outside(reader, read + "_outer")).contains(REFUSED + " through " + table + "_outer");
+        assertThat(outside(reader, "select count_of()")).contains(REFUSED + " through count_of");
+        assertThat(outside(reader, "select * from payout_page", read + "_rates", "select report_of(), rate_of()"))
+                .isEmpty();
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void proceduresCannotHideTheirTables() throws Exception {
+        boolean isPostgres = dialect == Dialect.POSTGRESQL;
+        String form = isPostgres
+                ? "create procedure %s() language plpgsql as $$ begin %s; end $$"
+                : "create procedure %s() begin %s; end";
+        database.execute(form.formatted("sweep", "delete from " + table),
+                form.formatted("build", (isPostgres ? "execute" : "execute immediate") + " 'select 1'"));
+        String xid = writeUndecided();
+
+        assertThat(outside(reader, "call sweep()")).contains("through sweep depends on rows of the AT table " + table);
+        assertThat(outside(reader, "call build()")).contains("is hidden or builds SQL");
+        assertThat(database.column(read)).containsExactly("1");
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void actionOfAnotherProcessCannotUseTheTable() {
+        String xid = writeUndecided();
+        String other = reader.begin();
+
+        assertThat(reader.scenario(other, "Sessions.unproxied", "mode: TCC", read + " where id = 1 for update"))
+                .contains("both in AT mode and by a TCC or Saga action");
+        reader.rollback(other);
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void listBeyondItsLimitCoversAllTables() throws Exception {
+        try (RawClient agent = RawClient.java(server, "shards")) {
+            assertThat(agent.call(Requests.atWrite("billing", "first")).error()).endsWith("\n0\nfirst\n");
+            for (int i = 0; i < 130; i++) {
+                agent.call(Requests.atWrite("billing", "x".repeat(240) + i));
+            }
+
+            assertThat(agent.call(Requests.atWrite("billing", "last")).error()).endsWith("\n*");
+            assertThat(agent.call(Requests.atWrite("other", "last")).error()).endsWith("\n0\nlast\n");
+        }
+    }
+
+    @Test
+    void knowledgeOutlastsAnOutageAndARestart() throws Exception {
+        database.execute("create table " + table + "_rate (id int)", "create table " + table + "_fee (id int)");
+        assertThat(writer.commit(writeUndecided())).isEqualTo("Committed");
+        assertThat(outside(reader, read + "_rate")).isEmpty();
+        try (Application uninformed = launch(dialect, "late", "none")) {
+            server.kill();
+            try {
+                assertThat(outside(reader, read + "_fee")).isEmpty();
+                assertThat(outside(reader, read)).contains(REFUSED);
+                assertThat(outside(uninformed, read)).contains("has not named the AT tables of orders");
+            } finally {
+                server.revive();
+                server.awaitReady();
+            }
+            eventually(() -> assertThat(outside(uninformed, read)).contains(REFUSED));
+        }
+        eventually(() -> writer.rollback(writer.begin()));
+        eventually(() -> reader.rollback(reader.begin()));
+    }
+}
