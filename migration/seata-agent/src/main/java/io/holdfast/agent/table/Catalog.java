@@ -29,7 +29,7 @@ public final class Catalog {
             + " from information_schema.statistics where table_schema = ? and table_name = ? and non_unique = 0"
             + " group by index_name";
     private static final String POSTGRES_KEYS = "select string_agg(attname, ',' order by attname) from pg_index"
-            + " join pg_attribute on attrelid = indrelid and attnum = any(indkey) where indrelid = ?::regclass"
+            + " join pg_attribute on attrelid = indrelid and attnum = any((indkey::int2[])[0:indnkeyatts - 1]) where indrelid = ?::regclass"
             + " and indisunique and indisvalid and indpred is null and indexprs is null group by indexrelid";
 
     private final boolean isPostgres;

@@ -214,10 +214,20 @@ class SeataAgentIsolationIT {
     @Test
     void xaTablesAreReadOutsideATransaction() throws Exception {
         start("xa");
-        deployment.orders.execute("create table voucher (id int primary key)");
-        assertCommits("insert into voucher values (1)");
+        deployment.orders.execute("create table remittance (id int primary key)");
+        assertCommits("insert into remittance values (1)");
 
-        assertThat(shop.scenario("", "Sessions.proxied", "exists: select * from voucher")).isEmpty();
+        assertThat(shop.scenario("", "Sessions.proxied", "exists: select * from remittance")).isEmpty();
+    }
+
+    @Test
+    void includedColumnIsNoPartOfAUniqueKey() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        start("at");
+        deployment.orders.execute("create table shelf (id int primary key, sku int, n int, unique (sku) include (n))",
+                "insert into shelf values (1, 7, 0)");
+
+        assertCommits("update shelf set n = n + 1 where sku = 7");
     }
 
     @ParameterizedTest
