@@ -177,9 +177,8 @@ public final class PhaseTwo {
             return assumesCompletion || resource.hasFailed()
                     ? new Result.Success(true)
                     : new Result.Unknown(Trouble.UNEXPECTED_ANSWER,
-                            "another database session may still hold the XA branch."
-                                    + " If it is in a connection pool, writes of other requests are uncommitted too."
-                                    + " Restart that instance, and verify its recent writes before you settle");
+                            "another database session may still hold the XA branch. Settle once its instance has restarted and it is"
+                                    + " not prepared. Without the agent, also verify the recent writes of its connection pool");
         }
         String hint = mayBeHidden ? ". Another database session may also still hold it; check XA RECOVER" : "";
         if (!call.mayBeRepetition() || resource.hasFailed()) {
