@@ -35,6 +35,7 @@ public final class ConnectionChecks {
                 Hook.onSeata("rm.datasource.DataSourceManager", "branchRollback", call -> Scope.AT_MAINTENANCE.enter()),
                 Hook.onSeata("rm.datasource.sql.struct.cache.AbstractTableMetaCache", "refresh",
                         call -> Scope.AT_MAINTENANCE.enter()),
+                Reconnects.hook(),
                 ApplicationStatement.hook(),
                 FencedAdvice.hook(),
                 ParticipantDecisions.hook(),

@@ -56,6 +56,12 @@ final class DriverStatements {
         if (connection == null || Scope.INTERNAL.isInnermost() || Scope.PROXY.isInnermost()) {
             return null;
         }
+        if (Reconnects.isUndoing()) {
+            Reconnects undoing = Reconnects.requireSameSession(connection, Driver.of(call.type()));
+            return undoing == null
+                    ? null
+                    : Scope.INTERNAL.enter(() -> undoing.afterStatement(connection, call.failure()));
+        }
         Participation participation = Participation.current();
         if (participation == Participation.NONE && !ForwardedXid.isIgnored() && !LostXid.isPresent()
                 && !FencedWork.isOn(connection) && !canMixWithBranch(call, connection)) {

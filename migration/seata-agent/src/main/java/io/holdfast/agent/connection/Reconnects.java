@@ -1,5 +1,6 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import java.sql.Connection;
@@ -12,13 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a branch on one session of its connection. The drivers of MariaDB and MySQL can replace a lost session
- * silently, and the new one has neither the XA branch nor the fence row. Each instance is confined like its connection.
+ * silently, and the new one has neither the XA branch, the fence row nor the locks of a rollback. Each instance is confined like its connection.
  */
 final class Reconnects {
 
     private static final String CONNECTION_FAILURE = "08006";
     private static final String REASON = "the driver has lost the session of a connection, and would continue on another one. Retry the transaction";
     private static final Map<Connection, Reconnects> LATEST = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** The client binds no xid while it undoes an AT branch. */
+    private static final ThreadLocal<@Nullable String> UNDONE_XID = new ThreadLocal<>();
 
     /** Null under {@code @GlobalLock}. */
     private final @Nullable String xid;
@@ -32,24 +36,46 @@ final class Reconnects {
         this.sessionId = sessionId;
     }
 
+    static Hook hook() {
+        return Hook.onSeata("rm.datasource.DataSourceManager", "branchRollback", call -> {
+            UNDONE_XID.set((String) call.argument(1));
+            return UNDONE_XID::remove;
+        });
+    }
+
+    static boolean isUndoing() {
+        return UNDONE_XID.get() != null;
+    }
+
     /** Call this before each statement and commit. Returns null if the connection needs no check. */
     static @Nullable Reconnects requireSameSession(Connection connection, Driver driver) throws SQLException {
         if (driver == Driver.POSTGRESQL) {
             return null;
         }
-        String xid = PhaseTwo.current().map(phase -> phase.xid).orElse(Seata.xid());
+        String xid = PhaseTwo.current().map(phase -> phase.xid).orElse(isUndoing() ? UNDONE_XID.get() : Seata.xid());
         if (xid == null && !Seata.requiresGlobalLock() || connection.isClosed()
                 || Seata.mode() != Seata.Mode.XA && connection.getAutoCommit()) {
             return null;
         }
         Reconnects known = LATEST.get(connection);
         if (known == null || !Objects.equals(known.xid, xid)) {
+            requireNoReplay(connection, driver);
             known = new Reconnects(xid, driver, driver.sessionId(connection));
             LATEST.put(connection, known);
         } else if (known.isLost || known.hasChanged(connection)) {
             throw refuse(connection);
         }
         return known;
+    }
+
+    /** MariaDB's driver lists all its options in this URL, and replays only in a failover mode. A replay can include the commit. */
+    private static void requireNoReplay(Connection connection, Driver driver) throws SQLException {
+        String url = driver == Driver.MARIADB ? connection.getMetaData().getURL() : "";
+        if (url.contains("transactionReplay=true") && !url.startsWith("jdbc:mariadb://")) {
+            throw new SQLException(
+                    Veto.refuse("with transactionReplay=true, the driver repeats the writes of a lost session"
+                            + " although their rows may have changed. Remove that option"));
+        }
     }
 
     /** Between local transactions, a driver may balance its load. */

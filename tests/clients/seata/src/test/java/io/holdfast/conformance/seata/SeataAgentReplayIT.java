@@ -1,0 +1,54 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** MariaDB's driver could replay a rollback after its retry has released the row to another transaction. */
+@Tag("nightly")
+class SeataAgentReplayIT {
+
+    private static final String REFUSAL = "with transactionReplay=true";
+
+    private static Application launch(Server server, boolean replays) throws Exception {
+        Path driver = Path
+                .of(org.mariadb.jdbc.Driver.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        String url = Dialect.MARIADB.database("DATABASE").url().replace("jdbc:mariadb:", "jdbc:mariadb:sequential:");
+        return new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB, List.of(server), Application.WITH_AGENT,
+                "--class-path=" + String.join(File.pathSeparator, ClientVersion.SELECTED.classPath(),
+                        Workspace.DRIVER.toString(), driver.toString()),
+                "driver.mode=at", "driver.url=" + url + "&transactionReplay=" + replays);
+    }
+
+    @Test
+    void replayingDriverNeitherWritesNorRollsBack() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("2.0"), "older clients have no dialect for this driver");
+        Account account = Dialect.MARIADB.database("orders").newAccount();
+        Account other = account.database().newAccount();
+        try (Server server = Server.launch("seata.acceptedRisks: []")) {
+            String xid;
+            try (Application shop = launch(server, false)) {
+                xid = shop.begin(account.add(1));
+            }
+            try (Application replaying = launch(server, true);
+                    RawClient launcher = RawClient.java(server, "launcher")) {
+                launcher.call(Requests.rollback(xid));
+                eventually(() -> assertThat(replaying.output()).contains(REFUSAL));
+                assertThat(account.balance()).isEqualTo(101);
+
+                assertThat(replaying.scenario(replaying.begin(), "Sessions.proxied", other.update(1)))
+                        .contains(REFUSAL);
+                assertThat(other.balance()).isEqualTo(100);
+            }
+            try (Application shop = launch(server, false)) {
+                eventually(() -> assertThat(shop.lockedBalance(account)).isEqualTo(100));
+            }
+        }
+    }
+}
