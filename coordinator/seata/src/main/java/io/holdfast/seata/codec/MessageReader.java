@@ -17,7 +17,8 @@ public final class MessageReader {
     /** Databases allow 64 characters. */
     private static final int MAX_NAME_CHARS = 256;
     private static final String NAME = "\n([^\n]{0," + MAX_NAME_CHARS + "})";
-    private static final Pattern AT_TABLES = Pattern.compile(Messages.AT_TABLES + "(AT_WRITE|UNLOCKED)" + NAME + NAME);
+    private static final Pattern AT_TABLES = Pattern
+            .compile(Messages.AT_TABLES + "(AT_WRITE|AT_LOCK|UNLOCKED)" + NAME + NAME);
 
     private MessageReader() {
     }

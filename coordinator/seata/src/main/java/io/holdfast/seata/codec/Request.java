@@ -36,9 +36,11 @@ public sealed interface Request {
     record AtTables(MessageType type, Use use, String database, String table) implements Request {
 
         public enum Use {
-            /** The table becomes an AT table. */
+            /** The table can have undecided rows from now on. */
             AT_WRITE,
-            /** The statement relies on the table being none. */
+            /** The table can have rows that only a global lock protects. */
+            AT_LOCK,
+            /** The statement relies on the table having neither. */
             UNLOCKED
         }
     }

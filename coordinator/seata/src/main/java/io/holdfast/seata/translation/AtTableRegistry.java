@@ -12,22 +12,26 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables that agents have written in AT mode, so that other processes can refuse to use their undecided rows. An agent relies on the
+ * The tables that agents have written or locked in AT mode, so that other processes can refuse to use their undecided rows. An agent relies on the
  * absence of a table for a lease, which the first writer waits out. Thread-safe.
  */
 final class AtTableRegistry {
 
-    static final String NAMESPACE = "seata-at-tables";
+    private static final String NAMESPACE = "seata-at-tables";
     /** The agent's lease is a little shorter. */
-    static final long LEASE_MILLIS = 4_000;
+    private static final long LEASE_MILLIS = 4_000;
     /** A list has to fit into the text of a response. All tables of a database with a longer one count as AT tables. */
-    static final int MAX_LIST_BYTES = 30_000;
+    private static final int MAX_LIST_BYTES = 30_000;
     /** Both leave half of the core's values to others. */
     private static final int MAX_DATABASES = 5_000;
     private static final int MAX_TOTAL_CHARS = 4 << 20;
+    /** Each line of a list is one of these, followed by a table. */
+    private static final String WRITTEN = "W";
+    private static final String LOCKED = "L";
     private static final String ALL_TABLES = "*";
     /** Tables that share a slot only wait for each other's leases. */
     private static final int LEASE_SLOTS = 1 << 16;
@@ -48,7 +52,7 @@ final class AtTableRegistry {
                 leaseEndsMillis.set(slotOf(request), clock.millis() + LEASE_MILLIS);
                 yield find(request).thenApply(stored -> response(request, 0, stored));
             }
-            case AT_WRITE -> find(request).thenCompose(stored -> add(request, stored))
+            case AT_WRITE, AT_LOCK -> find(request).thenCompose(stored -> add(request, stored))
                     .thenApply(stored -> response(request, waitMillis(request, stored), stored));
         };
     }
@@ -65,11 +69,12 @@ final class AtTableRegistry {
 
     private CompletableFuture<StoredValue> add(Request.AtTables request,
             @Nullable StoredValue stored) {
-        if (stored != null && (stored.value().equals(ALL_TABLES)
-                || List.of(stored.value().split("\n", -1)).contains(request.table()))) {
+        String line = (request.use() == Request.AtTables.Use.AT_LOCK ? LOCKED : WRITTEN) + request.table();
+        if (stored != null && Stream.of(stored.value().split("\n", -1))
+                .anyMatch(List.of(line, WRITTEN + request.table(), ALL_TABLES)::contains)) {
             return CompletableFuture.completedFuture(stored);
         }
-        String list = (stored == null ? "" : stored.value()) + request.table() + "\n";
+        String list = (stored == null ? "" : stored.value()) + line + "\n";
         return coordinator.values(NAMESPACE, "", MAX_DATABASES).thenCompose(all -> {
             if (stored == null && all.size() >= MAX_DATABASES) {
                 throw new IllegalArgumentException("at most " + MAX_DATABASES + " databases may have AT tables");

@@ -65,8 +65,7 @@ final class DriverStatements {
         Participation participation = Participation.current();
         if (participation == Participation.NONE && !ForwardedXid.isIgnored() && !LostXid.isPresent()
                 && !FencedWork.isOn(connection) && !canMixWithBranch(call, connection)) {
-            checkOutside(call, connection);
-            return null;
+            return checkOutside(call, connection);
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
         Reconnects session = Reconnects.requireSameSession(connection, Driver.of(call.type()));
@@ -115,7 +114,7 @@ final class DriverStatements {
             Optional.ofNullable(Isolation.check(call, connection, text, isPostgres)).ifPresent(resultChecks::add);
         }
         if (participation == Participation.NONE) {
-            checkOutside(call, connection);
+            Optional.ofNullable(checkOutside(call, connection)).ifPresent(resultChecks::add);
         }
         return Scope.INTERNAL.enter(() -> {
             Throwable failure = call.failure();
@@ -132,10 +131,10 @@ final class DriverStatements {
         });
     }
 
-    private static void checkOutside(Call call, Connection connection) throws Exception {
-        if (OutsideStatements.areChecked()) {
-            OutsideStatements.check(connection, sqlOf(call), Driver.of(call.type()) == Driver.POSTGRESQL);
-        }
+    private static @Nullable Completion checkOutside(Call call, Connection connection) throws Exception {
+        return OutsideStatements.areChecked()
+                ? OutsideStatements.check(call, connection, sqlOf(call), Driver.of(call.type()) == Driver.POSTGRESQL)
+                : null;
     }
 
     /** No check may precede such a statement, because its query would take PostgreSQL's snapshot before the lock. */

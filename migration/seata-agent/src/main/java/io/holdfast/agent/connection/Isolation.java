@@ -97,6 +97,9 @@ final class Isolation {
             return null;
         }
         requireWritable(target, text);
+        if (mode == Participation.AT && effect == Effect.LOCK && !TableAccess.isWaived(target)) {
+            Tables.announce(connection, target, effect);
+        }
         ParentLocks parents = new ParentLocks(connection, access);
         if (mode == Participation.XA && !isPostgres && effect == Effect.WRITE && !access.isCovered(target)) {
             parents.acquire(target, sql, text, XaParameters.running(call.name().endsWith("Batch")));
@@ -114,7 +117,7 @@ final class Isolation {
         tables.removeIf(TableAccess::isWaived);
         for (String table : tables) {
             if (mode == Participation.ACTION) {
-                Tables.claim(connection, table, mode);
+                Tables.claim(connection, table, mode, Effect.NONE);
             } else {
                 LostXid.refuseRead(table
                         + " is read without a lock by a task of a global transaction. Lock it on the thread of the transaction,"
@@ -175,7 +178,7 @@ final class Isolation {
         if (access.isCovered(table)) {
             return;
         }
-        if (skipsDuplicates()
+        if (sql.skipsDuplicates()
                 && (text == null || !isInsertion() || sql.contains("select") || sql.contains(")", ",", "("))) {
             throw access.refuse(table, "may have duplicates that a statement skips without a lock",
                     "Insert one row at a time");
@@ -202,7 +205,7 @@ final class Isolation {
             if (keepsGlobalLock()) {
                 HeldLocks.add(connection, table);
             }
-        } else if (!isProtected && (!isInsertion() || skipsDuplicates())) {
+        } else if (!isProtected && (!isInsertion() || sql.skipsDuplicates())) {
             String reason = access.describe(table,
                     "had no confirmed match for a statement, which has thus locked nothing",
                     "Roll back in that case");
@@ -246,11 +249,7 @@ final class Isolation {
     private boolean hasMatched(Call call) throws SQLException {
         return RowCounts.of(call)
                 .allMatch(count -> count > 0
-                        || count == Statement.SUCCESS_NO_INFO && isInsertion() && !skipsDuplicates());
-    }
-
-    private boolean skipsDuplicates() {
-        return sql.is(1, "ignore") || sql.is(2, "ignore") || sql.contains("do", "nothing");
+                        || count == Statement.SUCCESS_NO_INFO && isInsertion() && !sql.skipsDuplicates());
     }
 
     private boolean isInsertion() {

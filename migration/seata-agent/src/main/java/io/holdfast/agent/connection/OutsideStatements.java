@@ -1,6 +1,7 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.cache.Recent;
+import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.HiddenContext;
 import io.holdfast.agent.protocol.AtTables;
@@ -12,11 +13,12 @@ import io.holdfast.agent.sql.StoredDefinitions;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /** Refuses a statement outside global transactions that depends on the rows of AT tables, which a rollback can still change. Confined to its thread. */
 final class OutsideStatements {
@@ -40,28 +42,68 @@ final class OutsideStatements {
                 && !Scope.AT_MAINTENANCE.isEntered() && !Scope.INTERNAL.isEntered() && !ClientReads.readsMetadata();
     }
 
-    static void check(Connection connection, String text, boolean isPostgres) throws Exception {
+    /** Returns the check of the statement's failure, if it needs one. */
+    static @Nullable Completion check(Call call, Connection connection, String text, boolean isPostgres)
+            throws Exception {
+        List<Reference> extended = new ArrayList<>();
         Completion leave = Scope.INTERNAL.enter();
         try {
             for (Tokens sql : Tokens.split(text, isPostgres)) {
-                new OutsideStatements(connection, sql, isPostgres).check();
+                if (!definesCode(sql)) {
+                    new OutsideStatements(connection, sql, isPostgres).check(extended);
+                } else if (!isPostgres) {
+                    // The other statements are its body.
+                    break;
+                }
             }
         } finally {
             leave.run();
         }
+        return extended.isEmpty() ? null : () -> checkViolation(call.failure(), extended);
     }
 
-    private void check() throws SQLException {
-        boolean isWrite = sql.is(0, "insert", "update", "delete", "replace", "merge");
+    /** Unlike those of a table or a materialized view, its queries do not run yet. */
+    private static boolean definesCode(Tokens sql) {
+        for (int i = 1; sql.is(0, "create", "alter") && i < sql.size() && !sql.is(i, "table", "materialized"); i++) {
+            if (sql.is(i, "view", "procedure", "function", "trigger", "event", "rule", "policy")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** @param extended receives the table of a plain insertion */
+    private void check(List<Reference> extended) throws SQLException {
+        boolean isWrite = sql.is(0, "insert", "update", "delete", "replace", "merge", "truncate");
         if (!isWrite && !sql.is(0, "table", "copy", "call", "{") && !sql.contains("select")
                 || !sql.contains("(") && !sql.contains("call") && Tables.of(sql).isEmpty()) {
             return;
         }
         Effect effect = isWrite ? Effect.WRITE : Effect.of(sql) == Effect.NONE ? Effect.NONE : Effect.LOCK;
-        List<Reference> references = Reference.in(sql, Objects.toString(connection.getCatalog(), ""), effect);
-        boolean onlyAddsRows = sql.is(0, "insert") && !sql.contains("update");
-        for (int i = onlyAddsRows ? 1 : 0; i < references.size(); i++) {
-            check(references.get(i), "");
+        List<Reference> references = Reference.in(sql, Tables.databaseOf(connection), effect);
+        if (sql.is(0, "insert") && !sql.contains("update") && !sql.skipsDuplicates() && !references.isEmpty()) {
+            extended.add(references.remove(0));
+        }
+        for (Reference reference : references) {
+            check(reference, "");
+        }
+    }
+
+    private static void checkViolation(@Nullable Throwable failure, List<Reference> extended) throws SQLException {
+        if (!(failure instanceof SQLException)
+                || !String.valueOf(((SQLException) failure).getSQLState()).startsWith("23")) {
+            return;
+        }
+        for (Reference table : extended) {
+            if (!TableAccess.isWaived(table.name) && !isDeclared(table)
+                    && AtTables.conflictWith(table.database, table.name, Effect.NONE)) {
+                // Without a cause, no framework presents this as a duplicate, which callers take for earlier success.
+                SQLException refusal = refusal("a constraint of the AT table " + table.name
+                        + " has rejected an insertion outside a global transaction, but the conflicting row may be rolled back later."
+                        + " Read that row with FOR UPDATE under @GlobalLock before you rely on it");
+                refusal.addSuppressed(failure);
+                throw refusal;
+            }
         }
     }
 
@@ -79,7 +121,8 @@ final class OutsideStatements {
         if (isDeclared(reference)) {
             return;
         }
-        if (reference.kind == Reference.Kind.TABLE && AtTables.include(reference.database, reference.name)) {
+        if (reference.kind == Reference.Kind.TABLE
+                && AtTables.conflictWith(reference.database, reference.name, reference.effect)) {
             throw refusal(describe(reference, path));
         }
         if (sql.readsDiagnostics()) {
@@ -110,12 +153,12 @@ final class OutsideStatements {
         if (table.effect == Effect.WRITE) {
             // A rollback notices a foreign write only in the columns that it restores.
             return "a write outside a global transaction" + path + " depends on rows of the AT table " + table.name
-                    + ", which may be rolled back later. Lock them under @GlobalLock or in a global transaction. If no AT branch uses"
+                    + ", which a transaction may have locked or roll back. Lock them under @GlobalLock or in a global transaction. If no AT branch uses"
                     + " those rows, list the table in " + Waiver.SHARED_TABLES.property();
         }
         String read = "the AT table " + table.name + " is read outside a global transaction" + path;
         if (table.effect == Effect.LOCK && !Waiver.SHARED_TABLES.lists(table.name)) {
-            return read + ", where a lock does not wait for undecided writes."
+            return read + ", where a lock does not wait for undecided transactions."
                     + " Give this thread its own @GlobalLock, which tasks and called services do not inherit. "
                     + Waiver.UNCOMMITTED_READS.property() + " covers only plain reads";
         }

@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.AtTables;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.TableReferences;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
@@ -37,16 +38,16 @@ final class Tables {
     static void claim(Connection connection, Tokens sql, Participation user) throws SQLException {
         List<String> tables = of(sql);
         for (String table : user == Participation.AT && !tables.isEmpty() ? tables.subList(0, 1) : tables) {
-            claim(connection, table, user);
+            claim(connection, table, user, Effect.WRITE);
         }
     }
 
-    static void claim(Connection connection, String table, Participation user) throws SQLException {
-        String database = Objects.toString(connection.getCatalog(), "");
+    static void claim(Connection connection, String table, Participation user, Effect effect) throws SQLException {
+        String database = databaseOf(connection);
         String name = database + "." + table;
         boolean isShared = Waiver.SHARED_TABLES.lists(table);
         boolean isTaken = user == Participation.ACTION && !isShared && !TableAccess.isWaived(table)
-                && AtTables.include(database, table);
+                && AtTables.conflictWith(database, table, effect);
         Participation owner = isTaken
                 ? Participation.AT
                 : OWNERS.size() < MAX_OWNERS ? OWNERS.putIfAbsent(name, user) : OWNERS.get(name);
@@ -55,10 +56,21 @@ final class Tables {
                     + " action, which ignores global locks. Use one mode per table, or list it in "
                     + Waiver.SHARED_TABLES.property() + " if the modes never share a row"));
         }
-        String xid = Seata.xid();
-        if (user == Participation.AT && xid != null) {
-            AtTables.announce(database, table, xid);
+        if (user == Participation.AT) {
+            announce(connection, table, effect);
         }
+    }
+
+    /** The work of a {@code @GlobalLock} method is decided with its local transaction. */
+    static void announce(Connection connection, String table, Effect effect) throws SQLException {
+        String xid = Seata.xid();
+        if (xid != null) {
+            AtTables.announce(databaseOf(connection), table, effect, xid);
+        }
+    }
+
+    static String databaseOf(Connection connection) throws SQLException {
+        return Objects.toString(connection.getCatalog(), "");
     }
 
     /** The names in their order, without schemas. */

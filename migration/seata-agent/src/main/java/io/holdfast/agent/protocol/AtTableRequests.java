@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class AtTableRequests {
 
     enum Use {
-        AT_WRITE, UNLOCKED
+        AT_WRITE, AT_LOCK, UNLOCKED
     }
 
     /** The AT tables of one database. Immutable. */

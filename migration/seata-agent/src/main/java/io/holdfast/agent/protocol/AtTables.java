@@ -2,6 +2,7 @@ package io.holdfast.agent.protocol;
 
 import io.holdfast.agent.protocol.AtTableRequests.Response;
 import io.holdfast.agent.protocol.AtTableRequests.Use;
+import io.holdfast.agent.sql.Effect;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collections;
@@ -19,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The tables that any process has written in AT mode. The server keeps their names, and leases the absence of a table. Thread-safe. */
+/** The tables that any process has written or locked in AT mode. The server keeps their names, and leases the absence of a table. Thread-safe. */
 public final class AtTables {
 
     /** The server's lease is a little longer. */
@@ -33,10 +34,13 @@ public final class AtTables {
     private static final int THREADS = 4;
     private static final int MAX_ENTRIES = 100_000;
     private static final int MAX_NAME_CHARS = 256;
+    /** Each line of a list is one of these, followed by a table. */
+    private static final String WRITTEN = "W";
+    private static final String LOCKED = "L";
     private static final String ALL_TABLES = "*";
 
     private static final Map<String, Set<String>> BY_DATABASE = new ConcurrentHashMap<>();
-    private static final Set<List<String>> ANNOUNCED = ConcurrentHashMap.newKeySet();
+    private static final Set<List<Object>> ANNOUNCED = ConcurrentHashMap.newKeySet();
     private static final Map<List<String>, Long> LEASE_STARTS = new ConcurrentHashMap<>();
     private static final Map<List<String>, Future<?>> RENEWALS = new ConcurrentHashMap<>();
     /** Its queue has at most one task per table. */
@@ -56,39 +60,49 @@ public final class AtTables {
         return AtTableRequests.canBeSent();
     }
 
-    /** Returns once all processes treat the table as an AT table. */
-    public static void announce(String database, String table, String xid) throws SQLException {
-        List<String> key = keyOf(database, table);
-        if (ANNOUNCED.contains(key)) {
+    /** Returns once all processes know that a transaction writes the table, or locks its rows. */
+    public static void announce(String database, String table, Effect effect, String xid) throws SQLException {
+        List<Object> announcement = Arrays.asList(database, table, effect);
+        if (ANNOUNCED.contains(announcement)) {
             return;
         }
         try {
-            Thread.sleep(request(Use.AT_WRITE, key, xid).waitMillis);
+            Thread.sleep(request(effect == Effect.WRITE ? Use.AT_WRITE : Use.AT_LOCK, keyOf(database, table),
+                    xid).waitMillis);
         } catch (Exception e) {
             throw refusal("the server has not registered " + table + " as an AT table (" + e + ")", e);
         }
         if (ANNOUNCED.size() >= MAX_ENTRIES) {
             ANNOUNCED.clear();
         }
-        ANNOUNCED.add(key);
+        ANNOUNCED.add(announcement);
     }
 
-    /** During an outage, in which no table can be added, the latest list of the database decides. */
-    public static boolean include(String database, String table) throws SQLException {
+    /** A server may have lost its names, as by a restore. */
+    static void repeatAnnouncements() {
+        ANNOUNCED.clear();
+    }
+
+    /**
+     * Whether a statement without global locks can see undecided rows of the table, or bypass their locks. During an outage, in which no
+     * table can be added, the latest list of the database decides.
+     */
+    public static boolean conflictWith(String database, String table, Effect effect) throws SQLException {
         List<String> key = keyOf(database, table);
-        if (!isListed(key) && areKnown()) {
+        if (!isListed(key, effect) && areKnown()) {
             requireLease(key);
         }
-        return isListed(key);
+        return isListed(key, effect);
     }
 
     public static boolean existIn(String database) throws SQLException {
-        return include(database, ALL_TABLES) || !listOf(normalize(database)).isEmpty();
+        return conflictWith(database, "", Effect.NONE) || !listOf(normalize(database)).isEmpty();
     }
 
-    private static boolean isListed(List<String> key) {
+    private static boolean isListed(List<String> key, Effect effect) {
         Set<String> tables = listOf(key.get(0));
-        return tables.contains(key.get(1)) || tables.contains(ALL_TABLES);
+        return tables.contains(WRITTEN + key.get(1)) || effect != Effect.NONE && tables.contains(LOCKED + key.get(1))
+                || tables.contains(ALL_TABLES);
     }
 
     private static Set<String> listOf(String database) {

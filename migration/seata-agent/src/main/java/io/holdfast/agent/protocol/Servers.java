@@ -30,6 +30,7 @@ final class Servers {
         HOLDFAST_CHANNELS.removeIf(channel -> !isActive(channel));
         HOLDFAST_CHANNELS.add(call.argument(1));
         refusal = null;
+        AtTables.repeatAnnouncements();
         return null;
     }
 

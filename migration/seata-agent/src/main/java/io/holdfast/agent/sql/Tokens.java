@@ -73,6 +73,10 @@ public final class Tokens {
                 .collect(Collectors.toList());
     }
 
+    public boolean skipsDuplicates() {
+        return is(1, "ignore") || is(2, "ignore") || contains("do", "nothing");
+    }
+
     /** Whether its result would change if another statement preceded it. */
     public boolean readsDiagnostics() {
         return contains("row_count", "(") || contains("found_rows", "(") || Stream.of("warning_count", "error_count")

@@ -84,6 +84,47 @@ class SeataAgentAtTablesIT {
     }
 
     @Test
+    void tableThatIsOnlyLockedAdmitsOnlyPlainReads() throws Exception {
+        database.execute("insert into " + table + " values (1)");
+        String lock = read + " where id = 1 for update";
+        assertThat(outside(reader, lock)).isEmpty();
+        String xid = writer.begin();
+        assertThat(writer.scenario(xid, "Sessions.proxied", "begin", lock, "commit")).isEmpty();
+
+        assertThat(outside(reader, lock)).contains("its own @GlobalLock");
+        assertThat(outside(reader, "delete from " + table)).contains("depends on rows of the AT table");
+        assertThat(outside(reader, "exists: " + read)).isEmpty();
+        assertThat(writer.commit(xid)).isEqualTo("Committed");
+    }
+
+    @Test
+    void undecidedDuplicateIsNotPresentedAsOne() throws Exception {
+        String insert = "insert into " + table + " (id) values (1)";
+        String xid = writeUndecided();
+
+        assertThat(outside(reader, insert)).contains("the conflicting row may be rolled back");
+        for (String sql : List.of("truncate table " + table, dialect == Dialect.POSTGRESQL
+                ? insert + " on conflict do nothing"
+                : insert.replace("into", "ignore into"))) {
+            assertThat(outside(reader, sql)).contains("depends on rows of the AT table");
+        }
+        assertThat(outside(reader, insert.replace("(1)", "(2)"))).isEmpty();
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(database.column(read)).containsExactly("2");
+    }
+
+    @Test
+    void migrationCanDefineCodeButNotCopyRows() {
+        String xid = writeUndecided();
+        String body = "begin delete from " + table + "; delete from " + table + "; end";
+
+        assertThat(outside(reader, "create view " + table + "_view as " + read, "create procedure purge_payouts() "
+                + (dialect == Dialect.POSTGRESQL ? "language plpgsql as $$ " + body + " $$" : body))).isEmpty();
+        assertThat(outside(reader, "create table " + table + "_copy as " + read)).contains(REFUSED);
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
     void viewsAndRoutinesAreFollowedToTheirTables() throws Exception {
         database.execute("create view " + table + "_inner as " + read,
                 "create view " + table + "_outer as select * from " + table + "_inner",
@@ -131,14 +172,27 @@ class SeataAgentAtTablesIT {
     @Test
     void listBeyondItsLimitCoversAllTables() throws Exception {
         try (RawClient agent = RawClient.java(server, "shards")) {
-            assertThat(agent.call(Requests.atWrite("billing", "first")).error()).endsWith("\n0\nfirst\n");
+            assertThat(agent.call(Requests.atWrite("billing", "first")).error()).endsWith("\n0\nWfirst\n");
             for (int i = 0; i < 130; i++) {
                 agent.call(Requests.atWrite("billing", "x".repeat(240) + i));
             }
 
             assertThat(agent.call(Requests.atWrite("billing", "last")).error()).endsWith("\n*");
-            assertThat(agent.call(Requests.atWrite("other", "last")).error()).endsWith("\n0\nlast\n");
+            assertThat(agent.call(Requests.atWrite("other", "last")).error()).endsWith("\n0\nWlast\n");
         }
+    }
+
+    @Test
+    void writerRepeatsItsTablesToANewServer() throws Exception {
+        assertThat(writer.rollback(writeUndecided())).isEqualTo("Rollbacked");
+        server.restartWithoutData();
+        eventually(() -> writer.rollback(writer.begin()));
+        eventually(() -> reader.rollback(reader.begin()));
+
+        String xid = writeUndecided();
+
+        assertThat(outside(reader, read)).contains(REFUSED);
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
     }
 
     @Test

@@ -90,6 +90,12 @@ final class Server implements Endpoint, AutoCloseable {
         return Workspace.start(Workspace.java(command).redirectErrorStream(true).redirectOutput(output.toFile()));
     }
 
+    void restartWithoutData() throws IOException {
+        stopAndMoveData();
+        revive();
+        awaitReady();
+    }
+
     void restartFromBackup() throws IOException, InterruptedException {
         restoreBackup();
         revive();
