@@ -73,6 +73,7 @@ final class DriverConnections {
             refuseAborted(connection);
         }
         if (!isPartial) {
+            PendingTables.beforeEnd(connection, commits && Scope.PROXY.isInnermost());
             FencedWork.beforeEnd(connection, commits);
             Reconnects.endLocalTransaction(connection);
         }

@@ -1,6 +1,5 @@
 package io.holdfast.agent.connection;
 
-import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.AtTables;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
@@ -57,15 +56,7 @@ final class Tables {
                     + Waiver.SHARED_TABLES.property() + " if the modes never share a row"));
         }
         if (user == Participation.AT) {
-            announce(connection, table, effect);
-        }
-    }
-
-    /** The work of a {@code @GlobalLock} method is decided with its local transaction. */
-    static void announce(Connection connection, String table, Effect effect) throws SQLException {
-        String xid = Seata.xid();
-        if (xid != null) {
-            AtTables.announce(databaseOf(connection), table, effect, xid);
+            PendingTables.add(connection, table, effect);
         }
     }
 

@@ -62,10 +62,6 @@ public final class AtTables {
 
     /** Returns once all processes know that a transaction writes the table, or locks its rows. */
     public static void announce(String database, String table, Effect effect, String xid) throws SQLException {
-        List<Object> announcement = Arrays.asList(database, table, effect);
-        if (ANNOUNCED.contains(announcement)) {
-            return;
-        }
         try {
             Thread.sleep(request(effect == Effect.WRITE ? Use.AT_WRITE : Use.AT_LOCK, keyOf(database, table),
                     xid).waitMillis);
@@ -75,7 +71,12 @@ public final class AtTables {
         if (ANNOUNCED.size() >= MAX_ENTRIES) {
             ANNOUNCED.clear();
         }
-        ANNOUNCED.add(announcement);
+        ANNOUNCED.add(Arrays.asList(database, table, Effect.LOCK));
+        ANNOUNCED.add(Arrays.asList(database, table, effect));
+    }
+
+    public static boolean isAnnounced(String database, String table, Effect effect) {
+        return ANNOUNCED.contains(Arrays.asList(database, table, effect));
     }
 
     /** A server may have lost its names, as by a restore. */

@@ -125,6 +125,16 @@ class SeataAgentAtTablesIT {
     }
 
     @Test
+    void refusedBranchLeavesNoAtTable() throws Exception {
+        String insert = "insert into " + table + " (id) values (1)";
+        String xid = writer.begin();
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+        assertThat(writer.scenario(xid, "Sessions.proxied", insert)).isNotEmpty();
+
+        assertThat(outside(reader, insert, "exists: " + read, "delete from " + table)).isEmpty();
+    }
+
+    @Test
     void viewsAndRoutinesAreFollowedToTheirTables() throws Exception {
         database.execute("create view " + table + "_inner as " + read,
                 "create view " + table + "_outer as select * from " + table + "_inner",

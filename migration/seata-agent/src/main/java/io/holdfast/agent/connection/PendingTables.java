@@ -1,0 +1,56 @@
+package io.holdfast.agent.connection;
+
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.AtTables;
+import io.holdfast.agent.sql.Effect;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.WeakHashMap;
+
+/**
+ * The new AT tables of a local transaction. They are announced between the registration of its branch and its commit, so that refused
+ * work leaves no permanent entry. Each instance is confined like its connection.
+ */
+final class PendingTables {
+
+    private static final Map<Connection, PendingTables> PENDING = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private final String database;
+    private final String xid;
+    private final Map<String, Effect> tables = new HashMap<>();
+
+    private PendingTables(String database, String xid) {
+        this.database = database;
+        this.xid = xid;
+    }
+
+    /** The work of a {@code @GlobalLock} method is decided with its local transaction. */
+    static void add(Connection connection, String table, Effect effect) throws SQLException {
+        String xid = Seata.xid();
+        String database = Tables.databaseOf(connection);
+        if (xid != null && !AtTables.isAnnounced(database, table, effect)) {
+            PENDING.computeIfAbsent(connection, key -> new PendingTables(database, xid)).tables.merge(table, effect,
+                    (earlier, later) -> earlier == Effect.WRITE ? earlier : later);
+        }
+    }
+
+    /** @param commitsBranch whether Seata's proxy has registered a branch, and commits it now */
+    static void beforeEnd(Connection connection, boolean commitsBranch) throws SQLException {
+        PendingTables pending = PENDING.remove(connection);
+        if (pending == null || !commitsBranch) {
+            return;
+        }
+        try {
+            for (Map.Entry<String, Effect> table : pending.tables.entrySet()) {
+                AtTables.announce(pending.database, table.getKey(), table.getValue(), pending.xid);
+            }
+        } catch (SQLException e) {
+            // Callers assume that a failed commit has ended the transaction.
+            connection.rollback();
+            throw e;
+        }
+    }
+}
