@@ -214,10 +214,10 @@ class SeataAgentIsolationIT {
     @Test
     void xaTablesAreReadOutsideATransaction() throws Exception {
         start("xa");
-        deployment.orders.execute("create table remittance (id int primary key)");
-        assertCommits("insert into remittance values (1)");
+        deployment.orders.execute("create table xa_only (id int primary key)");
+        assertCommits("insert into xa_only values (1)");
 
-        assertThat(shop.scenario("", "Sessions.proxied", "exists: select * from remittance")).isEmpty();
+        assertThat(shop.scenario("", "Sessions.proxied", "exists: select * from xa_only")).isEmpty();
     }
 
     @Test
