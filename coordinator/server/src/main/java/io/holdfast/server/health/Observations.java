@@ -21,9 +21,11 @@ import org.jspecify.annotations.Nullable;
  * The inputs of one report, which is a function of them alone. Each future is done; a failed one makes its checks incomplete.
  *
  * @param hasToken whether the server requires credentials
+ * @param servesSeata whether callers can also be applications of Seata, which have no token
  * @param traces   null if tracing is disabled
  */
-record Observations(Instant now, Settings settings, boolean hasToken, long maxUnfinished, InstanceChecks instances,
+record Observations(Instant now, Settings settings, boolean hasToken, boolean servesSeata, long maxUnfinished,
+        InstanceChecks instances,
         JsonNode statistics, Map<String, Duration> rejections, @Nullable Map<String, TraceCoverage.Begins> traces,
         CompletableFuture<ObjectNode> nodes, CompletableFuture<ObjectNode> participants,
         CompletableFuture<Overview> overview, CompletableFuture<RecentTransactions> recent,
@@ -68,7 +70,7 @@ record Observations(Instant now, Settings settings, boolean hasToken, long maxUn
             };
             case MIGRATION -> result -> result.skip("During a migration, run holdfast doctor --move FILE.");
             case SETTINGS -> result -> {
-                SettingsChecks.ineffectiveRules(settings, hasToken, result);
+                SettingsChecks.ineffectiveRules(settings, hasToken && !servesSeata, result);
                 SettingsChecks.consistency(nodes.join(), result);
             };
             case REDIS_EVICTION -> instances::eviction;

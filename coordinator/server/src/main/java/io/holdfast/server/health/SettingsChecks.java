@@ -38,18 +38,18 @@ final class SettingsChecks {
         }
     }
 
-    static void ineffectiveRules(Settings settings, boolean hasToken, CheckResult.Builder result) {
+    static void ineffectiveRules(Settings settings, boolean namesAreTokens, CheckResult.Builder result) {
         for (FlowRule rule : settings.flowRules()) {
-            if (!isEffective(rule, settings, hasToken)) {
+            if (!isEffective(rule, settings, namesAreTokens)) {
                 result.find(rule.name(), "The flow rule has no effect, because its token or tenant does not exist.",
                         "Correct the name, or remove the rule.", SettingsEdits.removeRule(rule));
             }
         }
     }
 
-    /** On a server without a token, callers choose their names. */
-    private static boolean isEffective(FlowRule rule, Settings settings, boolean hasToken) {
-        return rule.namesCaller(name -> !hasToken || settings.tokens().containsKey(name))
+    /** On a server without a token, and in Seata's protocol, callers choose their names. */
+    private static boolean isEffective(FlowRule rule, Settings settings, boolean namesAreTokens) {
+        return rule.namesCaller(name -> !namesAreTokens || settings.tokens().containsKey(name))
                 && rule.namesTenant(settings.tenants());
     }
 

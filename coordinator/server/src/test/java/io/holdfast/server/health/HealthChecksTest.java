@@ -122,7 +122,8 @@ class HealthChecksTest {
 
     @Test
     void failedSourcesMakeTheirChecksIncomplete() {
-        HealthReport report = new Observations(Instant.EPOCH, Settings.EMPTY, true, 1, new InstanceChecks(List.of()),
+        HealthReport report = new Observations(Instant.EPOCH, Settings.EMPTY, true, false, 1,
+                new InstanceChecks(List.of()),
                 new ObjectMapper().createObjectNode(), Map.of(), null, failed(), failed(), failed(), failed(), failed())
                 .evaluate(Thresholds.DEFAULT);
 
