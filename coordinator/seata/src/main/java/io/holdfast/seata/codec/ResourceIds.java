@@ -12,7 +12,9 @@ public final class ResourceIds {
     private static final Pattern GO_ADDRESS = Pattern.compile("^.*@(?=(?:tcp[46]?|unix)?(?:\\([^()]*\\))?/)");
     private static final Pattern GO_PROTOCOL = Pattern.compile("(?:^|@)(?:tcp[46]?|unix)\\([^()]*\\)/");
     private static final Pattern MYSQL = Pattern.compile("jdbc:(?:[\\w-]+:)*(?:mysql|mariadb):");
-    private static final Pattern URL_CREDENTIALS = Pattern.compile("(?<=://|:thin:|:oci:)[^?]+@");
+    /** The name of a database can contain an at sign too. In a JDBC URL, a password has no literal slash. */
+    private static final Pattern JDBC_CREDENTIALS = Pattern.compile("(?<=://)[^?/=]+@|(?<=:thin:|:oci:)[^?]+@");
+    private static final Pattern URL_CREDENTIALS = Pattern.compile("(?<=://)[^?]+@");
     private static final Pattern PASSWORD = Pattern.compile("(?i)(password|pwd)=[^&; ]*");
     private static final Pattern GO_TCP = Pattern.compile("(?:\\*\\*\\*@)?(?:tcp[46]?\\(([^()]*)\\))?/([^?]*).*");
     private static final Pattern URL = Pattern
@@ -29,7 +31,9 @@ public final class ResourceIds {
         if (id.indexOf('@') < 0 && id.indexOf('=') < 0) {
             return id;
         }
-        Pattern credentials = id.startsWith("jdbc:") || id.matches("\\w+://.*") ? URL_CREDENTIALS : GO_ADDRESS;
+        Pattern credentials = id.startsWith("jdbc:")
+                ? JDBC_CREDENTIALS
+                : id.matches("\\w+://.*") ? URL_CREDENTIALS : GO_ADDRESS;
         return PASSWORD.matcher(credentials.matcher(id).replaceFirst(HIDDEN + "@")).replaceAll("$1=" + HIDDEN);
     }
 

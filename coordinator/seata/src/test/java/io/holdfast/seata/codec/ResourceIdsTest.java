@@ -11,6 +11,8 @@ class ResourceIdsTest {
     @CsvSource(delimiter = '|', value = {"root:s3@cr/et@tcp(db:3306)/shop|***@tcp(db:3306)/shop",
             "root:s3cret@/shop|***@/shop", "postgres://app:s3cret@db/shop|postgres://***@db/shop",
             "jdbc:oracle:thin:app/s3cret@db:1521/x|jdbc:oracle:thin:***@db:1521/x",
+            "jdbc:postgresql://db:5432/acme@eu|jdbc:postgresql://db:5432/acme@eu",
+            "jdbc:mysql://app:s3cret@db/acme@eu|jdbc:mysql://***@db/acme@eu",
             "jdbc:oracle:thin:@db:1521/x|jdbc:oracle:thin:@db:1521/x",
             "jdbc:sqlserver://db;password=s3cret;a=b|jdbc:sqlserver://db;password=***;a=b", "pay@bank|pay@bank"})
     void credentialsAreRemoved(String id, String stored) {
