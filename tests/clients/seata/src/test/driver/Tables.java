@@ -43,6 +43,18 @@ final class Tables {
         }
     }
 
+    /** Takes a statement, and the schema in which its local transaction commits. */
+    static void runAndMove(ApplicationContext beans, String... arguments) throws SQLException {
+        try (Connection connection = source.getConnection()) {
+            connection.setAutoCommit(false);
+            connection.prepareStatement(arguments[0]).execute();
+            // Each driver ignores one of these.
+            connection.setCatalog(arguments[1]);
+            connection.setSchema(arguments[1]);
+            connection.commit();
+        }
+    }
+
     static void moveTo(ApplicationContext beans, String... zone) {
         TimeZone.setDefault(TimeZone.getTimeZone(zone[0]));
     }

@@ -5,6 +5,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +42,22 @@ final class RollbackLocations {
             // The client fails likewise if it cannot connect while it creates a data source.
             throw new IllegalStateException("Holdfast agent: cannot read the schema of a new data source", e);
         }
+    }
+
+    /** The undo log goes to the schema of the commit, which can differ from that of its writes. */
+    static @Nullable Completion onFlush(Call call) throws SQLException {
+        Object proxy = call.argument(0);
+        if (!((List<?>) Members.get(Members.get(proxy, "getContext"), "getUndoItems")).isEmpty()) {
+            Session session = Session.of(proxy);
+            try {
+                require(session);
+            } catch (Refusal e) {
+                // Callers assume that a failed commit has ended the transaction.
+                session.connection.rollback();
+                throw e;
+            }
+        }
+        return null;
     }
 
     static void require(Session session) throws SQLException {

@@ -24,6 +24,7 @@ public final class TableChecks {
                         Write::onExecution),
                 Hook.onSeata("rm.datasource.sql.struct.TableRecords", "buildRecords", Write::onImage),
                 Hook.onSeata("rm.datasource.exec.BaseTransactionalExecutor", "prepareUndoLog", KeyLocks::onUndoItem),
+                Hook.onSeata(ClientClasses.UNDO_LOGS, "flushUndoLogs", RollbackLocations::onFlush),
                 Hook.onSeata(ClientClasses.UNDO_LOGS, "flushUndoLogs", TimeZones::onFlush),
                 Hook.onSeata(ClientClasses.UNDO_LOGS, "buildContext", TimeZones::onNewContext),
                 Hook.onSeata(ClientClasses.UNDO_LOGS, "undo", Rollback::onStart),

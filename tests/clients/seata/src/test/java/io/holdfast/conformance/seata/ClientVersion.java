@@ -27,7 +27,8 @@ record ClientVersion(String number) {
 
     /** The sources that need more than the oldest client. */
     private static final Map<String, String> FIRST_VERSIONS = Map.of("Receipt.java", "1.5", "Fenced.java", "1.5",
-            "Resilient.java", "1.5", "RenamedFence.java", "2.0", "Booking.java", "2.6", "TccHooks.java", "2.6");
+            "Resilient.java", "1.5", "MovedFence.java", "1.5", "RenamedFence.java", "2.0", "Booking.java", "2.6",
+            "TccHooks.java", "2.6");
     private static final Map<ClientVersion, String> CLASS_PATHS = new HashMap<>();
 
     boolean isAtLeast(String other) {

@@ -123,6 +123,25 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void cancelDoesNotSearchItsFenceRowInAnotherSchema() throws Exception {
+        boolean isPostgres = dialect == Dialect.POSTGRESQL;
+        Database database = account.database();
+        database.execute("create schema if not exists moved",
+                Database.FENCE_TABLE.replace("tcc_fence_log", "if not exists moved.tcc_fence_log"));
+        String xid = shop.begin();
+        shop.scenario(xid, "MovedFence.reserve", account.update(5));
+        shop.scenario("", "MovedFence.inSession", isPostgres ? "set search_path = moved" : "use moved");
+
+        assertThat(shop.rollback(xid)).isEqualTo("RollbackRetrying");
+        assertThat(database.column("select xid from moved.tcc_fence_log")).isEmpty();
+
+        shop.scenario("", "MovedFence.inSession", isPostgres ? "set search_path = public" : "use orders");
+        Eventually.eventually(
+                () -> assertThat(database.column("select status from tcc_fence_log where xid = '" + xid + "'"))
+                        .containsExactly("3"));
+    }
+
+    @Test
     void confirmCannotWriteInAnXaTransactionOfItsOwn() throws Exception {
         try (Application ledger = Deployment.on(dialect).start("ledger", Application.WITH_AGENT, "driver.mode=xa",
                 "driver.actions=Fenced")) {

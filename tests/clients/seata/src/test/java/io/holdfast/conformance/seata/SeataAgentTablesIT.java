@@ -239,6 +239,21 @@ class SeataAgentTablesIT {
     }
 
     @Test
+    void undoLogCannotGoToAnotherSchemaThanItsWrite() throws Exception {
+        String table = table("int", "1");
+        String xid = shop.begin();
+        try {
+            assertThatThrownBy(() -> shop.scenario(xid, "Tables.runAndMove", on(table, UPDATE)[0], "tenant"))
+                    .hasMessageContaining("has left the server or schema");
+        } finally {
+            inSession(either("use shapes", "set search_path = public"));
+        }
+
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("cannot commit");
+        assertThat(rows(table)).containsExactly("1 0 1");
+    }
+
+    @Test
     void rollbackWaitsForTheTimeZoneOfItsWriter() throws Exception {
         String table = table("date", "'2027-01-02'");
         String xid = write(table, DELETE);
