@@ -14,11 +14,11 @@ public final class MessageReader {
     private static final BranchType[] BRANCH_TYPES = BranchType.values();
     private static final GlobalStatus[] GLOBAL_STATUSES = GlobalStatus.values();
     private static final long AT_TABLES_BRANCH_ID = Long.MIN_VALUE + 1;
-    /** Databases allow 64 characters. */
-    private static final int MAX_NAME_CHARS = 256;
+    /** A URL can list many hosts. */
+    private static final int MAX_NAME_CHARS = 1_000;
     private static final String NAME = "\n([^\n]{0," + MAX_NAME_CHARS + "})";
     private static final Pattern AT_TABLES = Pattern
-            .compile(Messages.AT_TABLES + "(AT_WRITE|AT_LOCK|UNLOCKED)" + NAME + NAME);
+            .compile(Messages.AT_TABLES + "(AT_WRITE|AT_LOCK|UNLOCKED)" + NAME.repeat(3));
 
     private MessageReader() {
     }
@@ -106,7 +106,7 @@ public final class MessageReader {
                     + MAX_NAME_CHARS + " characters");
         }
         return new Request.AtTables(type, Request.AtTables.Use.valueOf(fields.group(1)), fields.group(2),
-                fields.group(3));
+                fields.group(3), fields.group(4));
     }
 
     private static Request branchReport(FieldReader in) {

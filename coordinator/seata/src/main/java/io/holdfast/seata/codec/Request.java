@@ -31,9 +31,10 @@ public sealed interface Request {
     /**
      * Holdfast's agent asks for the AT tables of a database, before it uses one of its tables.
      *
-     * @param type the message that carries it: a status query of a transaction manager, or a report of a resource manager
+     * @param type   the message that carries it: a status query of a transaction manager, or a report of a resource manager
+     * @param server the JDBC URL of the database, up to its name
      */
-    record AtTables(MessageType type, Use use, String database, String table) implements Request {
+    record AtTables(MessageType type, Use use, String server, String database, String table) implements Request {
 
         public enum Use {
             /** The table can have undecided rows from now on. */

@@ -38,9 +38,11 @@ final class AtTableRegistry {
 
     private final AtomicLongArray leaseEndsMillis = new AtomicLongArray(LEASE_SLOTS);
     private final Coordinator coordinator;
+    private final TranslationOptions options;
     private final InstantSource clock;
 
-    AtTableRegistry(Coordinator coordinator, InstantSource clock) {
+    AtTableRegistry(Coordinator coordinator, TranslationOptions options, InstantSource clock) {
+        this.options = options;
         this.coordinator = coordinator;
         this.clock = clock;
     }
@@ -62,9 +64,11 @@ final class AtTableRegistry {
                 found -> found.isEmpty() || !found.getFirst().key().equals(keyOf(request)) ? null : found.getFirst());
     }
 
-    /** Without a host, so that proxies and replicas share the list. A connection can lack a database. */
-    private static String keyOf(Request.AtTables request) {
-        return "/" + request.database();
+    /** Unless all aliases are listed, any server may be a proxy or replica of another. */
+    private String keyOf(Request.AtTables request) {
+        return options.accepts(Risk.UNLISTED_ALIASES)
+                ? options.aliases().commonName(request.server() + request.database())
+                : "/" + request.database();
     }
 
     private CompletableFuture<StoredValue> add(Request.AtTables request,
@@ -94,7 +98,7 @@ final class AtTableRegistry {
         return Math.clamp(endMillis - clock.millis(), 0, LEASE_MILLIS);
     }
 
-    private static int slotOf(Request.AtTables request) {
+    private int slotOf(Request.AtTables request) {
         return Math.floorMod(Objects.hash(keyOf(request), request.table()), LEASE_SLOTS);
     }
 

@@ -4,9 +4,11 @@ import io.holdfast.core.lock.Row;
 import io.holdfast.core.lock.RowLocks;
 import io.holdfast.seata.codec.ResourceIds;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /** The databases that clients reach under several addresses. */
@@ -55,6 +57,19 @@ public record DatabaseAliases(Map<String, List<String>> others) {
         List<String> aliases = new ArrayList<>(others.getOrDefault(name, List.of()));
         aliases.addFirst(isComplete ? RowLocks.ANY_DATABASE : name);
         return new RowLocks(isComplete ? name : RowLocks.ANY_DATABASE, aliases, rows);
+    }
+
+    /** One name for a database and its aliases, whatever schemas their entry has. */
+    String commonName(String url) {
+        String name = nameOf(ResourceIds.withoutCredentials(url));
+        return others.entrySet().stream().filter(entry -> withoutSchema(entry.getKey()).equals(name))
+                .flatMap(entry -> entry.getValue().stream()).map(DatabaseAliases::withoutSchema)
+                .reduce(name, BinaryOperator.minBy(Comparator.naturalOrder()));
+    }
+
+    private static String withoutSchema(String name) {
+        int schema = name.indexOf('/', name.indexOf('/') + 1);
+        return schema < 0 ? name : name.substring(0, schema);
     }
 
     /** @param isComplete whether all aliases are listed. Otherwise, only a MySQL URL and one of another engine are known to differ */

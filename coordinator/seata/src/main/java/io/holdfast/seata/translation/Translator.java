@@ -51,7 +51,7 @@ public final class Translator {
         this.machines = new MachineRequests(options, incidents,
                 new MachineReview(options, clock, reachability));
         this.abandoned = new AbandonedRequests(options, incidents);
-        this.atTables = new AtTableRegistry(engine, clock);
+        this.atTables = new AtTableRegistry(engine, options, clock);
         this.reports = new BranchReports(options, incidents, clock);
         this.branches = new BranchRequests(options, incidents, otherCoordinator, registry);
     }

@@ -155,7 +155,7 @@ final class ResourceDiagnosis {
         }
         if (isReadOnly(branch)) {
             return Optional.of(branch.isRefused()
-                    ? "refused; the log of its client names the reason"
+                    ? "refused or vetoed; the log of its client or the leader names the reason"
                     : "read-only; nothing to complete");
         }
         Operation operation = branch.backward() == Progress.IDLE ? Operation.CONFIRM : Operation.CANCEL;

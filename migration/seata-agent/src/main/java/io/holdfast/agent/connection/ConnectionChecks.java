@@ -35,6 +35,8 @@ public final class ConnectionChecks {
                 Hook.onSeata("rm.datasource.DataSourceManager", "branchRollback", call -> Scope.AT_MAINTENANCE.enter()),
                 Hook.onSeata("rm.datasource.sql.struct.cache.AbstractTableMetaCache", "refresh",
                         call -> Scope.AT_MAINTENANCE.enter()),
+                // A data source can be created within a transaction, and then looks for its undo log.
+                Hook.onSeata("rm.datasource.DataSourceProxy", "init", call -> Scope.INTERNAL.enter()),
                 Reconnects.hook(),
                 ApplicationStatement.hook(),
                 FencedAdvice.hook(),

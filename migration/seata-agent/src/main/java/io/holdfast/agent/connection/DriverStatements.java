@@ -76,6 +76,10 @@ final class DriverStatements {
         }
         List<Tokens> statements = Tokens.split(text, isPostgres);
         List<Completion> resultChecks = new ArrayList<>();
+        if (participation == Participation.XA || participation == Participation.ACTION) {
+            // The remedies of the later checks would not help with an AT table.
+            checkOutside(call, connection);
+        }
         for (Tokens sql : statements) {
             boolean hidesWrite = (participation == Participation.ACTION || FencedWork.isOn(connection))
                     && sql.is(0, SELECT, "with", "values", "set")
@@ -245,7 +249,8 @@ final class DriverStatements {
         }
         String remedy = Scope.AT_TEMPLATE.isEntered() || Scope.XA_TEMPLATE.isEntered()
                 ? "Do not mix AT and XA data sources in one process"
-                : "Get the connection from a proxied data source after the global transaction has begun (set"
+                : (Seata.xid() == null ? "@GlobalLock needs an AT data source. " : "")
+                        + "Get the connection from a proxied data source after the global transaction has begun (set"
                         + " spring.jpa.open-in-view=false), do not unwrap it, and use execute, executeQuery, executeUpdate"
                         + " or executeBatch. For work that must survive a rollback, suspend the global transaction or set "
                         + Waiver.UNMANAGED_TABLES.property();

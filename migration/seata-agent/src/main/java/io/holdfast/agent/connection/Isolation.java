@@ -117,7 +117,7 @@ final class Isolation {
         tables.removeIf(TableAccess::isWaived);
         for (String table : tables) {
             if (mode == Participation.ACTION) {
-                Tables.claim(connection, table, mode, Effect.NONE);
+                Tables.claim(connection, table, mode);
             } else {
                 LostXid.refuseRead(table
                         + " is read without a lock by a task of a global transaction. Lock it on the thread of the transaction,"

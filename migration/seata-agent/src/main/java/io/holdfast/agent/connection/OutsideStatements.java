@@ -7,6 +7,7 @@ import io.holdfast.agent.hook.HiddenContext;
 import io.holdfast.agent.protocol.AtTables;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.Database;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Reference;
 import io.holdfast.agent.sql.StoredDefinitions;
@@ -20,7 +21,10 @@ import java.util.Set;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses a statement outside global transactions that depends on the rows of AT tables, which a rollback can still change. Confined to its thread. */
+/**
+ * Refuses a statement outside AT mode that depends on the rows of AT tables, because it ignores their global locks. It can belong to no
+ * transaction, an XA branch or an action. Confined to its thread.
+ */
 final class OutsideStatements {
 
     private static final Recent<Boolean> LOGGED = new Recent<>();
@@ -28,6 +32,7 @@ final class OutsideStatements {
     private final Connection connection;
     private final Tokens sql;
     private final boolean isPostgres;
+    private final Participation mode = Participation.current();
     /** Routines can be recursive. */
     private final Set<Reference> visited = new HashSet<>();
 
@@ -80,8 +85,9 @@ final class OutsideStatements {
             return;
         }
         Effect effect = isWrite ? Effect.WRITE : Effect.of(sql) == Effect.NONE ? Effect.NONE : Effect.LOCK;
-        List<Reference> references = Reference.in(sql, Tables.databaseOf(connection), effect);
-        if (sql.is(0, "insert") && !sql.contains("update") && !sql.skipsDuplicates() && !references.isEmpty()) {
+        List<Reference> references = Reference.in(sql, Database.of(connection), effect);
+        if (mode == Participation.NONE && sql.is(0, "insert") && !sql.contains("update") && !sql.skipsDuplicates()
+                && !references.isEmpty()) {
             extended.add(references.remove(0));
         }
         for (Reference reference : references) {
@@ -95,7 +101,7 @@ final class OutsideStatements {
             return;
         }
         for (Reference table : extended) {
-            if (!TableAccess.isWaived(table.name) && !isDeclared(table)
+            if (!TableAccess.isWaived(table.name) && !Waiver.SHARED_TABLES.lists(table.name)
                     && AtTables.conflictWith(table.database, table.name, Effect.NONE)) {
                 // Without a cause, no framework presents this as a duplicate, which callers take for earlier success.
                 SQLException refusal = refusal("a constraint of the AT table " + table.name
@@ -112,7 +118,7 @@ final class OutsideStatements {
         if (TableAccess.isWaived(reference.name) || !visited.add(reference)) {
             return;
         }
-        if (reference.kind == Reference.Kind.TABLE && reference.effect != Effect.WRITE
+        if (mode == Participation.NONE && reference.kind == Reference.Kind.TABLE && reference.effect != Effect.WRITE
                 && SuspendedSessions.areInUse()) {
             throw refusal("the table " + reference.name
                     + " is read in the session of a suspended transaction, which would keep its undecided values."
@@ -134,22 +140,28 @@ final class OutsideStatements {
                 check(used, path.isEmpty() ? " through " + reference.name : path);
             } else if (AtTables.existIn(used.database)) {
                 throw refusal(reference.name
-                        + " runs outside a global transaction, and may use undecided rows, because its"
+                        + " runs outside AT mode, and may use undecided rows, because its"
                         + " definition is hidden or builds SQL. If its results do not depend on AT tables, list it in "
                         + Waiver.UNLOCKED_TABLES.property());
             }
         }
     }
 
-    private static boolean isDeclared(Reference reference) {
+    private boolean isDeclared(Reference reference) {
         if (reference.kind != Reference.Kind.TABLE) {
             return false;
+        }
+        if (mode != Participation.NONE) {
+            return Waiver.SHARED_TABLES.lists(reference.name);
         }
         return (reference.effect == Effect.NONE || Waiver.SHARED_TABLES.lists(reference.name))
                 && (reference.effect == Effect.WRITE || Waiver.UNCOMMITTED_READS.lists(reference.name));
     }
 
-    private static String describe(Reference table, String path) {
+    private String describe(Reference table, String path) {
+        if (mode != Participation.NONE) {
+            return Tables.describeMixedModes(table.name + path, mode);
+        }
         if (table.effect == Effect.WRITE) {
             // A rollback notices a foreign write only in the columns that it restores.
             return "a write outside a global transaction" + path + " depends on rows of the AT table " + table.name
@@ -167,7 +179,7 @@ final class OutsideStatements {
                 + Waiver.UNCOMMITTED_READS.property();
     }
 
-    /** There is no transaction to veto, so only the log shows an exception that a task or listener discards. */
+    /** Without a transaction to veto, only the log shows an exception that a task or listener discards. */
     private static SQLException refusal(String reason) {
         SQLException refusal = new SQLException(Veto.refuse(reason));
         if (LOGGED.add(reason, true)) {

@@ -2,6 +2,7 @@ package io.holdfast.agent.connection;
 
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.AtTables;
+import io.holdfast.agent.sql.Database;
 import io.holdfast.agent.sql.Effect;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,11 +19,11 @@ final class PendingTables {
 
     private static final Map<Connection, PendingTables> PENDING = Collections.synchronizedMap(new WeakHashMap<>());
 
-    private final String database;
+    private final Database database;
     private final String xid;
     private final Map<String, Effect> tables = new HashMap<>();
 
-    private PendingTables(String database, String xid) {
+    private PendingTables(Database database, String xid) {
         this.database = database;
         this.xid = xid;
     }
@@ -30,7 +31,7 @@ final class PendingTables {
     /** The work of a {@code @GlobalLock} method is decided with its local transaction. */
     static void add(Connection connection, String table, Effect effect) throws SQLException {
         String xid = Seata.xid();
-        String database = Tables.databaseOf(connection);
+        Database database = Database.of(connection);
         if (xid != null && !AtTables.isAnnounced(database, table, effect)) {
             PENDING.computeIfAbsent(connection, key -> new PendingTables(database, xid)).tables.merge(table, effect,
                     (earlier, later) -> earlier == Effect.WRITE ? earlier : later);

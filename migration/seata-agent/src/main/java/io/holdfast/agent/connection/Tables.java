@@ -1,6 +1,5 @@
 package io.holdfast.agent.connection;
 
-import io.holdfast.agent.protocol.AtTables;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
@@ -10,7 +9,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
@@ -37,31 +35,26 @@ final class Tables {
     static void claim(Connection connection, Tokens sql, Participation user) throws SQLException {
         List<String> tables = of(sql);
         for (String table : user == Participation.AT && !tables.isEmpty() ? tables.subList(0, 1) : tables) {
-            claim(connection, table, user, Effect.WRITE);
+            claim(connection, table, user);
         }
     }
 
-    static void claim(Connection connection, String table, Participation user, Effect effect) throws SQLException {
-        String database = databaseOf(connection);
-        String name = database + "." + table;
-        boolean isShared = Waiver.SHARED_TABLES.lists(table);
-        boolean isTaken = user == Participation.ACTION && !isShared && !TableAccess.isWaived(table)
-                && AtTables.conflictWith(database, table, effect);
-        Participation owner = isTaken
-                ? Participation.AT
-                : OWNERS.size() < MAX_OWNERS ? OWNERS.putIfAbsent(name, user) : OWNERS.get(name);
-        if (owner != null && owner != user && !isShared) {
-            throw new SQLException(Veto.refuse("the table " + name + " is used both in AT mode and by a TCC or Saga"
-                    + " action, which ignores global locks. Use one mode per table, or list it in "
-                    + Waiver.SHARED_TABLES.property() + " if the modes never share a row"));
+    static void claim(Connection connection, String table, Participation user) throws SQLException {
+        String name = connection.getCatalog() + "." + table;
+        Participation owner = OWNERS.size() < MAX_OWNERS ? OWNERS.putIfAbsent(name, user) : OWNERS.get(name);
+        if (owner != null && owner != user && !Waiver.SHARED_TABLES.lists(table)) {
+            throw new SQLException(Veto.refuse(describeMixedModes(name, Participation.ACTION)));
         }
         if (user == Participation.AT) {
-            PendingTables.add(connection, table, effect);
+            PendingTables.add(connection, table, Effect.WRITE);
         }
     }
 
-    static String databaseOf(Connection connection) throws SQLException {
-        return Objects.toString(connection.getCatalog(), "");
+    static String describeMixedModes(String table, Participation other) {
+        return "the table " + table + " is used both in AT mode and by "
+                + (other == Participation.XA ? "an XA branch" : "a TCC or Saga action")
+                + ", which ignores global locks. Use one mode per table, or list it in "
+                + Waiver.SHARED_TABLES.property() + " if the modes never share a row";
     }
 
     /** The names in their order, without schemas. */

@@ -2,6 +2,7 @@ package io.holdfast.agent.protocol;
 
 import io.holdfast.agent.protocol.AtTableRequests.Response;
 import io.holdfast.agent.protocol.AtTableRequests.Use;
+import io.holdfast.agent.sql.Database;
 import io.holdfast.agent.sql.Effect;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -33,7 +34,7 @@ public final class AtTables {
     private static final int ATTEMPTS = 10;
     private static final int THREADS = 4;
     private static final int MAX_ENTRIES = 100_000;
-    private static final int MAX_NAME_CHARS = 256;
+    private static final int MAX_NAME_CHARS = 1_000;
     /** Each line of a list is one of these, followed by a table. */
     private static final String WRITTEN = "W";
     private static final String LOCKED = "L";
@@ -61,7 +62,7 @@ public final class AtTables {
     }
 
     /** Returns once all processes know that a transaction writes the table, or locks its rows. */
-    public static void announce(String database, String table, Effect effect, String xid) throws SQLException {
+    public static void announce(Database database, String table, Effect effect, String xid) throws SQLException {
         try {
             Thread.sleep(request(effect == Effect.WRITE ? Use.AT_WRITE : Use.AT_LOCK, keyOf(database, table),
                     xid).waitMillis);
@@ -75,7 +76,7 @@ public final class AtTables {
         ANNOUNCED.add(Arrays.asList(database, table, effect));
     }
 
-    public static boolean isAnnounced(String database, String table, Effect effect) {
+    public static boolean isAnnounced(Database database, String table, Effect effect) {
         return ANNOUNCED.contains(Arrays.asList(database, table, effect));
     }
 
@@ -88,7 +89,7 @@ public final class AtTables {
      * Whether a statement without global locks can see undecided rows of the table, or bypass their locks. During an outage, in which no
      * table can be added, the latest list of the database decides.
      */
-    public static boolean conflictWith(String database, String table, Effect effect) throws SQLException {
+    public static boolean conflictWith(Database database, String table, Effect effect) throws SQLException {
         List<String> key = keyOf(database, table);
         if (!isListed(key, effect) && areKnown()) {
             requireLease(key);
@@ -96,8 +97,8 @@ public final class AtTables {
         return isListed(key, effect);
     }
 
-    public static boolean existIn(String database) throws SQLException {
-        return conflictWith(database, "", Effect.NONE) || !listOf(normalize(database)).isEmpty();
+    public static boolean existIn(Database database) throws SQLException {
+        return conflictWith(database, "", Effect.NONE) || !listOf(keyOf(database, "").get(0)).isEmpty();
     }
 
     private static boolean isListed(List<String> key, Effect effect) {
@@ -126,7 +127,7 @@ public final class AtTables {
         } catch (ExecutionException | TimeoutException e) {
             isServerDown = true;
             if (!hasList) {
-                throw refusal("the server has not named the AT tables of " + key.get(0)
+                throw refusal("the server has not named the AT tables of " + key.get(0).replace("\n", "")
                         + ", so a statement could use undecided rows. Repeat it once Holdfast is reachable", e);
             }
         } catch (InterruptedException e) {
@@ -197,8 +198,9 @@ public final class AtTables {
         return new SQLException(Veto.refuse(reason), cause);
     }
 
-    private static List<String> keyOf(String database, String table) {
-        return Arrays.asList(normalize(database), normalize(table));
+    /** The database as the two lines of a request, and the table. */
+    private static List<String> keyOf(Database database, String table) {
+        return Arrays.asList(normalize(database.server) + "\n" + normalize(database.name), normalize(table));
     }
 
     private static String normalize(String name) {

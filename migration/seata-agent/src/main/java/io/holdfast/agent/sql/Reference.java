@@ -19,11 +19,11 @@ public final class Reference {
     }
 
     public final Kind kind;
-    public final String database;
+    public final Database database;
     public final String name;
     public final Effect effect;
 
-    Reference(Kind kind, String database, String name, Effect effect) {
+    Reference(Kind kind, Database database, String name, Effect effect) {
         this.kind = kind;
         this.database = database;
         this.name = name;
@@ -35,7 +35,7 @@ public final class Reference {
      *
      * @param database that of a name without a qualifier
      */
-    public static List<Reference> in(Tokens sql, String database, Effect effect) {
+    public static List<Reference> in(Tokens sql, Database database, Effect effect) {
         List<Reference> references = new ArrayList<>();
         for (int i : TableReferences.positionsIn(sql)) {
             references.add(at(sql, i, Kind.TABLE, database, effect));
@@ -49,8 +49,9 @@ public final class Reference {
     }
 
     /** On PostgreSQL, a qualifier is a schema of the same database. */
-    private static Reference at(Tokens sql, int i, Kind kind, String database, Effect effect) {
-        return new Reference(kind, !sql.isPostgres && i > 1 && sql.is(i - 1, ".") ? sql.name(i - 2) : database,
+    private static Reference at(Tokens sql, int i, Kind kind, Database database, Effect effect) {
+        return new Reference(kind,
+                !sql.isPostgres && i > 1 && sql.is(i - 1, ".") ? database.sibling(sql.name(i - 2)) : database,
                 sql.name(i), effect);
     }
 

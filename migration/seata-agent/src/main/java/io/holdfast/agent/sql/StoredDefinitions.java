@@ -38,12 +38,12 @@ public final class StoredDefinitions {
 
     private final Map<List<Object>, List<Reference>> uses = new HashMap<>();
 
-    private StoredDefinitions(Connection connection, String database, boolean isPostgres) throws SQLException {
+    private StoredDefinitions(Connection connection, Database database, boolean isPostgres) throws SQLException {
         for (String query : isPostgres
                 ? Collections.singletonList(POSTGRES)
                 : Arrays.asList(MYSQL_VIEWS, MYSQL_ROUTINES)) {
             for (List<String> row : Queries.rows(connection, query,
-                    isPostgres ? Collections.emptyList() : Collections.singletonList(database))) {
+                    isPostgres ? Collections.emptyList() : Collections.singletonList(database.name))) {
                 uses.computeIfAbsent(Arrays.asList(Reference.Kind.valueOf(row.get(0)), row.get(1)),
                         key -> new ArrayList<>()).addAll(usesOf(row.get(2), database, isPostgres));
             }
@@ -53,7 +53,7 @@ public final class StoredDefinitions {
     /** What a view or routine uses directly; empty for any other name. A definition is found at the first use of its name. */
     public static List<Reference> usedBy(Reference reference, Connection connection, boolean isPostgres)
             throws SQLException {
-        List<String> key = Arrays.asList(connection.getMetaData().getURL(), reference.database);
+        List<String> key = Arrays.asList(connection.getMetaData().getURL(), reference.database.name);
         if (USED_NAMES.add(key + reference.name, true)) {
             KNOWN.forget(key);
         }
@@ -62,7 +62,7 @@ public final class StoredDefinitions {
                 .map(used -> used.through(reference)).collect(Collectors.toList());
     }
 
-    private static List<Reference> usesOf(String definition, String database, boolean isPostgres) {
+    private static List<Reference> usesOf(String definition, Database database, boolean isPostgres) {
         List<Tokens> statements = Tokens.split(definition, isPostgres);
         List<Reference> references = new ArrayList<>();
         if (statements.isEmpty() || statements.stream().anyMatch(sql -> sql.contains("execute"))) {

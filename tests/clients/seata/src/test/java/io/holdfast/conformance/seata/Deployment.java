@@ -2,6 +2,7 @@ package io.holdfast.conformance.seata;
 
 import static io.holdfast.conformance.seata.Eventually.eventually;
 
+import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +22,15 @@ final class Deployment {
 
     private Deployment(Dialect dialect) throws Exception {
         this.dialect = dialect;
-        server = Server.launch(
-                "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls,"
-                        + " legacy-postgres, locking-reads, state-machines, legacy-state-machines, state-machine-timeouts, unlisted-aliases, table-aliases]");
+        server = launchServer();
         orders = dialect.database("orders");
         billing = dialect.database("billing");
+    }
+
+    static Server launchServer() throws IOException {
+        return Server.launch(
+                "seata.acceptedRisks: [at-mode, tcc-mode, saga-actions, legacy-xa, xa-prepare-on-close, xa-running-rollbacks, xa-mysql-urls,"
+                        + " legacy-postgres, locking-reads, state-machines, legacy-state-machines, state-machine-timeouts, unlisted-aliases, table-aliases]");
     }
 
     static Deployment on(Dialect dialect) throws Exception {

@@ -2,6 +2,7 @@ package io.holdfast.conformance.seata;
 
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -169,26 +170,57 @@ class SeataAgentAtTablesIT {
     }
 
     @Test
-    void actionOfAnotherProcessCannotUseTheTable() {
+    void otherModeOfAnotherProcessCannotUseTheTable() throws Exception {
+        database.execute("create view " + table + "_view as " + read);
+        String lock = read + " where id = 1 for update";
         String xid = writeUndecided();
-        String other = reader.begin();
 
-        assertThat(reader.scenario(other, "Sessions.unproxied", "mode: TCC", read + " where id = 1 for update"))
-                .contains("both in AT mode and by a TCC or Saga action");
-        reader.rollback(other);
+        for (String sql : List.of(lock, read + "_view", "insert into " + table + " values (2)")) {
+            String other = reader.begin();
+            assertThat(reader.scenario(other, "Sessions.unproxied", "mode: TCC", sql))
+                    .contains("both in AT mode and by a TCC or Saga action");
+            reader.rollback(other);
+        }
+        if (ClientVersion.SELECTED.isAtLeast("1.5")) {
+            try (Application payouts = launch(dialect, "payouts", "xa")) {
+                String other = payouts.begin();
+                assertThat(payouts.scenario(other, "Sessions.proxied", "begin", lock, "rollback"))
+                        .contains("both in AT mode and by an XA branch");
+                assertThatThrownBy(() -> payouts.commit(other)).hasMessageContaining("cannot commit");
+            }
+        }
         assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
     }
 
     @Test
     void listBeyondItsLimitCoversAllTables() throws Exception {
         try (RawClient agent = RawClient.java(server, "shards")) {
-            assertThat(agent.call(Requests.atWrite("billing", "first")).error()).endsWith("\n0\nWfirst\n");
+            assertThat(agent.call(Requests.atWrite("jdbc:mysql://db/", "billing", "first")).error())
+                    .endsWith("\n0\nWfirst\n");
             for (int i = 0; i < 130; i++) {
-                agent.call(Requests.atWrite("billing", "x".repeat(240) + i));
+                agent.call(Requests.atWrite("jdbc:mysql://db/", "billing", "x".repeat(240) + i));
             }
 
-            assertThat(agent.call(Requests.atWrite("billing", "last")).error()).endsWith("\n*");
-            assertThat(agent.call(Requests.atWrite("other", "last")).error()).endsWith("\n0\nWlast\n");
+            assertThat(agent.call(Requests.atWrite("jdbc:mysql://db/", "billing", "last")).error()).endsWith("\n*");
+            assertThat(agent.call(Requests.atWrite("jdbc:mysql://db/", "other", "last")).error())
+                    .endsWith("\n0\nWlast\n");
+        }
+    }
+
+    @Test
+    void serversShareAListUnlessAllAliasesAreListed() throws Exception {
+        try (RawClient agent = RawClient.java(server, "teams")) {
+            agent.call(Requests.atWrite("jdbc:mysql://a/", "app", "wallet"));
+            assertThat(agent.call(Requests.atWrite("jdbc:mysql://b/", "app", "cart")).error()).contains("wallet");
+        }
+        try (Server strict = Server.launch("""
+                seata.acceptedRisks: [unlisted-aliases]
+                seata.resourceAliases: ["jdbc:mysql://a/app jdbc:mysql://replica/copy"]
+                """).awaitReady(); RawClient agent = RawClient.java(strict, "teams")) {
+            agent.call(Requests.atWrite("jdbc:mysql://a:3306/", "app", "wallet"));
+            assertThat(agent.call(Requests.atWrite("jdbc:mysql://b/", "app", "cart")).error()).endsWith("\n0\nWcart\n");
+            assertThat(agent.call(Requests.atWrite("jdbc:mysql://replica/", "copy", "cart")).error())
+                    .contains("wallet");
         }
     }
 
@@ -215,7 +247,7 @@ class SeataAgentAtTablesIT {
             try {
                 assertThat(outside(reader, read + "_fee")).isEmpty();
                 assertThat(outside(reader, read)).contains(REFUSED);
-                assertThat(outside(uninformed, read)).contains("has not named the AT tables of orders");
+                assertThat(outside(uninformed, read)).contains("has not named the AT tables of", "/orders");
             } finally {
                 server.revive();
                 server.awaitReady();

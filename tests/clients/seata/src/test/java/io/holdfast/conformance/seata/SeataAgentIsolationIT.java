@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SeataAgentIsolationIT {
 
     private static final Map<List<Object>, Application> SHOPS = new HashMap<>();
+    private static final List<Server> SERVERS = new ArrayList<>();
     private static final String READ_COMMITTED = "isolation: " + Connection.TRANSACTION_READ_COMMITTED;
     private static final String UNLOCKED = "is read without a lock";
 
@@ -51,8 +52,12 @@ class SeataAgentIsolationIT {
             deployment.orders.execute("create table if not exists region (id int primary key)",
                     "create table if not exists entry (id varchar(64) primary key, owner varchar(64))",
                     "create table if not exists receipt (id varchar(64) primary key, code varchar(64) unique)");
+            // A server that knows the accounts as an AT table keeps XA branches from them.
+            Server server = Deployment.launchServer();
+            SERVERS.add(server);
             SHOPS.put(key,
-                    deployment.start("isolated-" + mode, Application.WITH_AGENT, "driver.mode=" + mode,
+                    new Application(ClientVersion.SELECTED, "isolated-" + mode, dialect, List.of(server),
+                            Application.WITH_AGENT, "driver.mode=" + mode,
                             "driver.actions=Scripted",
                             "holdfast.agent.unlockedTables=region,heading", "holdfast.agent.ownedTables=Entry:Account",
                             "holdfast.agent.uncommittedReads=receipt",
@@ -64,6 +69,7 @@ class SeataAgentIsolationIT {
     @AfterAll
     static void stopShops() {
         SHOPS.values().forEach(Application::close);
+        SERVERS.forEach(Server::close);
     }
 
     private void assertCommits(String... steps) {
