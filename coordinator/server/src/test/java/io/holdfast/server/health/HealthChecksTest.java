@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.server.settings.Settings;
+import io.holdfast.server.settings.SettingsParser;
 import io.holdfast.server.worker.InstanceView;
 import io.holdfast.server.worker.InstanceView.ImplementedBranch;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -131,6 +132,20 @@ class HealthChecksTest {
                 .extracting(CheckResult::id)
                 .containsExactly("R5", "R6", "R8", "R10", "R12", "R15", "R17", "R19", "R21", "R22");
         assertThat(report.count(CheckResult.Status.CLEAN)).as("nothing was observed").isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 0"})
+    void flowRuleCanNameASeataApplication(boolean servesSeata, int findings) {
+        Settings settings = SettingsParser
+                .parse("test", "flow-rules: [{resource: orders, grade: qps, count: 5}]\nversion: 1").settings();
+        HealthReport report = new Observations(Instant.EPOCH, settings, true, servesSeata, 1,
+                new InstanceChecks(List.of()),
+                new ObjectMapper().createObjectNode(), Map.of(), null, failed(), failed(), failed(), failed(), failed())
+                .evaluate(Thresholds.DEFAULT);
+
+        assertThat(report.checks()).filteredOn(check -> check.id().equals("R12")).flatMap(CheckResult::findings)
+                .hasSize(findings);
     }
 
     private static <T> CompletableFuture<T> failed() {
