@@ -80,7 +80,10 @@ final class DriverConnections {
         if (transaction != null && call.name().equals("rollback") && (!isPartial || isByClient)) {
             LocalRollbacks.ofWrites();
         }
-        return isPartial ? Scope.INTERNAL.enter() : Scope.INTERNAL.enter(() -> LocalTransaction.end(connection));
+        return isPartial ? Scope.INTERNAL.enter() : Scope.INTERNAL.enter(() -> {
+            LocalTransaction.end(connection);
+            OutsideInsertions.afterEnd(connection, call.failure());
+        });
     }
 
     private static void refuseAborted(Connection connection) throws SQLException {

@@ -15,6 +15,7 @@ import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -64,7 +65,7 @@ final class OutsideStatements {
         } finally {
             leave.run();
         }
-        return extended.isEmpty() ? null : () -> checkViolation(call.failure(), extended);
+        return extended.isEmpty() ? null : OutsideInsertions.follow(call, connection, extended);
     }
 
     /** Unlike those of a table or a materialized view, its queries do not run yet. */
@@ -79,8 +80,9 @@ final class OutsideStatements {
 
     /** @param extended receives the table of a plain insertion */
     private void check(List<Reference> extended) throws SQLException {
-        boolean isWrite = sql.is(0, "insert", "update", "delete", "replace", "merge", "truncate");
-        if (!isWrite && !sql.is(0, "table", "copy", "call", "{") && !sql.contains("select")
+        boolean isWrite = sql.is(0, "insert", "update", "delete", "replace", "merge", "truncate", "load")
+                || sql.is(0, "with", "explain") && Effect.of(sql) == Effect.WRITE;
+        if (!isWrite && !sql.is(0, "with", "table", "values", "copy", "prepare", "call", "{") && !sql.contains("select")
                 || !sql.contains("(") && !sql.contains("call") && Tables.of(sql).isEmpty()) {
             return;
         }
@@ -88,28 +90,13 @@ final class OutsideStatements {
         List<Reference> references = Reference.in(sql, Database.of(connection), effect);
         if (mode == Participation.NONE && sql.is(0, "insert") && !sql.contains("update") && !sql.skipsDuplicates()
                 && !references.isEmpty()) {
-            extended.add(references.remove(0));
+            Reference target = references.remove(0);
+            extended.addAll(sql.readsDiagnostics()
+                    ? Collections.singleton(target)
+                    : StoredDefinitions.withBaseTables(target, connection, isPostgres));
         }
         for (Reference reference : references) {
             check(reference, "");
-        }
-    }
-
-    private static void checkViolation(@Nullable Throwable failure, List<Reference> extended) throws SQLException {
-        if (!(failure instanceof SQLException)
-                || !String.valueOf(((SQLException) failure).getSQLState()).startsWith("23")) {
-            return;
-        }
-        for (Reference table : extended) {
-            if (!TableAccess.isWaived(table.name) && !Waiver.SHARED_TABLES.lists(table.name)
-                    && AtTables.conflictWith(table.database, table.name, Effect.NONE)) {
-                // Without a cause, no framework presents this as a duplicate, which callers take for earlier success.
-                SQLException refusal = refusal("a constraint of the AT table " + table.name
-                        + " has rejected an insertion outside a global transaction, but the conflicting row may be rolled back later."
-                        + " Read that row with FOR UPDATE under @GlobalLock before you rely on it");
-                refusal.addSuppressed(failure);
-                throw refusal;
-            }
         }
     }
 
@@ -180,7 +167,7 @@ final class OutsideStatements {
     }
 
     /** Without a transaction to veto, only the log shows an exception that a task or listener discards. */
-    private static SQLException refusal(String reason) {
+    static SQLException refusal(String reason) {
         SQLException refusal = new SQLException(Veto.refuse(reason));
         if (LOGGED.add(reason, true)) {
             Logger.getLogger(OutsideStatements.class.getName()).severe(refusal.getMessage());

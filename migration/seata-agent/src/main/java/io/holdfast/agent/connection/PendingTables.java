@@ -4,6 +4,8 @@ import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.AtTables;
 import io.holdfast.agent.sql.Database;
 import io.holdfast.agent.sql.Effect;
+import io.holdfast.agent.sql.Reference;
+import io.holdfast.agent.sql.StoredDefinitions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -32,9 +34,20 @@ final class PendingTables {
     static void add(Connection connection, String table, Effect effect) throws SQLException {
         String xid = Seata.xid();
         Database database = Database.of(connection);
-        if (xid != null && !AtTables.isAnnounced(database, table, effect)) {
-            PENDING.computeIfAbsent(connection, key -> new PendingTables(database, xid)).tables.merge(table, effect,
-                    (earlier, later) -> earlier == Effect.WRITE ? earlier : later);
+        if (xid == null || AtTables.isAnnounced(database, table, effect)) {
+            return;
+        }
+        PendingTables pending = PENDING.computeIfAbsent(connection, key -> new PendingTables(database, xid));
+        Reference named = Reference.toTable(database, table, effect);
+        Scope.INTERNAL.push();
+        try {
+            for (Reference each : database.isPostgres()
+                    ? StoredDefinitions.withBaseTables(named, connection, true)
+                    : Collections.singleton(named)) {
+                pending.tables.merge(each.name, effect, (earlier, later) -> earlier == Effect.WRITE ? earlier : later);
+            }
+        } finally {
+            Scope.pop();
         }
     }
 

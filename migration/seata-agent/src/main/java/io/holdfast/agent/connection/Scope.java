@@ -24,9 +24,17 @@ enum Scope {
 
     /** Returns the code that leaves the scope. */
     Completion enter() {
+        push();
+        return Scope::pop;
+    }
+
+    void push() {
+        ENTERED.get().add(this);
+    }
+
+    static void pop() {
         List<Scope> entered = ENTERED.get();
-        entered.add(this);
-        return () -> entered.remove(entered.size() - 1);
+        entered.remove(entered.size() - 1);
     }
 
     Completion enter(Completion afterwards) {

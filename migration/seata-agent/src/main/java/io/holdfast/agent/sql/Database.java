@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /** A database and the address of its server, without credentials. Immutable. */
 public final class Database {
 
+    private static final String POSTGRES = "jdbc:postgresql://";
+
     /** A JDBC URL up to the name of the database. */
     public final String server;
     /** Empty if the connection has selected none. */
@@ -32,7 +34,11 @@ public final class Database {
         String hosts = start < 2 || url.lastIndexOf("password=", end) >= 0
                 ? ""
                 : url.substring(Math.max(start, url.lastIndexOf('@', end) + 1), end);
-        return (url.startsWith("jdbc:postgresql:") ? "jdbc:postgresql://" : "jdbc:mysql://") + hosts + "/";
+        return (url.startsWith("jdbc:postgresql:") ? POSTGRES : "jdbc:mysql://") + hosts + "/";
+    }
+
+    public boolean isPostgres() {
+        return server.startsWith(POSTGRES);
     }
 
     Database sibling(String otherName) {

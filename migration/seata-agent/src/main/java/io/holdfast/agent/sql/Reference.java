@@ -30,6 +30,10 @@ public final class Reference {
         this.effect = effect;
     }
 
+    public static Reference toTable(Database database, String name, Effect effect) {
+        return new Reference(Kind.TABLE, database, name, effect);
+    }
+
     /**
      * The tables in their order, and then the routines.
      *

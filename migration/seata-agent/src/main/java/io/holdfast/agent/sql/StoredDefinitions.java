@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The views and routines of one database, with the names that each uses. Immutable. */
+/** The views, partitions and routines of one database, with the names that each uses. A partition uses its parent. Immutable. */
 public final class StoredDefinitions {
 
     /** {@code pg_get_viewdef} would lock the tables of every view. */
@@ -24,6 +24,8 @@ public final class StoredDefinitions {
             + " left join pg_proc f on refclassid = 'pg_proc'::regclass and f.oid = refobjid"
             + " where v.relkind in ('v', 'm') and coalesce(t.oid, f.oid) is not null"
             + " and v.relnamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)"
+            + " union all select 'TABLE', lower(c.relname), 'select from ' || quote_ident(p.relname) from pg_inherits"
+            + " join pg_class c on c.oid = inhrelid join pg_class p on p.oid = inhparent and p.relkind in ('r', 'p')"
             + " union all select 'ROUTINE', lower(proname), case when lanname in ('sql', 'plpgsql') then prosrc else '' end"
             + " from pg_proc f join pg_language g on g.oid = prolang where f.oid in (" + ReadingRoutines.POSTGRES_IDS
             + ") and (lanname <> 'c' or " + ReadingRoutines.TAKES_QUERY + ")";
@@ -62,16 +64,33 @@ public final class StoredDefinitions {
                 .map(used -> used.through(reference)).collect(Collectors.toList());
     }
 
+    /** The table, and those whose rows it shares as a view or partition. */
+    public static List<Reference> withBaseTables(Reference table, Connection connection, boolean isPostgres)
+            throws SQLException {
+        List<Reference> tables = new ArrayList<>(Collections.singleton(table));
+        for (int i = 0; i < tables.size(); i++) {
+            for (Reference used : usedBy(tables.get(i), connection, isPostgres)) {
+                if (used.kind == Reference.Kind.TABLE && !tables.contains(used)) {
+                    tables.add(used);
+                }
+            }
+        }
+        return tables;
+    }
+
     private static List<Reference> usesOf(String definition, Database database, boolean isPostgres) {
-        List<Tokens> statements = Tokens.split(definition, isPostgres);
+        // Any expression of PL/pgSQL is a query without its keyword.
+        List<Tokens> statements = Tokens
+                .split(isPostgres ? "select " + definition.replace(";", "; select ") : definition, isPostgres);
         List<Reference> references = new ArrayList<>();
-        if (statements.isEmpty() || statements.stream().anyMatch(sql -> sql.contains("execute"))) {
+        if (definition.isEmpty() || statements.stream().anyMatch(sql -> sql.contains("execute"))) {
             references.add(new Reference(Reference.Kind.UNKNOWN_TABLES, database, "", Effect.NONE));
         }
         for (Tokens sql : statements) {
             // A statement of a routine can begin with a label, a block or a condition.
             boolean writes = IntStream.range(0, sql.size())
-                    .anyMatch(i -> sql.is(i, "insert", "update", "delete", "replace", "merge") && !sql.is(i + 1, "("));
+                    .anyMatch(i -> sql.is(i, "insert", "update", "delete", "replace", "merge", "truncate")
+                            && !sql.is(i + 1, "("));
             references.addAll(Reference.in(sql, database, writes ? Effect.WRITE : Effect.NONE));
         }
         return references;

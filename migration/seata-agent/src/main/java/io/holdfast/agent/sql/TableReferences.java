@@ -101,7 +101,7 @@ public final class TableReferences {
     }
 
     private boolean introducesTable(int i) {
-        return sql.is(i, "join", "table") || i == 0 && sql.is(0, "truncate")
+        return sql.is(i, "join", "table") || sql.is(i, "truncate") && sql.isName(i + 1) && !sql.is(i + 1, "from")
                 || sql.is(i, "from") && block.isStatement && !(sql.is(i - 1, "distinct") && sql.is(i - 2, "is", "not"))
                 || sql.is(i, ",", "straight_join") && block.listsTables
                 || sql.is(i, "using") && !sql.is(i + 1, "(") && (block.listsTables || block.expectsTarget)

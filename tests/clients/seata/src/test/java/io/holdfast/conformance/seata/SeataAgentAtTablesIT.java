@@ -3,6 +3,7 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -133,6 +134,52 @@ class SeataAgentAtTablesIT {
         assertThat(writer.scenario(xid, "Sessions.proxied", insert)).isNotEmpty();
 
         assertThat(outside(reader, insert, "exists: " + read, "delete from " + table)).isEmpty();
+    }
+
+    @Test
+    void deferredDuplicateIsNotPresentedAsOne() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        database.execute("alter table " + table + " add request int default 7 unique deferrable initially deferred");
+        String xid = writeUndecided();
+
+        assertThat(outside(reader, "begin", "insert into " + table + " (id) values (2)", "commit"))
+                .contains("the conflicting row may be rolled back");
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void queriesWithoutTheirKeywordAreChecked() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        database.execute(
+                "create function first_of() returns int language plpgsql as $$ declare n int; begin n := id from "
+                        + table + "; return n; end $$");
+        String xid = writeUndecided();
+
+        for (String sql : List.of("with v(n) as (values (1)) update %s set id = 2 from v where id = n",
+                "with v(n) as (values (1)) delete from %s using v where id = n", "with x as (table %s) table x",
+                "select first_of()", "explain analyze delete from %s")) {
+            assertThat(outside(reader, sql.formatted(table))).as(sql).contains("AT table " + table);
+        }
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void partitionAndParentShareTheirRows() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        for (String written : List.of("", "_part")) {
+            String parent = table + "_of" + written.length();
+            database.execute("create table " + parent + " (id int primary key) partition by range (id)",
+                    "create table " + parent + "_part partition of " + parent + " default");
+            String xid = writer.begin();
+            assertThat(writer.scenario(xid, "Sessions.proxied", "insert into " + parent + written + " (id) values (1)"))
+                    .isEmpty();
+
+            for (String name : List.of(parent, parent + "_part")) {
+                assertThat(outside(reader, "select * from " + name)).contains(REFUSED);
+                assertThat(outside(reader, "insert into " + name + " values (1)")).contains("may be rolled back");
+            }
+            assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+        }
     }
 
     @Test
