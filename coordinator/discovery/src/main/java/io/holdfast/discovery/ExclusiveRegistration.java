@@ -4,24 +4,31 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this process in a Nacos cluster, but only while no other program is registered there: clients would spread their transactions over
- * two coordinators. Thread-safe.
+ * Keeps this process in a Nacos cluster, but only while no other coordinator is registered there: clients would spread their transactions over
+ * both. Thread-safe.
  */
 public final class ExclusiveRegistration implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final NacosRegistry nacos;
+    private final Supplier<String> coordinatorId;
     private volatile String otherInstance = "";
     private @Nullable Registration registration;
     /** Stays set if a request fails, so that the removal is retried. Only the registration's thread uses it. */
     private boolean mayBeRegistered;
 
-    /** Does not wait for the registry. */
-    public ExclusiveRegistration(DiscoveryConfig config) {
+    /**
+     * Does not wait for the registry.
+     *
+     * @param coordinatorId the same for all nodes that share their transactions
+     */
+    public ExclusiveRegistration(DiscoveryConfig config, Supplier<String> coordinatorId) {
+        this.coordinatorId = coordinatorId;
         nacos = new NacosRegistry(config);
     }
 
@@ -42,11 +49,12 @@ public final class ExclusiveRegistration implements AutoCloseable {
     }
 
     private void registerIfAlone() throws IOException {
-        List<ServiceEndpoint> others = nacos.foreignInstancesOfCluster();
+        String id = coordinatorId.get();
+        List<ServiceEndpoint> others = nacos.foreignInstancesOfCluster(id);
         otherInstance = others.isEmpty() ? "" : others.getFirst().authority();
         if (others.isEmpty()) {
             mayBeRegistered = true;
-            nacos.register();
+            nacos.registerAs(id);
             return;
         }
         if (mayBeRegistered) {
@@ -57,7 +65,7 @@ public final class ExclusiveRegistration implements AutoCloseable {
                 + ": stop it, or register in another cluster");
     }
 
-    /** The address of another program that was in the cluster at the last check; empty for none. */
+    /** The address of another coordinator that was in the cluster at the last check; empty for none. */
     public String otherInstance() {
         return otherInstance;
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,12 +24,15 @@ final class NacosRegistry implements Registry {
     private static final double WEIGHT = 10;
     /** The metadata key that marks Holdfast's entries. */
     private static final String MARKER = "holdfast";
+    /** The metadata key that distinguishes independent servers and clusters. */
+    private static final String COORDINATOR = "holdfast.coordinator";
 
     private final DiscoveryConfig config;
     private final ServiceName own;
     private volatile @Nullable NamingService client;
     private volatile boolean closed;
     private boolean registered;
+    private Map<String, String> metadata = Map.of(MARKER, "true");
 
     NacosRegistry(DiscoveryConfig config) {
         this.config = config;
@@ -77,17 +81,25 @@ final class NacosRegistry implements Registry {
     /** Includes all clusters, which clients may use, and unhealthy instances, which can recover at any time. */
     @Override
     public List<ServiceEndpoint> foreignInstances() throws IOException {
-        return foreign(new ServiceName(own.name(), own.group(), List.of()));
+        return foreign(new ServiceName(own.name(), own.group(), List.of()), one -> one.containsMetadata(MARKER));
     }
 
-    /** For clients that use only the configured cluster. */
-    List<ServiceEndpoint> foreignInstancesOfCluster() throws IOException {
-        return foreign(own);
+    /** For clients that use only the configured cluster. Includes the nodes of other Holdfast coordinators. */
+    List<ServiceEndpoint> foreignInstancesOfCluster(String coordinatorId) throws IOException {
+        Instance self = self();
+        return foreign(own, one -> coordinatorId.equals(one.getMetadata().get(COORDINATOR))
+                || one.containsMetadata(MARKER) && one.toInetAddr().equals(self.toInetAddr()));
     }
 
-    private List<ServiceEndpoint> foreign(ServiceName service) throws IOException {
+    void registerAs(String coordinatorId) throws IOException {
+        registered &= coordinatorId.equals(metadata.get(COORDINATOR));
+        metadata = Map.of(MARKER, "true", COORDINATOR, coordinatorId);
+        register();
+    }
+
+    private List<ServiceEndpoint> foreign(ServiceName service, Predicate<Instance> isOwn) throws IOException {
         return query(service).stream()
-                .filter(one -> one.isEnabled() && !one.containsMetadata(MARKER)).flatMap(one -> endpoint(one).stream())
+                .filter(one -> one.isEnabled() && !isOwn.test(one)).flatMap(one -> endpoint(one).stream())
                 .toList();
     }
 
@@ -140,7 +152,7 @@ final class NacosRegistry implements Registry {
         instance.setPort(endpoint.port());
         instance.setClusterName(own.clusters().getFirst());
         instance.setWeight(WEIGHT);
-        instance.addMetadata(MARKER, "true");
+        metadata.forEach(instance::addMetadata);
         return instance;
     }
 

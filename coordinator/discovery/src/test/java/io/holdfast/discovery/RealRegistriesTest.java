@@ -83,10 +83,15 @@ class RealRegistriesTest {
     void seataEntryYieldsToAnotherCoordinatorInItsClusterAndLeavesOnClose() throws Exception {
         try (RNacosServer nacos = RNacosServer.start();
                 Discovery client = new Discovery(DiscoveryConfig.parse("spring-cloud", nacos.url(), null))) {
-            try (ExclusiveRegistration node = seataNode(nacos, SELF)) {
+            try (ExclusiveRegistration node = seataNode(nacos, SELF, "blue")) {
                 awaitInstances(client, SEATA_URL, SELF);
                 yieldsToAnotherCoordinator(nacos, client, node);
-                try (ExclusiveRegistration peer = seataNode(nacos, "127.0.0.1:8")) {
+                try (ExclusiveRegistration stranger = seataNode(nacos, "127.0.0.1:6", "green")) {
+                    await("the second server to find the first", () -> stranger.otherInstance().equals(SELF));
+                    awaitInstances(client, SEATA_URL, SELF);
+                    assertThat(node.otherInstance()).isEmpty();
+                }
+                try (ExclusiveRegistration peer = seataNode(nacos, "127.0.0.1:8", "blue")) {
                     awaitInstances(client, SEATA_URL, SELF, "127.0.0.1:8");
                     assertThat(peer.otherInstance()).isEmpty();
                 }
@@ -116,9 +121,9 @@ class RealRegistriesTest {
         }
     }
 
-    private static ExclusiveRegistration seataNode(RNacosServer nacos, String address) {
+    private static ExclusiveRegistration seataNode(RNacosServer nacos, String address, String coordinatorId) {
         ExclusiveRegistration registration = new ExclusiveRegistration(
-                DiscoveryConfig.ofSeata(() -> "seata.registry", nacos.url(), address));
+                DiscoveryConfig.ofSeata(() -> "seata.registry", nacos.url(), address), () -> coordinatorId);
         registration.start(() -> true);
         return registration;
     }

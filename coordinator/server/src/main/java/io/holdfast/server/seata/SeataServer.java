@@ -67,7 +67,11 @@ public final class SeataServer implements AutoCloseable {
         drainMillis = server.drainMillis();
         relay = host.cluster() == null ? null : new RelayClient(host.cluster(), server.token());
         Cluster cluster = relay == null ? Cluster.NONE : relay;
-        registration = config.registry() == null ? null : new ExclusiveRegistration(config.registry());
+        ClusterPart node = host.cluster();
+        registration = config.registry() == null
+                ? null
+                : new ExclusiveRegistration(config.registry(),
+                        () -> node == null ? config.advertised() : node.group().get().toString());
         PredecessorWatch predecessors = new PredecessorWatch(config.predecessors());
         predecessors.check();
         RestoreGuard restores = host.restores();
