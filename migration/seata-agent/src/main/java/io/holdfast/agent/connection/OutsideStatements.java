@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class OutsideStatements {
 
     private static final Recent<Boolean> LOGGED = new Recent<>();
+    private static final String[] MAINTENANCE = {"alter", "drop", "rename", "comment", "grant", "revoke", "show",
+            "describe", "desc",
+            "lock", "flush", "check", "optimize", "repair", "vacuum", "reindex", "cluster"};
 
     private final Connection connection;
     private final Tokens sql;
@@ -56,7 +59,7 @@ final class OutsideStatements {
         try {
             for (Tokens sql : Tokens.split(text, isPostgres)) {
                 if (!definesCode(sql)) {
-                    new OutsideStatements(connection, sql, isPostgres).check(extended);
+                    new OutsideStatements(connection, sql.withoutSettings(), isPostgres).check(extended);
                 } else if (!isPostgres) {
                     // The other statements are its body.
                     break;
@@ -80,16 +83,16 @@ final class OutsideStatements {
 
     /** @param extended receives the table of a plain insertion */
     private void check(List<Reference> extended) throws SQLException {
-        boolean isWrite = sql.is(0, "insert", "update", "delete", "replace", "merge", "truncate", "load")
-                || sql.is(0, "with", "explain") && Effect.of(sql) == Effect.WRITE;
-        if (!isWrite && !sql.is(0, "with", "table", "values", "copy", "prepare", "call", "{") && !sql.contains("select")
-                || !sql.contains("(") && !sql.contains("call") && Tables.of(sql).isEmpty()) {
+        if (!mayUseRows()) {
             return;
         }
-        Effect effect = isWrite ? Effect.WRITE : Effect.of(sql) == Effect.NONE ? Effect.NONE : Effect.LOCK;
+        Effect effect = Effect.of(sql);
+        if (effect != Effect.NONE && (effect != Effect.WRITE || !sql.hasWriteKeyword())) {
+            effect = Effect.LOCK;
+        }
         List<Reference> references = Reference.in(sql, Database.of(connection), effect);
         if (mode == Participation.NONE && sql.is(0, "insert") && !sql.contains("update") && !sql.skipsDuplicates()
-                && !references.isEmpty()) {
+                && !references.isEmpty() && !Waiver.ownerOf(references.get(0).name).isPresent()) {
             Reference target = references.remove(0);
             extended.addAll(sql.readsDiagnostics()
                     ? Collections.singleton(target)
@@ -98,6 +101,24 @@ final class OutsideStatements {
         for (Reference reference : references) {
             check(reference, "");
         }
+    }
+
+    /** An unknown command counts, so that no prefix or block hides a statement. */
+    private boolean mayUseRows() {
+        if (!sql.contains("(") && !sql.contains("call") && Tables.of(sql).isEmpty()) {
+            return false;
+        }
+        if (sql.contains("select")) {
+            return true;
+        }
+        if (sql.is(0, "set")) {
+            // A driver sets its system variables while it connects.
+            return sql.is(1, "@") && !sql.is(2, "@");
+        }
+        if (sql.is(0, "create")) {
+            return sql.contains("as", "table") || sql.contains("as", "(", "table");
+        }
+        return sql.is(0, "analyze") ? sql.hasWriteKeyword() : !sql.is(0, MAINTENANCE);
     }
 
     /** @param path empty, or names the view or routine of the statement that uses the reference */
@@ -117,6 +138,11 @@ final class OutsideStatements {
         if (reference.kind == Reference.Kind.TABLE
                 && AtTables.conflictWith(reference.database, reference.name, reference.effect)) {
             throw refusal(describe(reference, path));
+        }
+        String owner = Waiver.ownerOf(reference.name).orElse(null);
+        if (owner != null && reference.kind == Reference.Kind.TABLE && reference.effect == Effect.WRITE) {
+            check(Reference.toTable(reference.database, owner, Effect.WRITE),
+                    " through the owned table " + reference.name);
         }
         if (sql.readsDiagnostics()) {
             // A query of the catalog would change its result.

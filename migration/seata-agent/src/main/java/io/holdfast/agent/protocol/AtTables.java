@@ -30,6 +30,7 @@ public final class AtTables {
     /** How long an outage may delay the statements on a database whose tables are known. */
     private static final long RENEWAL_TIMEOUT_MILLIS = 2_000;
     private static final long FIRST_TIMEOUT_MILLIS = 20_000;
+    private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(4);
     /** A client picks a node at random, even one that is down. */
     private static final int ATTEMPTS = 10;
     private static final int THREADS = 4;
@@ -51,7 +52,8 @@ public final class AtTables {
                 thread.setDaemon(true);
                 return thread;
             });
-    private static volatile boolean isServerDown;
+    /** An outage counts as over unless requests keep failing. Null after a response or a reconnect. */
+    private static volatile @Nullable Long failureNanos;
 
     private AtTables() {
     }
@@ -81,8 +83,14 @@ public final class AtTables {
     }
 
     /** A server may have lost its names, as by a restore. */
-    static void repeatAnnouncements() {
+    static void afterReconnect() {
         ANNOUNCED.clear();
+        failureNanos = null;
+    }
+
+    private static boolean isServerDown() {
+        Long latest = failureNanos;
+        return latest != null && System.nanoTime() - latest < OUTAGE_NANOS;
     }
 
     /**
@@ -119,13 +127,13 @@ public final class AtTables {
         }
         Future<?> renewal = renew(key);
         boolean hasList = BY_DATABASE.containsKey(key.get(0));
-        if (hasList && (ageNanos < LEASE_NANOS || isServerDown)) {
+        if (hasList && (ageNanos < LEASE_NANOS || isServerDown())) {
             return;
         }
         try {
             renewal.get(hasList ? RENEWAL_TIMEOUT_MILLIS : FIRST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            isServerDown = true;
+            failureNanos = System.nanoTime();
             if (!hasList) {
                 throw refusal("the server has not named the AT tables of " + key.get(0).replace("\n", "")
                         + ", so a statement could use undecided rows. Repeat it once Holdfast is reachable", e);
@@ -167,13 +175,14 @@ public final class AtTables {
                 LEASE_STARTS.put(key, startNanos);
                 return true;
             } catch (Exception e) {
-                if (isServerDown) {
+                if (isServerDown()) {
+                    failureNanos = System.nanoTime();
                     // The client logs each failure, so the next statement must not cause another one at once.
                     Thread.sleep(RENEWAL_TIMEOUT_MILLIS);
                     throw e;
                 }
                 if (attempt == ATTEMPTS) {
-                    isServerDown = true;
+                    failureNanos = System.nanoTime();
                     throw e;
                 }
             }
@@ -187,7 +196,7 @@ public final class AtTables {
         }
         // Responses can overtake each other, and a list only grows.
         BY_DATABASE.computeIfAbsent(key.get(0), database -> ConcurrentHashMap.newKeySet()).addAll(response.tables);
-        isServerDown = false;
+        failureNanos = null;
         return response;
     }
 

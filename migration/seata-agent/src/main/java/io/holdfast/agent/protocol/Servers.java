@@ -30,7 +30,7 @@ final class Servers {
         HOLDFAST_CHANNELS.removeIf(channel -> !isActive(channel));
         HOLDFAST_CHANNELS.add(call.argument(1));
         refusal = null;
-        AtTables.repeatAnnouncements();
+        AtTables.afterReconnect();
         return null;
     }
 

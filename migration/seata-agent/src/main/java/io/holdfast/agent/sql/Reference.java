@@ -46,7 +46,7 @@ public final class Reference {
         }
         for (int i = 0; i < sql.size(); i++) {
             if (sql.isCall(i) || sql.isName(i) && (sql.is(i - 1, "call") || sql.is(i - 3, "call"))) {
-                references.add(at(sql, i, Kind.ROUTINE, database, Effect.NONE));
+                references.add(at(sql, i, Kind.ROUTINE, database, effect == Effect.WRITE ? effect : Effect.NONE));
             }
         }
         return references;
@@ -59,7 +59,7 @@ public final class Reference {
                 sql.name(i), effect);
     }
 
-    /** A write or lock of a view applies to its tables. */
+    /** A write or lock applies to the tables behind the names that it uses. */
     Reference through(Reference outer) {
         return effect == Effect.NONE ? new Reference(kind, database, name, outer.effect) : this;
     }

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** The views, partitions and routines of one database, with the names that each uses. A partition uses its parent. Immutable. */
 public final class StoredDefinitions {
@@ -87,11 +86,7 @@ public final class StoredDefinitions {
             references.add(new Reference(Reference.Kind.UNKNOWN_TABLES, database, "", Effect.NONE));
         }
         for (Tokens sql : statements) {
-            // A statement of a routine can begin with a label, a block or a condition.
-            boolean writes = IntStream.range(0, sql.size())
-                    .anyMatch(i -> sql.is(i, "insert", "update", "delete", "replace", "merge", "truncate")
-                            && !sql.is(i + 1, "("));
-            references.addAll(Reference.in(sql, database, writes ? Effect.WRITE : Effect.NONE));
+            references.addAll(Reference.in(sql, database, sql.hasWriteKeyword() ? Effect.WRITE : Effect.NONE));
         }
         return references;
     }

@@ -73,6 +73,19 @@ public final class Tokens {
                 .collect(Collectors.toList());
     }
 
+    /** At any position, because a statement can follow a label, a block or a condition. */
+    public boolean hasWriteKeyword() {
+        return IntStream.range(0, size()).anyMatch(
+                i -> is(i, "insert", "update", "delete", "replace", "merge", "truncate", "load") && !is(i + 1, "("));
+    }
+
+    /** The statement that MariaDB's {@code SET STATEMENT ... FOR} runs, or else this one. */
+    public Tokens withoutSettings() {
+        return is(0, "set") && is(1, "statement") && contains("for")
+                ? new Tokens(tokens.subList(tokens.indexOf("for") + 1, size()), isPostgres).withoutSettings()
+                : this;
+    }
+
     public boolean skipsDuplicates() {
         return is(1, "ignore") || is(2, "ignore") || contains("do", "nothing");
     }

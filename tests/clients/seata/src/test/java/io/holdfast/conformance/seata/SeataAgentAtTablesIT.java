@@ -56,7 +56,7 @@ class SeataAgentAtTablesIT {
     private static Application launch(Dialect dialect, String name, String mode) throws Exception {
         return new Application(ClientVersion.SELECTED, name, dialect, List.of(server), Application.WITH_AGENT,
                 "driver.mode=" + mode, "holdfast.agent.unlockedTables=report_of",
-                "holdfast.agent.uncommittedReads=payout_page");
+                "holdfast.agent.uncommittedReads=payout_page,shown", "holdfast.agent.ownedTables=instalment:loan");
     }
 
     private static String outside(Application application, String... steps) {
@@ -180,6 +180,57 @@ class SeataAgentAtTablesIT {
             }
             assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
         }
+    }
+
+    @Test
+    void prefixOrBlockDoesNotHideAStatement() throws Exception {
+        createFunction("size_of", "select count(*) from " + table);
+        String xid = writeUndecided();
+
+        for (String sql : dialect == Dialect.POSTGRESQL
+                ? List.of("create table snapshot as table %s")
+                : List.of("set statement innodb_lock_wait_timeout = 2 for update %s set id = 2",
+                        "begin not atomic update %s set id = 2; end", "if 1 then delete from %s; end if",
+                        "analyze delete from %s", "set @size = size_of()")) {
+            assertThat(outside(reader, sql.formatted(table))).as(sql).contains("AT table " + table);
+        }
+        assertThat(outside(reader, "create index on_id on " + table + " (id)",
+                (dialect == Dialect.POSTGRESQL ? "analyze " : "analyze table ") + table)).isEmpty();
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void insertionBypassesNeitherAnOwnerNorTheLimitToPlainReads() throws Exception {
+        database.execute("create table shown (id int primary key)", "create table loan (id int primary key)",
+                "create table instalment (id int primary key)", "insert into loan values (1)");
+        createFunction("shown_rows", "select count(*) from shown");
+        String xid = writer.begin();
+        assertThat(writer.scenario(xid, "Sessions.proxied", "begin", "select id from loan where id = 1 for update",
+                "insert into shown (id) values (1)", "commit")).isEmpty();
+
+        assertThat(outside(reader, "select shown_rows()")).isEmpty();
+        assertThat(outside(reader, "insert into " + table + " values (shown_rows())")).contains("AT table shown");
+        assertThat(outside(reader, "insert into instalment values (1)")).contains("AT table loan");
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void processThatHasSeenAnOutageLearnsOfLaterTables() throws Exception {
+        database.execute("create table " + table + "_rate (id int)", "create table " + table + "_fee (id int)");
+        assertThat(outside(reader, read + "_rate")).isEmpty();
+        server.kill();
+        try {
+            assertThat(outside(reader, read + "_fee")).isEmpty();
+        } finally {
+            server.revive();
+            server.awaitReady();
+        }
+        eventually(() -> writer.rollback(writer.begin()));
+        eventually(() -> reader.rollback(reader.begin()));
+        String xid = writeUndecided();
+
+        assertThat(outside(reader, read)).contains(REFUSED);
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
     }
 
     @Test
