@@ -55,6 +55,8 @@ public final class DubboCalls {
     }
 
     private static final ApplicationConfig APPLICATION = new ApplicationConfig("driver");
+    /** The version of a provider without filters. */
+    private static final String UNFILTERED = "2";
     private static final Map<String, Integer> PORTS = new HashMap<>();
 
     private static volatile Callable<String> handler;
@@ -73,7 +75,11 @@ public final class DubboCalls {
         switch (protocol) {
             case "injvm" -> reference.setScope("local");
             case "unmanaged" -> reference.setUrl("dubbo://127.0.0.2:" + PORTS.get("dubbo"));
+            case "unfiltered" -> reference.setUrl("dubbo://127.0.0.1:" + PORTS.get("dubbo"));
             default -> reference.setUrl(protocol + "://127.0.0.1:" + PORTS.get(protocol));
+        }
+        if (protocol.equals("unfiltered")) {
+            reference.setVersion(UNFILTERED);
         }
         if (!propagation.startsWith("seata")) {
             reference.setFilter("-default");
@@ -142,5 +148,14 @@ public final class DubboCalls {
         service.setInterface(Stock.class);
         service.setRef(new Provider());
         service.export();
+
+        ServiceConfig<Stock> unfiltered = new ServiceConfig<>();
+        unfiltered.setRegistry(new RegistryConfig(RegistryConfig.NO_AVAILABLE));
+        unfiltered.setProtocols(service.getProtocols());
+        unfiltered.setInterface(Stock.class);
+        unfiltered.setVersion(UNFILTERED);
+        unfiltered.setFilter("-default");
+        unfiltered.setRef(new Provider());
+        unfiltered.export();
     }
 }

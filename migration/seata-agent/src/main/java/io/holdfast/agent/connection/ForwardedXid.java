@@ -58,6 +58,13 @@ final class ForwardedXid {
                 Hook.on(ElementMatchers.nameEndsWith(".dubbo.rpc.filter.ContextFilter"),
                         ElementMatchers.named("invoke"),
                         call -> receiveHeaders(name -> attachment(call.argument(1), name))),
+                // A provider can be configured without either filter.
+                Hook.on(ElementMatchers.nameEndsWith(".dubbo.rpc.proxy.AbstractProxyInvoker")
+                        .or(ElementMatchers.nameEndsWith(".dubbo.rpc.stub.StubInvoker")),
+                        ElementMatchers.named("invoke"),
+                        call -> CURRENT.get() == null && Seata.xid() == null
+                                ? receiveHeaders(name -> attachment(call.argument(0), name))
+                                : null),
                 // The handler of a stream starts and receives its messages before Seata binds the xid.
                 Hook.onSeata(GRPC + "ServerTransactionInterceptor", "interceptCall",
                         call -> receive((String) Members.call(call.target(), "getRpcXid", call.argument(1)))),

@@ -81,6 +81,12 @@ class SeataAgentRpcIT {
         eventually(() -> assertThat(account.balance()).isEqualTo(100));
     }
 
+    @Test
+    void providerWithoutFiltersCannotIgnoreTheXid() throws Exception {
+        assertThat(run("dubbo:unfiltered:seata:write")).contains("nothing has bound yet");
+        assertVetoed();
+    }
+
     @ParameterizedTest
     @FieldSource("IN_PROCESS")
     void theCallerKeepsItsContext(String call) {
