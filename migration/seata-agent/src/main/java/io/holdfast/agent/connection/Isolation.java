@@ -98,7 +98,7 @@ final class Isolation {
         }
         requireWritable(target, text);
         if (mode == Participation.AT && effect == Effect.LOCK && !TableAccess.isWaived(target)) {
-            PendingTables.add(connection, target, effect);
+            Tables.claimLock(connection, target);
         }
         ParentLocks parents = new ParentLocks(connection, access);
         if (mode == Participation.XA && !isPostgres && effect == Effect.WRITE && !access.isCovered(target)) {

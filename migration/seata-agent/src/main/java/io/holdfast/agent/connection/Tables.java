@@ -1,5 +1,6 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
@@ -48,6 +49,15 @@ final class Tables {
         if (user == Participation.AT) {
             PendingTables.add(connection, table, Effect.WRITE);
         }
+    }
+
+    /** As an AT table, it would be closed to the Confirm of a pending Try. */
+    static void claimLock(Connection connection, String table) throws SQLException {
+        String name = connection.getCatalog() + "." + table;
+        if (Seata.xid() != null && OWNERS.get(name) == Participation.ACTION && !Waiver.SHARED_TABLES.lists(table)) {
+            throw new SQLException(Veto.refuse(describeMixedModes(name, Participation.ACTION)));
+        }
+        PendingTables.add(connection, table, Effect.LOCK);
     }
 
     static String describeMixedModes(String table, Participation other) {

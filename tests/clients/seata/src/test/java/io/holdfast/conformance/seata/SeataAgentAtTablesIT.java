@@ -234,6 +234,18 @@ class SeataAgentAtTablesIT {
     }
 
     @Test
+    void lockingReadCannotTakeTheTableOfAnAction() {
+        String xid = writer.begin();
+        assertThat(writer.scenario(xid, "Sessions.unproxied", "mode: TCC", "insert into " + table + " values (1)"))
+                .isEmpty();
+
+        assertThat(writer.scenario(xid, "Sessions.proxied", read + " where id = 1 for update"))
+                .contains("one mode per table");
+        assertThat(outside(reader, "delete from " + table)).isEmpty();
+        writer.rollback(xid);
+    }
+
+    @Test
     void viewsAndRoutinesAreFollowedToTheirTables() throws Exception {
         database.execute("create view " + table + "_inner as " + read,
                 "create view " + table + "_outer as select * from " + table + "_inner",
