@@ -93,11 +93,7 @@ final class CompletionReview {
                 && precedes(transaction, call, ResourceType.XA)) {
             return Incident.XA_IN_ACTION;
         }
-        if (isAction(resource) && !options.accepts(Risk.AT_IN_ACTIONS)
-                && precedes(transaction, call, ResourceType.AT)) {
-            return Incident.AT_IN_ACTION;
-        }
-        return switch (resource.type()) {
+        Incident ofBranch = switch (resource.type()) {
             // Its author relies on a fence that does not cover the compensation.
             case SAGA -> (usesFence(call) || call.mayBeRepetition() || mayHaveRunningAction(transaction))
                     && !options.accepts(Risk.UNFENCED_COMPENSATIONS)
@@ -108,6 +104,8 @@ final class CompletionReview {
                     : null;
             case AT, XA -> null;
         };
+        return ofBranch == null && isAction(resource) && !options.accepts(Risk.AT_IN_ACTIONS)
+                && precedes(transaction, call, ResourceType.AT) ? Incident.AT_IN_ACTION : ofBranch;
     }
 
     /** A fence covers one branch, and each attempt has its own. */

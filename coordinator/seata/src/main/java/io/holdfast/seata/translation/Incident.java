@@ -35,7 +35,8 @@ public enum Incident {
     XA_IN_ACTION("an action may have written through an XA data source, so it may be undone twice or not at all."
             + " Check the business data, then settle this transaction"),
     AT_IN_ACTION("an action may have written through an AT branch, so it may be undone twice or not at all."
-            + " Check the business data, then settle this transaction"),
+            + " Unless it calls no other action or service, check the transactions that the log names for this incident."
+            + " Then settle this transaction. See the risk at-in-actions"),
     MACHINE_AFTER_XA("a state machine could not see the writes of the XA branches of its transaction."
             + " Check the business data, then settle this transaction"),
     UNFENCED_COMPENSATION("a compensation may have run twice, or before the end of its action. Check the business data,"
@@ -246,7 +247,7 @@ public enum Incident {
                     DUPLICATE_DATA_SOURCE, CHANGED_KEY, RETRIED_WRITE, LEAKED_XID, REFUSED_QUERY, FORWARDED_ACTION,
                     SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, COMPENSATED_ACTION, CLOSED_AFTER_CANCEL,
                     UNREVIEWED_AT, UNREVIEWED_ACTION, LOCKING_READ, INTERRUPTED_STATE, LOSSY_CONTEXT,
-                    COMPENSATED_MACHINE,
+                    COMPENSATED_MACHINE, AT_IN_ACTION,
                     LOOP_STATE, RESTORED_BACKUP ->
                 true;
             default -> false;
