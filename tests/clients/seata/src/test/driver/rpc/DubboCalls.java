@@ -76,13 +76,17 @@ public final class DubboCalls {
             case "injvm" -> reference.setScope("local");
             case "unmanaged" -> reference.setUrl("dubbo://127.0.0.2:" + PORTS.get("dubbo"));
             case "unfiltered" -> reference.setUrl("dubbo://127.0.0.1:" + PORTS.get("dubbo"));
+            case "unfilteredTri" -> reference.setUrl("tri://127.0.0.1:" + PORTS.get("tri"));
             default -> reference.setUrl(protocol + "://127.0.0.1:" + PORTS.get(protocol));
         }
-        if (protocol.equals("unfiltered")) {
+        if (protocol.startsWith("unfiltered")) {
             reference.setVersion(UNFILTERED);
         }
         if (!propagation.startsWith("seata")) {
             reference.setFilter("-default");
+        }
+        if (propagation.equals("seata,oneWay")) {
+            reference.setParameters(new HashMap<>(Map.of("reserve.return", "false")));
         }
         Stock stock = reference.get();
         try {

@@ -1,5 +1,6 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.handoff.DubboCalls;
 import io.holdfast.agent.handoff.InProcessCalls;
 import io.holdfast.agent.handoff.LostXid;
 import io.holdfast.agent.handoff.RequestMarker;
@@ -11,7 +12,6 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -57,13 +57,13 @@ final class ForwardedXid {
                 // It precedes the filters of a provider, including that of Seata.
                 Hook.on(ElementMatchers.nameEndsWith(".dubbo.rpc.filter.ContextFilter"),
                         ElementMatchers.named("invoke"),
-                        call -> receiveHeaders(name -> attachment(call.argument(1), name))),
+                        call -> receiveHeaders(name -> DubboCalls.attachment(call.argument(1), name))),
                 // A provider can be configured without either filter.
                 Hook.on(ElementMatchers.nameEndsWith(".dubbo.rpc.proxy.AbstractProxyInvoker")
                         .or(ElementMatchers.nameEndsWith(".dubbo.rpc.stub.StubInvoker")),
                         ElementMatchers.named("invoke"),
                         call -> CURRENT.get() == null && Seata.xid() == null
-                                ? receiveHeaders(name -> attachment(call.argument(0), name))
+                                ? receiveHeaders(name -> DubboCalls.attachment(call.argument(0), name))
                                 : null),
                 // The handler of a stream starts and receives its messages before Seata binds the xid.
                 Hook.onSeata(GRPC + "ServerTransactionInterceptor", "interceptCall",
@@ -81,14 +81,6 @@ final class ForwardedXid {
         return Members.has(request, "getHeader")
                 ? receiveHeaders(name -> (String) Members.call(request, "getHeader", name))
                 : null;
-    }
-
-    /** Triple sends the names in lower case. */
-    private static @Nullable String attachment(Object dubboInvocation, String name) {
-        Object value = Members.call(dubboInvocation, "getAttachment", name);
-        return (String) (value != null
-                ? value
-                : Members.call(dubboInvocation, "getAttachment", name.toLowerCase(Locale.ROOT)));
     }
 
     private static @Nullable Completion receiveHeaders(Function<String, @Nullable String> headers) {

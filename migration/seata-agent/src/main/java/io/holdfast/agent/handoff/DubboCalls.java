@@ -11,6 +11,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the {@link HttpRule} to Dubbo's protocols, after all filters. Dubbo does not retry after an exception at that point. */
-final class DubboCalls {
+public final class DubboCalls {
 
     private DubboCalls() {
     }
@@ -65,13 +66,30 @@ final class DubboCalls {
         Object invocation = call.argument(0);
         if (origin != null && !"$echo".equals(Members.call(invocation, "getMethodName"))) {
             Object url = Members.get(call.target(), "getUrl");
-            Object xid = Members.call(invocation, "getAttachment", HttpRule.XID);
-            HttpRule.checkRpc(origin, "Dubbo", String.valueOf(Members.call(url, "getServiceInterface")),
-                    Members.get(url, "getAddress"),
-                    xid != null
-                            ? xid
-                            : Members.call(invocation, "getAttachment", HttpRule.XID.toLowerCase(Locale.ROOT)));
+            String xid = attachment(invocation, HttpRule.XID);
+            String service = String.valueOf(Members.call(url, "getServiceInterface"));
+            HttpRule.checkRpc(origin, "Dubbo", service, Members.get(url, "getAddress"), xid);
+            if (xid != null && origin.isOf(xid) && isOneWay(url, invocation)) {
+                String reason = "a one-way Dubbo call of " + service + " can fail unnoticed."
+                        + " Remove return=false, or call it with Seata's propagation NOT_SUPPORTED";
+                if (origin.veto(reason)) {
+                    throw new IllegalStateException(Veto.refuse(reason));
+                }
+            }
         }
         return null;
+    }
+
+    private static boolean isOneWay(Object url, Object invocation) {
+        return "false".equals(attachment(invocation, "return")) || "false".equalsIgnoreCase(
+                (String) Members.call(url, "getMethodParameter", Members.get(invocation, "getMethodName"), "return"));
+    }
+
+    /** Triple sends the names in lower case. */
+    public static @Nullable String attachment(Object invocation, String name) {
+        Object value = Members.call(invocation, "getAttachment", name);
+        return (String) (value != null
+                ? value
+                : Members.call(invocation, "getAttachment", name.toLowerCase(Locale.ROOT)));
     }
 }

@@ -96,10 +96,16 @@ public final class RpcHandler {
 
     /** Its callbacks have neither the xid nor an origin, so a veto alone would not stop their writes. */
     private static void refuseStream(Object dubboInvocation) {
-        Object[] arguments = Seata.xid() == null ? null : (Object[]) Members.call(dubboInvocation, "getArguments");
-        if (arguments != null && Arrays.stream(arguments).anyMatch(RpcHandler::isStreamObserver)) {
-            throw new IllegalStateException(Veto.refuse("a Dubbo stream would continue without its xid."
-                    + " Use a unary method, or call it with Seata's propagation NOT_SUPPORTED"));
+        String xid = Seata.xid() != null ? Seata.xid() : DubboCalls.attachment(dubboInvocation, HttpRule.XID);
+        Object[] arguments = xid == null ? null : (Object[]) Members.call(dubboInvocation, "getArguments");
+        if (xid != null && arguments != null && Arrays.stream(arguments).anyMatch(RpcHandler::isStreamObserver)) {
+            String reason = "a Dubbo stream would continue without its xid."
+                    + " Use a unary method, or call it with Seata's propagation NOT_SUPPORTED";
+            if (Seata.xid() == null) {
+                // The provider has no filter that binds it.
+                Veto.cast(xid, reason);
+            }
+            throw new IllegalStateException(Veto.refuse(reason));
         }
     }
 

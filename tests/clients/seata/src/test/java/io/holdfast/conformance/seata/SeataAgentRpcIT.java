@@ -153,6 +153,18 @@ class SeataAgentRpcIT {
         assertVetoed();
     }
 
+    @Test
+    void aDubboStreamIsRefusedWithoutFilters() throws Exception {
+        assertThat(run("dubbo:unfilteredTri:seata,stream:write")).contains("a Dubbo stream would continue");
+        assertVetoed();
+    }
+
+    @Test
+    void aOneWayDubboCallIsRefused() throws Exception {
+        assertThat(run("dubbo:dubbo:seata,oneWay:write")).contains("can fail unnoticed");
+        assertVetoed();
+    }
+
     /** The provider has an xid that Seata's filter does not bind, as has any filter before that. */
     @Test
     void aDubboProviderCannotWriteBeforeItsXidIsBound() throws Exception {
