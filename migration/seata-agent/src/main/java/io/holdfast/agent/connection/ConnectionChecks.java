@@ -19,7 +19,8 @@ public final class ConnectionChecks {
     public static List<Hook> hooks() {
         return Stream
                 .of(scopes(), DriverStatements.hooks(), DriverConnections.hooks(), ProxyConnections.hooks(),
-                        LocalRollbacks.hooks(), FencedWork.hooks(), RoutedActions.hooks(), ClientReads.hooks(),
+                        LocalRollbacks.hooks(), FencedWork.hooks(), RoutedActions.hooks(), FenceLocations.hooks(),
+                        ClientReads.hooks(),
                         KeyGenerators.hooks(), XaParameters.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), ForwardedXid.hooks(),
                         HandledExceptions.hooks(), RpcHandler.hooks())

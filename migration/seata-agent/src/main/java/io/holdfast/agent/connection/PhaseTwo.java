@@ -7,6 +7,7 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import net.bytebuddy.matcher.ElementMatchers;
@@ -20,10 +21,13 @@ final class PhaseTwo {
 
     final String xid;
     final String action;
+    /** What the branch has registered or last reported. */
+    final String data;
 
     private PhaseTwo(Call call) {
         xid = (String) call.argument(1);
         action = (String) call.argument(3);
+        data = Objects.toString(call.arguments()[4], "");
     }
 
     static Hook hookOn(String className) {

@@ -12,7 +12,6 @@ import io.holdfast.agent.table.Location;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -25,8 +24,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import javax.sql.DataSource;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
@@ -51,19 +48,13 @@ public final class RoutedActions {
                 return thread;
             });
 
-    private static volatile @Nullable DataSource fenceSource;
-
     private RoutedActions() {
     }
 
     static List<Hook> hooks() {
         // A later start would inherit the thread-local values of a request.
         PROBE.prestartCoreThread();
-        List<Hook> hooks = new ArrayList<>(Arrays.asList(
-                Hook.onSeata("rm.tcc.store.db.TCCFenceStoreDataBaseDAO", "queryTCCFenceDO",
-                        RoutedActions::findFenceRow),
-                Hook.onSeata("integration.tx.api.fence.store.db.CommonFenceStoreDataBaseDAO", "queryCommonFenceDO",
-                        RoutedActions::findFenceRow),
+        return Arrays.asList(
                 Hook.on(ElementMatchers.named(SUPPORT + "AbstractPlatformTransactionManager"),
                         ElementMatchers.named("getTransaction"),
                         RoutedActions::beforeBegin),
@@ -77,47 +68,7 @@ public final class RoutedActions {
                         call -> takeConnection(call, call.arguments()[0])),
                 Hook.on(ElementMatchers.nameEndsWith(".AbstractRoutingDataSource"),
                         ElementMatchers.named("getConnection"),
-                        RoutedActions::route)));
-        Seata.FENCE_HANDLERS
-                .forEach(handler -> hooks.add(Hook.onSeata(handler, "setDataSource", RoutedActions::configureFence)));
-        return hooks;
-    }
-
-    /** Later, the pool can return a connection whose schema a borrower has changed. */
-    private static @Nullable Completion configureFence(Call call) {
-        DataSource source = (DataSource) call.arguments()[0];
-        fenceSource = source;
-        try {
-            if (source != null) {
-                probe(source, Thread.currentThread().getContextClassLoader());
-            }
-        } catch (RuntimeException e) {
-            Logger.getLogger(RoutedActions.class.getName()).log(Level.FINE,
-                    "The first Try will read the schema of the fence", e);
-        }
-        return null;
-    }
-
-    /** In another schema, a Cancel would find no fence row and succeed. */
-    private static @Nullable Completion findFenceRow(Call call) throws Exception {
-        DataSource source = fenceSource;
-        if (source == null || !FencedWork.action().filter(action -> !Waiver.PARTIAL_FENCE.lists(action)).isPresent()) {
-            return null;
-        }
-        Completion leave = Scope.INTERNAL.enter();
-        try {
-            // A probe would wait for a second connection.
-            Optional<Location> expected = DEFAULTS.getOrDefault(source, Optional.empty());
-            Optional<Location> actual = expected.isPresent() ? locationOf((Connection) call.argument(0)) : expected;
-            if (actual.isPresent() && !actual.get().matches(expected.get())) {
-                throw new IllegalStateException(Veto.refuse("phase 2 has received a connection in " + actual.get()
-                        + ", but its fence is in " + expected.get()
-                        + ". Restore the schema of a connection before you close it"));
-            }
-            return null;
-        } finally {
-            leave.run();
-        }
+                        RoutedActions::route));
     }
 
     /** Returns the code that ends the state. */
@@ -195,7 +146,7 @@ public final class RoutedActions {
         }
     }
 
-    private static Optional<Location> defaultOf(DataSource source) {
+    static Optional<Location> defaultOf(DataSource source) {
         if (!DEFAULTS.containsKey(source)) {
             ClassLoader loader = Thread.currentThread().getContextClassLoader();
             try {
@@ -207,7 +158,7 @@ public final class RoutedActions {
         return Objects.requireNonNull(DEFAULTS.get(source));
     }
 
-    private static void probe(DataSource source, ClassLoader loader) {
+    static void probe(DataSource source, ClassLoader loader) {
         if (DEFAULTS.containsKey(source)) {
             return;
         }
@@ -223,7 +174,7 @@ public final class RoutedActions {
     }
 
     /** Empty for other databases. */
-    private static Optional<Location> locationOf(Connection connection) throws SQLException {
+    static Optional<Location> locationOf(Connection connection) throws SQLException {
         DatabaseMetaData database = connection.getMetaData();
         String product = database.getDatabaseProductName();
         return PRODUCTS.contains(product)

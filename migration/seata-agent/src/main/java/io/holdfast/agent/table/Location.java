@@ -1,10 +1,12 @@
 package io.holdfast.agent.table;
 
 import io.holdfast.agent.sql.Queries;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
+import java.util.UUID;
 
 /** Where a session finds tables whose names have no schema, including the undo log. Immutable. */
 public final class Location {
@@ -25,6 +27,19 @@ public final class Location {
 
     public boolean matches(Location other) {
         return url.equals(other.url) && (schemas.equals(other.schemas) || setting.equals(other.setting));
+    }
+
+    /** Can be stored without revealing the URL. Consists of hexadecimal digits, hyphens and a space. */
+    public String fingerprint() {
+        return digest(schemas) + " " + digest(setting);
+    }
+
+    public boolean matches(String fingerprint) {
+        return fingerprint.startsWith(digest(schemas)) || fingerprint.endsWith(digest(setting));
+    }
+
+    private String digest(String part) {
+        return UUID.nameUUIDFromBytes((url + " " + part).getBytes(StandardCharsets.UTF_8)).toString();
     }
 
     /** Omits the URL, which can contain a password. */

@@ -142,6 +142,30 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void cancelIsNotCompletedByAnotherDeployment() throws Exception {
+        Database other = dialect.database("billing");
+        other.execute(Database.FENCE_TABLE.replace("tcc_fence_log", "if not exists tcc_fence_log"));
+        String xid = shop.begin();
+        try (Application first = startDeployment("orders")) {
+            first.scenario(xid, "MovedFence.reserve", account.update(5));
+        }
+        try (Application second = startDeployment("billing")) {
+            second.scenario("", "MovedFence.configure");
+
+            assertThat(shop.rollback(xid)).isEqualTo("RollbackRetrying");
+            assertThat(second.output()).contains("its Try has used another URL or schema");
+            assertThat(other.column("select xid from tcc_fence_log")).isEmpty();
+        } finally {
+            other.execute("drop table tcc_fence_log");
+        }
+    }
+
+    private Application startDeployment(String database) throws Exception {
+        return new Application(ClientVersion.SELECTED, "regional", dialect, List.of(server), Application.WITH_AGENT,
+                "driver.mode=none", "driver.actions=Fenced", "driver.fenceDatabase=" + database);
+    }
+
+    @Test
     void confirmCannotWriteInAnXaTransactionOfItsOwn() throws Exception {
         try (Application ledger = Deployment.on(dialect).start("ledger", Application.WITH_AGENT, "driver.mode=xa",
                 "driver.actions=Fenced")) {
