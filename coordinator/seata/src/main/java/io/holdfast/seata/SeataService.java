@@ -21,10 +21,12 @@ import io.micrometer.core.instrument.Timer;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Connects the clients of one node with the coordinator. Thread-safe. */
 public final class SeataService implements RequestHandler {
@@ -32,6 +34,7 @@ public final class SeataService implements RequestHandler {
     private static final byte[] ACKNOWLEDGED = {};
 
     private final String advertised;
+    private final Supplier<String> coordinatorId;
     private final Cluster cluster;
     private final Translator translator;
     private final Consumer<String> reachable;
@@ -46,12 +49,15 @@ public final class SeataService implements RequestHandler {
 
     /**
      * @param advertised the address by which clients know this node. They send the requests of a transaction to the address in its xid
+     * @param coordinatorId equal on all nodes of a cluster, once that has a leader
      * @param reachable  receives each address for which a client has just connected
      */
-    public SeataService(String advertised, Cluster cluster, Availability availability, Translator translator,
+    public SeataService(String advertised, Supplier<String> coordinatorId, Cluster cluster, Availability availability,
+            Translator translator,
             Consumer<String> reachable,
             InstantSource clock, MeterRegistry registry) {
         this.advertised = advertised;
+        this.coordinatorId = coordinatorId;
         this.cluster = cluster;
         this.translator = translator;
         this.reachable = reachable;
@@ -98,6 +104,11 @@ public final class SeataService implements RequestHandler {
     private Timer latencyOf(MessageType type) {
         return Timer.builder("holdfast.seata.requests").description("Requests of Seata clients")
                 .tag("type", type.name().toLowerCase(Locale.ROOT)).register(registry);
+    }
+
+    @Override
+    public Optional<String> coordinatorId() {
+        return cluster.leader() == null ? Optional.empty() : Optional.of(coordinatorId.get());
     }
 
     /** A registration does not name the type of a resource. */

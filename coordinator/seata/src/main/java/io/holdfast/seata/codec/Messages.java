@@ -1,6 +1,9 @@
 package io.holdfast.seata.codec;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /** Encodes the bodies that the server sends. Thread-safe: no state. */
@@ -9,8 +12,6 @@ public final class Messages {
     /** The first line of the agent's request for AT tables, and of its response. */
     static final String AT_TABLES = "holdfast-at-tables\n";
 
-    /** The agent recognizes Holdfast by its suffix. */
-    private static final String SERVER_VERSION = "2.6.0-holdfast";
     /** The Go client cannot read longer errors. */
     private static final int MAX_ERROR_CHARS = 127;
     private static final Pattern NOT_ASCII = Pattern.compile("[^ -~]");
@@ -18,8 +19,12 @@ public final class Messages {
     private Messages() {
     }
 
-    public static byte[] registered(MessageType type) {
-        return new FieldWriter().int16(type.responseCode).flag(true).text16(SERVER_VERSION).toBytes();
+    /** Clients ignore what follows the numbers of the version. The agent recognizes Holdfast by it, and compares its servers. */
+    public static byte[] registered(MessageType type, Optional<String> coordinatorId) {
+        String fingerprint = coordinatorId.map(id -> "-" + Long.toHexString(
+                UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits())).orElse("");
+        return new FieldWriter().int16(type.responseCode).flag(true).text16("2.6.0" + fingerprint + "-holdfast")
+                .toBytes();
     }
 
     public static byte[] begun(String xid) {

@@ -180,7 +180,8 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
         if (!goAdmission.ignores(client, registration)) {
             registration.resourceIds().forEach(this::addResource);
             hazards.resourcesRegistered(client, registration.resourceIds());
-            write(new Frame(Frame.Kind.RESPONSE, frame.id(), Messages.registered(registration.type())));
+            write(new Frame(Frame.Kind.RESPONSE, frame.id(),
+                    Messages.registered(registration.type(), handler.coordinatorId())));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.holdfast.seata.session;
 
 import io.holdfast.seata.codec.Message;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** What the connections need from the rest of the server. Its methods are called on I/O threads, and must not block. */
@@ -15,6 +16,9 @@ public interface RequestHandler {
      * @param mayWait see {@link Invocation}
      */
     CompletableFuture<byte[]> handle(Client client, Message.Single request, boolean mayWait);
+
+    /** Distinguishes this server or cluster from others. Empty while a cluster has no leader. */
+    Optional<String> coordinatorId();
 
     /** A connection has named a resource for the first time. */
     void resourceAdded(Client client, String resourceId);

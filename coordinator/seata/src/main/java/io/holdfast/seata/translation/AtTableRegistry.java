@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +34,20 @@ final class AtTableRegistry {
     private static final String WRITTEN = "W";
     private static final String LOCKED = "L";
     private static final String ALL_TABLES = "*";
+    /** An agent relies on the absence of all tables for a statement whose own are unknown. */
+    private static final String ANY_TABLE = "";
     /** Tables that share a slot only wait for each other's leases. */
     private static final int LEASE_SLOTS = 1 << 16;
 
     private final AtomicLongArray leaseEndsMillis = new AtomicLongArray(LEASE_SLOTS);
     private final Coordinator coordinator;
     private final TranslationOptions options;
+    private final LongSupplier leaderSinceMillis;
     private final InstantSource clock;
 
-    AtTableRegistry(Coordinator coordinator, TranslationOptions options, InstantSource clock) {
+    AtTableRegistry(Coordinator coordinator, TranslationOptions options, LongSupplier leaderSinceMillis,
+            InstantSource clock) {
+        this.leaderSinceMillis = leaderSinceMillis;
         this.options = options;
         this.coordinator = coordinator;
         this.clock = clock;
@@ -51,7 +57,7 @@ final class AtTableRegistry {
         return switch (request.use()) {
             case UNLOCKED -> {
                 // A writer stores its table before it reads the lease, so one of both sees the other.
-                leaseEndsMillis.set(slotOf(request), clock.millis() + LEASE_MILLIS);
+                leaseEndsMillis.set(slotOf(request, request.table()), clock.millis() + LEASE_MILLIS);
                 yield find(request).thenApply(stored -> response(request, 0, stored));
             }
             case AT_WRITE, AT_LOCK -> find(request).thenCompose(stored -> add(request, stored))
@@ -92,14 +98,17 @@ final class AtTableRegistry {
                 : CompletableFuture.failedFuture(new IllegalArgumentException(((Reply.Refused) reply).message())));
     }
 
-    /** A lease that was granted after the list had changed relies on nothing. */
+    /** The leases of an earlier leader are unknown. A lease that was granted after the list had changed relies on nothing. */
     private long waitMillis(Request.AtTables request, StoredValue stored) {
-        long endMillis = Math.min(leaseEndsMillis.get(slotOf(request)), stored.updatedWallMillis() + LEASE_MILLIS);
+        long latestMillis = Math.max(leaderSinceMillis.getAsLong() + LEASE_MILLIS, Math.max(
+                leaseEndsMillis.get(slotOf(request, request.table())),
+                leaseEndsMillis.get(slotOf(request, ANY_TABLE))));
+        long endMillis = Math.min(latestMillis, stored.updatedWallMillis() + LEASE_MILLIS);
         return Math.clamp(endMillis - clock.millis(), 0, LEASE_MILLIS);
     }
 
-    private int slotOf(Request.AtTables request) {
-        return Math.floorMod(Objects.hash(keyOf(request), request.table()), LEASE_SLOTS);
+    private int slotOf(Request.AtTables request, String table) {
+        return Math.floorMod(Objects.hash(keyOf(request), table), LEASE_SLOTS);
     }
 
     private static byte[] response(Request.AtTables request, long waitMillis, @Nullable StoredValue stored) {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Executes the requests of all nodes on the leader. Thread-safe. */
@@ -36,11 +37,12 @@ public final class Translator {
      * @param engine           without flow rules and access checks
      * @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none
      * @param isSuspended      whether a restore still awaits its review
+     * @param leaderSinceMillis the wall time of the latest change of leader, or of the start of this node
      */
     public Translator(Function<String, Coordinator> coordinators, Coordinator engine, Incident.Recorder incidents,
             TranslationOptions options,
             Supplier<String> otherCoordinator, Supplier<CompletableFuture<Boolean>> isSuspended,
-            Reachability reachability, InstantSource clock,
+            Reachability reachability, LongSupplier leaderSinceMillis, InstantSource clock,
             MeterRegistry registry) {
         this.coordinators = coordinators;
         this.incidents = incidents;
@@ -51,7 +53,7 @@ public final class Translator {
         this.machines = new MachineRequests(options, incidents,
                 new MachineReview(options, clock, reachability));
         this.abandoned = new AbandonedRequests(options, incidents);
-        this.atTables = new AtTableRegistry(engine, options, clock);
+        this.atTables = new AtTableRegistry(engine, options, leaderSinceMillis, clock);
         this.reports = new BranchReports(options, incidents, clock);
         this.branches = new BranchRequests(options, incidents, otherCoordinator, registry);
     }

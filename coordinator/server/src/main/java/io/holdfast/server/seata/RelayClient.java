@@ -20,6 +20,7 @@ import io.holdfast.server.config.ClusterConfig;
 import io.holdfast.server.http.Leadership;
 import java.net.URI;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,8 +45,11 @@ final class RelayClient implements Cluster, AutoCloseable {
     private final ClientFactory factory;
     private final Map<URI, WebClient> clients = new ConcurrentHashMap<>();
     private final Set<SentRequest> requests = ConcurrentHashMap.newKeySet();
+    private final InstantSource clock;
+    private volatile long leaderSinceMillis;
 
-    RelayClient(ClusterPart cluster, @Nullable AccessToken token) {
+    RelayClient(ClusterPart cluster, @Nullable AccessToken token, InstantSource clock) {
+        this.clock = clock;
         this.cluster = cluster;
         this.token = token;
         ClientFactoryBuilder builder = ClientFactory.builder().connectTimeout(CONNECT_TIMEOUT)
@@ -55,15 +59,20 @@ final class RelayClient implements Cluster, AutoCloseable {
             builder.tlsCustomizer(tls -> tls.trustManager(trust));
         }
         factory = builder.build();
-        abortOnLeaderChange();
+        followLeader();
     }
 
     /** A leader that is frozen or cut off would otherwise hold its requests until their clients give up. */
-    private void abortOnLeaderChange() {
+    private void followLeader() {
         CompletableFuture<Void> change = cluster.leadership().change();
+        leaderSinceMillis = clock.millis();
         String leader = leader();
         requests.stream().filter(sent -> !sent.leader().equals(leader)).forEach(sent -> sent.response().abort());
-        var unused = change.thenRun(this::abortOnLeaderChange);
+        var unused = change.thenRun(this::followLeader);
+    }
+
+    long leaderSinceMillis() {
+        return leaderSinceMillis;
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -65,13 +66,14 @@ public final class SeataServer implements AutoCloseable {
     public SeataServer(ServerConfig server, SeataConfig config, Host host) {
         InstantSource clock = InstantSource.system();
         drainMillis = server.drainMillis();
-        relay = host.cluster() == null ? null : new RelayClient(host.cluster(), server.token());
+        relay = host.cluster() == null ? null : new RelayClient(host.cluster(), server.token(), clock);
+        long startMillis = clock.millis();
         Cluster cluster = relay == null ? Cluster.NONE : relay;
         ClusterPart node = host.cluster();
+        Supplier<String> coordinatorId = () -> node == null ? config.advertised() : node.group().get().toString();
         registration = config.registry() == null
                 ? null
-                : new ExclusiveRegistration(config.registry(),
-                        () -> node == null ? config.advertised() : node.group().get().toString());
+                : new ExclusiveRegistration(config.registry(), coordinatorId);
         PredecessorWatch predecessors = new PredecessorWatch(config.predecessors());
         predecessors.check();
         RestoreGuard restores = host.restores();
@@ -80,9 +82,9 @@ public final class SeataServer implements AutoCloseable {
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
                 host.engine(), incidents, config.translation(), () -> otherCoordinator(predecessors),
                 restores::isSuspended,
-                availability, clock,
+                availability, relay == null ? () -> startMillis : relay::leaderSinceMillis, clock,
                 host.registry());
-        service = new SeataService(config.advertised(), cluster, availability, translator,
+        service = new SeataService(config.advertised(), coordinatorId, cluster, availability, translator,
                 host.participants()::reachable, clock,
                 host.registry());
         host.participants()

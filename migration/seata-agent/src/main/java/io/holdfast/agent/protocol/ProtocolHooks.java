@@ -38,7 +38,7 @@ public final class ProtocolHooks {
 
     private static @Nullable Completion requireSupport(Call call) {
         Installation.requireComplete();
-        Servers.requireHoldfast();
+        Servers.requireOneHoldfast();
         String version = (String) Members.get(Seata.type("core.protocol.Version"), "getCurrent");
         if (!VERSIONS.matcher(version).matches()) {
             throw new IllegalStateException("Holdfast agent: " + call.name() + " was refused for Seata " + version

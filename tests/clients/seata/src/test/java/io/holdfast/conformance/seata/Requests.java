@@ -95,8 +95,12 @@ final class Requests {
 
     /** The request of an agent without a transaction manager. */
     static byte[] atWrite(String server, String database, String table) {
+        return atTables("AT_WRITE", server, database, table);
+    }
+
+    static byte[] atTables(String use, String server, String database, String table) {
         return body(13, "", Long.MIN_VALUE + 1, (byte) 2, "",
-                new LongText("holdfast-at-tables\nAT_WRITE\n" + server + "\n" + database + "\n" + table), AT);
+                new LongText("holdfast-at-tables\n" + use + "\n" + server + "\n" + database + "\n" + table), AT);
     }
 
     static byte[] readOnly(String xid, long branchId) {

@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +40,47 @@ class SeataAgentServerIT {
             eventually(Duration.ofMinutes(2),
                     () -> assertThatCode(() -> shop.transactional(account.add(5))).doesNotThrowAnyException());
             assertThat(account.balance()).isEqualTo(105);
+        }
+    }
+
+    @Test
+    void independentServersAreRefusedUntilOneRemains() throws Exception {
+        try (Server first = Server.launch("seata.acceptedRisks: []");
+                Server second = Server.launch("seata.acceptedRisks: []");
+                Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB,
+                        List.of(first, second),
+                        Application.WITH_AGENT, "driver.mode=at")) {
+            assertThatThrownBy(shop::begin).hasMessageContainingAll("are independent", first.address(),
+                    second.address());
+
+            second.kill();
+            eventually(() -> assertThatCode(shop::begin).doesNotThrowAnyException());
+        }
+    }
+
+    @Test
+    void newLeaderKeepsTheAtTablesAndWaitsOutEarlierLeases() throws Exception {
+        List<Server> nodes = new ArrayList<>(Server.launchCluster(3));
+        try (Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB, nodes,
+                Application.WITH_AGENT, "driver.mode=at")) {
+            Account account = Dialect.MARIADB.database("orders").newAccount();
+            eventually(() -> assertThatCode(() -> shop.transactional(account.add(5))).doesNotThrowAnyException());
+            Server leader = nodes
+                    .remove(Integer.parseInt(nodes.getFirst().get("cluster").path("leader").asText().substring(1)));
+            long start = System.nanoTime();
+            leader.kill();
+            leader.close();
+
+            try (RawClient agent = RawClient.java(nodes.getFirst(), "billing")) {
+                String response = agent.call(Requests.atWrite("jdbc:mysql://db/", "orders", "invoice")).error();
+
+                assertThat(response).endsWith("\nWaccount\nWinvoice\n");
+                assertThat(
+                        Duration.ofNanos(System.nanoTime() - start).plusMillis(Long.parseLong(response.split("\n")[1])))
+                        .isGreaterThan(Duration.ofMillis(3_500));
+            }
+        } finally {
+            nodes.forEach(Server::close);
         }
     }
 
@@ -99,7 +141,7 @@ class SeataAgentServerIT {
             try (from; to) {
                 for (int length; (length = from.getInputStream().read(buffer)) > 0;) {
                     to.getOutputStream().write(new String(buffer, 0, length, StandardCharsets.ISO_8859_1)
-                            .replace(".0-holdfast", ".0" + suffix).getBytes(StandardCharsets.ISO_8859_1));
+                            .replace("-holdfast", suffix).getBytes(StandardCharsets.ISO_8859_1));
                 }
             } catch (IOException closed) {
                 // Either side has disconnected.
