@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -57,12 +58,12 @@ final class OutsideStatements {
         List<Reference> extended = new ArrayList<>();
         Completion leave = Scope.INTERNAL.enter();
         try {
+            int openBlocks = 0;
             for (Tokens sql : Tokens.split(text, isPostgres)) {
-                if (!definesCode(sql)) {
+                if (openBlocks > 0 || definesCode(sql)) {
+                    openBlocks = Math.max(0, openBlocks + sql.openedBlocks());
+                } else {
                     new OutsideStatements(connection, sql.withoutSettings(), isPostgres).check(extended);
-                } else if (!isPostgres) {
-                    // The other statements are its body.
-                    break;
                 }
             }
         } finally {
@@ -83,6 +84,9 @@ final class OutsideStatements {
 
     /** @param extended receives the table of a plain insertion */
     private void check(List<Reference> extended) throws SQLException {
+        if (sql.is(0, "do", "execute")) {
+            checkUses(sql.name(0), StoredDefinitions.usedByBlock(sql, Database.of(connection)), "");
+        }
         if (!mayUseRows()) {
             return;
         }
@@ -123,7 +127,7 @@ final class OutsideStatements {
 
     /** @param path empty, or names the view or routine of the statement that uses the reference */
     private void check(Reference reference, String path) throws SQLException {
-        if (TableAccess.isWaived(reference.name) || !visited.add(reference)) {
+        if (TableAccess.isWaived(reference.subject()) || !visited.add(reference)) {
             return;
         }
         if (mode == Participation.NONE && reference.kind == Reference.Kind.TABLE && reference.effect != Effect.WRITE
@@ -144,16 +148,32 @@ final class OutsideStatements {
             check(Reference.toTable(reference.database, owner, Effect.WRITE),
                     " through the owned table " + reference.name);
         }
-        if (sql.readsDiagnostics()) {
-            // A query of the catalog would change its result.
+        checkUses(reference.subject(), usesOf(reference), path);
+    }
+
+    private List<Reference> usesOf(Reference reference) throws SQLException {
+        if (!sql.readsDiagnostics()) {
+            return StoredDefinitions.usedBy(reference, connection, isPostgres);
+        }
+        // A query of the catalog would change its result.
+        Optional<List<Reference>> known = StoredDefinitions.lastUsedBy(reference, connection);
+        if (!known.isPresent() && reference.kind == Reference.Kind.TABLE && AtTables.existIn(reference.database)) {
+            throw refusal(
+                    "the agent cannot look up " + reference.name + " without changing ROW_COUNT() or FOUND_ROWS()."
+                            + " Read that value in a statement of its own");
+        }
+        return known.orElse(Collections.emptyList());
+    }
+
+    private void checkUses(String user, List<Reference> uses, String path) throws SQLException {
+        if (TableAccess.isWaived(user)) {
             return;
         }
-        for (Reference used : StoredDefinitions.usedBy(reference, connection, isPostgres)) {
+        for (Reference used : uses) {
             if (used.kind != Reference.Kind.UNKNOWN_TABLES) {
-                check(used, path.isEmpty() ? " through " + reference.name : path);
+                check(used, path.isEmpty() ? " through " + user : path);
             } else if (AtTables.existIn(used.database)) {
-                throw refusal(reference.name
-                        + " runs outside AT mode, and may use undecided rows, because its"
+                throw refusal(user + " runs outside AT mode, and may use undecided rows, because its"
                         + " definition is hidden or builds SQL. If its results do not depend on AT tables, list it in "
                         + Waiver.UNLOCKED_TABLES.property());
             }

@@ -41,11 +41,10 @@ final class Tables {
     }
 
     static void claim(Connection connection, String table, Participation user) throws SQLException {
-        String name = connection.getCatalog() + "." + table;
-        Participation owner = OWNERS.size() < MAX_OWNERS ? OWNERS.putIfAbsent(name, user) : OWNERS.get(name);
-        if (owner != null && owner != user && !Waiver.SHARED_TABLES.lists(table)) {
-            throw new SQLException(Veto.refuse(describeMixedModes(name, Participation.ACTION)));
+        if (OWNERS.size() < MAX_OWNERS) {
+            OWNERS.putIfAbsent(connection.getCatalog() + "." + table, user);
         }
+        requireNoOtherOwner(connection, table, user);
         if (user == Participation.AT) {
             PendingTables.add(connection, table, Effect.WRITE);
         }
@@ -53,11 +52,18 @@ final class Tables {
 
     /** As an AT table, it would be closed to the Confirm of a pending Try. */
     static void claimLock(Connection connection, String table) throws SQLException {
-        String name = connection.getCatalog() + "." + table;
-        if (Seata.xid() != null && OWNERS.get(name) == Participation.ACTION && !Waiver.SHARED_TABLES.lists(table)) {
-            throw new SQLException(Veto.refuse(describeMixedModes(name, Participation.ACTION)));
+        if (Seata.xid() != null) {
+            requireNoOtherOwner(connection, table, Participation.AT);
         }
         PendingTables.add(connection, table, Effect.LOCK);
+    }
+
+    private static void requireNoOtherOwner(Connection connection, String table, Participation user)
+            throws SQLException {
+        String name = connection.getCatalog() + "." + table;
+        if (OWNERS.getOrDefault(name, user) != user && !Waiver.SHARED_TABLES.lists(table)) {
+            throw new SQLException(Veto.refuse(describeMixedModes(name, Participation.ACTION)));
+        }
     }
 
     static String describeMixedModes(String table, Participation other) {

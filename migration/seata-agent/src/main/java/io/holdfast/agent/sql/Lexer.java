@@ -68,6 +68,17 @@ public final class Lexer {
         return sql.substring(start, end);
     }
 
+    /** Of a string. */
+    String content() {
+        String text = text();
+        if (text.startsWith("$")) {
+            String quote = text.substring(0, text.indexOf('$', 1) + 1);
+            return text.replace(quote, "");
+        }
+        String content = text.substring(text.indexOf('\'') + 1, text.length() - 1).replace("''", "'");
+        return text.startsWith("'") ? content : content.replace("\\'", "'").replaceAll("\\\\[nrt]", "\n");
+    }
+
     private void skipNestedComment() {
         for (int depth = 1; depth > 0 && end < sql.length();) {
             int change = sql.startsWith("/*", end) ? 1 : sql.startsWith("*/", end) ? -1 : 0;

@@ -3,6 +3,7 @@ package io.holdfast.agent.sql;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -41,6 +42,11 @@ public final class RecentVerdicts<V> {
 
     void forget(List<String> key) {
         verdicts.remove(key);
+    }
+
+    /** However old it is. */
+    Optional<V> latest(List<String> key) {
+        return Optional.ofNullable(verdicts.get(key)).map(known -> known.value);
     }
 
     public V get(List<String> key, Inspection<V> inspection) throws SQLException {

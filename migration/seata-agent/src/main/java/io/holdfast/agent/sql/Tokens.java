@@ -17,8 +17,11 @@ public final class Tokens {
 
     final boolean isPostgres;
     private final List<String> tokens;
+    /** The strings of a {@code DO} statement, without their quotes. */
+    private final String block;
 
-    private Tokens(List<String> tokens, boolean isPostgres) {
+    private Tokens(List<String> tokens, boolean isPostgres, CharSequence block) {
+        this.block = block.toString();
         this.isPostgres = isPostgres;
         this.tokens = tokens;
     }
@@ -31,12 +34,17 @@ public final class Tokens {
     private static List<Tokens> scan(String sql, boolean isPostgres) {
         List<Tokens> statements = new ArrayList<>();
         List<String> tokens = new ArrayList<>();
+        StringBuilder block = new StringBuilder();
         for (Lexer lexer = new Lexer(sql, isPostgres); lexer.next();) {
             String text = lexer.text().toLowerCase(Locale.ROOT);
             if (text.equals(";")) {
-                statements.add(new Tokens(tokens, isPostgres));
+                statements.add(new Tokens(tokens, isPostgres, block));
                 tokens = new ArrayList<>();
+                block.setLength(0);
             } else if (lexer.kind() == Lexer.Kind.STRING) {
+                if (!tokens.isEmpty() && tokens.get(0).equals("do")) {
+                    block.append(lexer.content()).append(';');
+                }
                 tokens.add("'");
             } else if (lexer.kind() == Lexer.Kind.QUOTED) {
                 tokens.add("`" + text.substring(1, text.length() - 1));
@@ -44,9 +52,14 @@ public final class Tokens {
                 tokens.add(text);
             }
         }
-        statements.add(new Tokens(tokens, isPostgres));
+        statements.add(new Tokens(tokens, isPostgres, block));
         statements.removeIf(statement -> statement.size() == 0);
         return Collections.unmodifiableList(statements);
+    }
+
+    /** The body of PostgreSQL's anonymous block; empty for any other statement. */
+    String block() {
+        return isPostgres ? block : "";
     }
 
     public int size() {
@@ -75,14 +88,44 @@ public final class Tokens {
 
     /** At any position, because a statement can follow a label, a block or a condition. */
     public boolean hasWriteKeyword() {
-        return IntStream.range(0, size()).anyMatch(
-                i -> is(i, "insert", "update", "delete", "replace", "merge", "truncate", "load") && !is(i + 1, "("));
+        return hasCommand("insert", "update", "delete", "replace", "merge", "truncate", "load");
+    }
+
+    /** Some are also the names of functions. */
+    boolean hasCommand(String... keywords) {
+        return IntStream.range(0, size()).anyMatch(i -> is(i, keywords) && !is(i + 1, "("));
+    }
+
+    /** Can include other names of the assignments. */
+    List<String> assignedColumns() {
+        List<String> columns = new ArrayList<>();
+        boolean isAssigning = false;
+        for (int i = 0; i < size(); i++) {
+            isAssigning = is(i, "set") || is(i, "update") && is(i - 1, "key")
+                    || isAssigning && (!is(i, "where") || depthAt(i) > 0);
+            if (isAssigning && isName(i) && is(i + 1, "=", ",", ")") && is(i - 1, "set", "update", ",", ".", "(")) {
+                columns.add(name(i));
+            }
+        }
+        return columns;
+    }
+
+    private int depthAt(int index) {
+        List<String> before = tokens.subList(0, index);
+        return Collections.frequency(before, "(") - Collections.frequency(before, ")");
+    }
+
+    /** How many blocks of a stored routine it opens, less those that it closes. */
+    public int openedBlocks() {
+        return IntStream.range(0, size()).map(i -> is(i, "begin", "case") && !is(i - 1, "end", ".")
+                ? 1
+                : is(i, "end") && !is(i - 1, ".") && !is(i + 1, "if", "loop", "while", "repeat", "for") ? -1 : 0).sum();
     }
 
     /** The statement that MariaDB's {@code SET STATEMENT ... FOR} runs, or else this one. */
     public Tokens withoutSettings() {
         return is(0, "set") && is(1, "statement") && contains("for")
-                ? new Tokens(tokens.subList(tokens.indexOf("for") + 1, size()), isPostgres).withoutSettings()
+                ? new Tokens(tokens.subList(tokens.indexOf("for") + 1, size()), isPostgres, block).withoutSettings()
                 : this;
     }
 

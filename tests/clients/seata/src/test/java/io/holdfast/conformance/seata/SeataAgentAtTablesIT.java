@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -280,6 +281,114 @@ class SeataAgentAtTablesIT {
     }
 
     @Test
+    void blocksAndPreparedStatementsCannotHideTheirTables() throws Exception {
+        String xid = writeUndecided();
+
+        if (dialect == Dialect.POSTGRESQL) {
+            for (String block : List.of("do $body$ begin delete from %s; end $body$",
+                    "do 'begin perform ''x'' from %s; end'")) {
+                assertThat(outside(reader, block.formatted(table))).contains("AT table " + table);
+            }
+            assertThat(outside(reader,
+                    "do $$ begin if true then alter table " + table + " set (fillfactor = 90); end if; end $$"))
+                    .isEmpty();
+        } else {
+            for (String definition : List.of("create view %s_view as select 1",
+                    "create procedure %s_job() begin if 1 then select case when 1 then 2 end; end if; end")) {
+                assertThat(outside(reader, definition.formatted(table) + "; delete from " + table))
+                        .contains("AT table " + table);
+            }
+        }
+        assertThat(outside(reader, "execute sweep")).contains("is hidden or builds SQL");
+        assertThat(database.column(read)).containsExactly("1");
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void diagnosticsDoNotHideAView() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        database.execute("create view " + table + "_view as " + read, "create table " + table + "_log (n int)");
+        String xid = writeUndecided();
+        String log = "insert into " + table + "_log values ";
+
+        assertThat(outside(reader, log + "(7), (7)", log + "(row_count())", "exists: " + read + "_log where n = 2"))
+                .isEmpty();
+        assertThat(outside(reader, "select row_count() from " + table + "_view")).contains(REFUSED);
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void triggerIsFollowedForItsEvent() throws Exception {
+        String request = table + "_request";
+        String body = "begin update " + table + " set id = id + 1; ";
+        String trigger = "create trigger " + request + " after insert on " + request + " for each row ";
+        database.execute("create table " + request + " (id int)",
+                "create view " + request + "s as select * from " + request);
+        if (dialect == Dialect.POSTGRESQL) {
+            database.execute(
+                    "create function shift() returns trigger language plpgsql as $$ " + body + "return new; end $$");
+        }
+        database.execute(trigger + (dialect == Dialect.POSTGRESQL ? "execute function shift()" : body + "end"));
+        String xid = writeUndecided();
+
+        for (String target : List.of(request, request + "s")) {
+            assertThat(outside(reader, "insert into " + target + " values (1)"))
+                    .contains("through " + target + " depends on rows of the AT table " + table);
+        }
+        assertThat(outside(reader, read + "_request", "update " + request + " set id = 2", "delete from " + request))
+                .isEmpty();
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void cascadeIsFollowedToItsChildren() throws Exception {
+        String parent = table + "_payee";
+        database.execute("create table " + parent + " (id int primary key, name int)",
+                "alter table " + table + " add payee int",
+                "alter table " + table + " add foreign key (payee) references " + parent
+                        + " (id) on delete cascade on update cascade");
+        String xid = writeUndecided();
+
+        for (String sql : List.of("delete from %s", "update %s set name = 1, id = 2")) {
+            assertThat(outside(reader, sql.formatted(parent))).as(sql).contains("AT table " + table + ",");
+        }
+        assertThat(outside(reader, "insert into " + parent + " values (1, 1)",
+                "update " + parent + " p set name = 2 where p.id = 1")).isEmpty();
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void policiesRulesDefaultsAndForeignTablesAreFollowed() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        createFunction("number_of", "select count(*) from " + table);
+        database.execute("create table guarded (id int)", "create policy paid on guarded using (id in (" + read + "))",
+                "create table ruled (id int)", "create rule also as on delete to ruled do also delete from " + table,
+                "create table numbered (id int, n bigint default number_of())", "create foreign data wrapper link",
+                "create server remote foreign data wrapper link options (dbname 'orders')",
+                "create foreign table linked (id int) server remote options (table_name '" + table + "')");
+        String xid = writeUndecided();
+
+        for (String sql : List.of("table guarded", "delete from ruled", "insert into numbered (id) values (1)",
+                "table linked")) {
+            assertThat(outside(reader, sql)).as(sql).contains("AT table " + table);
+        }
+        assertThat(outside(reader, "table ruled", "table numbered")).isEmpty();
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
+    void firstTableWaitsForAProcessThatReliesOnHavingNone() throws Exception {
+        try (RawClient agent = RawClient.java(server, "reports")) {
+            long start = System.nanoTime();
+            agent.call(Requests.atTables("UNLOCKED", "jdbc:mysql://db/", "reports", ""));
+            String response = agent.call(Requests.atWrite("jdbc:mysql://db/", "reports", "first")).error();
+
+            assertThat(Duration.ofNanos(System.nanoTime() - start).plusMillis(Long.parseLong(response.split("\n")[1])))
+                    .isGreaterThan(Duration.ofMillis(3_500));
+        }
+    }
+
+    @Test
     void otherModeOfAnotherProcessCannotUseTheTable() throws Exception {
         database.execute("create view " + table + "_view as " + read);
         String lock = read + " where id = 1 for update";
@@ -306,14 +415,14 @@ class SeataAgentAtTablesIT {
     void listBeyondItsLimitCoversAllTables() throws Exception {
         try (RawClient agent = RawClient.java(server, "shards")) {
             assertThat(agent.call(Requests.atWrite("jdbc:mysql://db/", "billing", "first")).error())
-                    .endsWith("\n0\nWfirst\n");
+                    .endsWith("\nWfirst\n");
             for (int i = 0; i < 130; i++) {
                 agent.call(Requests.atWrite("jdbc:mysql://db/", "billing", "x".repeat(240) + i));
             }
 
             assertThat(agent.call(Requests.atWrite("jdbc:mysql://db/", "billing", "last")).error()).endsWith("\n*");
             assertThat(agent.call(Requests.atWrite("jdbc:mysql://db/", "other", "last")).error())
-                    .endsWith("\n0\nWlast\n");
+                    .endsWith("\nWlast\n").doesNotContain("first");
         }
     }
 
@@ -328,7 +437,8 @@ class SeataAgentAtTablesIT {
                 seata.resourceAliases: ["jdbc:mysql://a/app jdbc:mysql://replica/copy"]
                 """).awaitReady(); RawClient agent = RawClient.java(strict, "teams")) {
             agent.call(Requests.atWrite("jdbc:mysql://a:3306/", "app", "wallet"));
-            assertThat(agent.call(Requests.atWrite("jdbc:mysql://b/", "app", "cart")).error()).endsWith("\n0\nWcart\n");
+            assertThat(agent.call(Requests.atWrite("jdbc:mysql://b/", "app", "cart")).error()).endsWith("\nWcart\n")
+                    .doesNotContain("wallet");
             assertThat(agent.call(Requests.atWrite("jdbc:mysql://replica/", "copy", "cart")).error())
                     .contains("wallet");
         }
