@@ -106,6 +106,14 @@ public interface Fenced {
         });
     }
 
+    /** Runs the first statement in a Try, and the others in the first attempt of its Confirm. */
+    static Object confirming(ApplicationContext beans, String... statements) throws Exception {
+        DataSource pool = Databases.pool("orders");
+        configure(pool, new TransactionTemplate(new DataSourceTransactionManager(pool)));
+        NEXT_CONFIRM.set(() -> Stream.of(statements).skip(1).forEach(new JdbcTemplate(pool)::update));
+        return beans.getBean(Fenced.class).reserve(() -> new JdbcTemplate(pool).update(statements[0]) == 1);
+    }
+
     /** Like {@link #onConnection}, for a Try that has to reserve something. */
     static Object reserving(ApplicationContext beans, String... steps) throws Exception {
         String waiver = System.setProperty("holdfast.agent.actionsWithEmptyTry", "");

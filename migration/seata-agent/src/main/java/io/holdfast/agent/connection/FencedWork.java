@@ -60,6 +60,8 @@ final class FencedWork {
     private boolean hasWrittenSinceJoin;
     /** Whether a statement after that of the fence row may have changed a row. */
     private boolean hasChangedRows;
+    /** Whether an update or deletion has matched no row. */
+    private boolean hasMissedRows;
 
     private FencedWork(String xid, String action, Submitter submitter) {
         this.action = action;
@@ -215,12 +217,22 @@ final class FencedWork {
                     "the action " + action + " would get a phase 2 without its Try. Let no aspect or cache skip it,"
                             + " and implement it in a class that has or inherits its annotation"));
         }
-        if (submitter == Submitter.FENCED_TRY && !hasChangedRows && !Waiver.EMPTY_TRY.lists(action)
-                && !Waiver.PARTIAL_FENCE.lists(action)) {
+        if (!hasChangedRows && !Waiver.EMPTY_TRY.lists(action) && !Waiver.PARTIAL_FENCE.lists(action)) {
+            reviewWithoutChanges();
+        }
+    }
+
+    private void reviewWithoutChanges() {
+        if (submitter == Submitter.FENCED_TRY) {
             throw new IllegalStateException(Veto.refuse("the Try of " + action
                     + " has changed no row, but would still be confirmed or cancelled. Throw or return false for a decline or a"
                     + " duplicate. If it never reserves anything, as for a credit, list it in "
                     + Waiver.EMPTY_TRY.property()));
+        }
+        if (hasMissedRows && !Waiver.EMPTY_PHASE_TWO.lists(action)) {
+            throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
+                    + " has found no row to change, so the reservation of its Try may remain. Pass all keys and the tenant in the"
+                    + " context. If that is expected, list it in " + Waiver.EMPTY_PHASE_TWO.property()));
         }
     }
 
@@ -257,6 +269,7 @@ final class FencedWork {
             }
             boolean isChange = RowCounts.indicateChange(call, statements);
             current.hasChangedRows |= isChange;
+            current.hasMissedRows |= !isChange && statements.get(0).is(0, "update", "delete");
             // An ambiguous count can stand for an inserted row, which a repetition would find.
             if (isChange || RowCounts.of(call).anyMatch(count -> count != 0)) {
                 current.advice.noteWrite();

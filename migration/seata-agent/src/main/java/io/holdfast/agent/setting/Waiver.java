@@ -37,6 +37,7 @@ public enum Waiver {
     SHARED_METHODS("actionsWithSharedMethods"),
     NO_FENCE("actionsWithoutFence"),
     EMPTY_TRY("actionsWithEmptyTry"),
+    EMPTY_PHASE_TWO("actionsWithEmptyPhaseTwo"),
     PARTIAL_FENCE("actionsWithPartialFence"),
     /** Saga actions whose compensation needs no {@code TccHook}. */
     NO_ROLLBACK_HOOKS("actionsWithoutRollbackHooks"),

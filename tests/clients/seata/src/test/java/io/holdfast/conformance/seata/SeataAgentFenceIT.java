@@ -110,6 +110,25 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void confirmThatMissesItsReservationIsRepeated() throws Exception {
+        String refusal = "has found no row to change";
+        String miss = "update account set balance = 0 where id = 'of another tenant'";
+        try (Application strict = new Application(ClientVersion.SELECTED, "strict", dialect, List.of(server),
+                Application.WITH_AGENT, "driver.mode=none", "driver.actions=Fenced",
+                "holdfast.agent.actionsWithEmptyTry=")) {
+            String xid = strict.begin();
+            strict.scenario(xid, "Fenced.confirming", account.update(5), miss, account.update(5));
+            assertThat(strict.commit(xid)).isEqualTo("Committed");
+            assertThat(strict.output()).doesNotContain(refusal);
+
+            xid = strict.begin();
+            strict.scenario(xid, "Fenced.confirming", account.update(5), miss);
+            strict.commit(xid);
+            assertThat(strict.output()).contains(refusal);
+        }
+    }
+
+    @Test
     void tryCannotWeakenItsCommit() throws Exception {
         assertRefused("without synchronous_commit", "Fenced.execute", account.update(5),
                 "set local synchronous_commit = off");
