@@ -37,6 +37,12 @@ final class StoredValues {
 
     /** The transaction has already locked the row. */
     void requireEqual(List<Cell> row) throws SQLException {
+        for (Cell cell : row) {
+            // The driver reads NaN and the infinities as such, but cannot bind them.
+            if (cell.jdbcType() == Types.NUMERIC && cell.value() instanceof Double) {
+                throw refuse(cell);
+            }
+        }
         List<Cell> doubtful = row.stream().filter(this::isDoubtful).collect(Collectors.toList());
         if (doubtful.isEmpty()) {
             return;

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Scans the tables of MariaDB and MySQL for values that their drivers change. */
+/** Scans tables for values that their drivers change or cannot write back. */
 record ValueScan(Database database, Catalog catalog) {
 
     static final String DEFECT = "values that AT clients cannot restore (zero dates or generated keys, TINYINT(1) other than 0 and 1,"
-            + " or unsigned numbers beyond the signed range)";
+            + " unsigned numbers beyond the signed range, or a numeric that is not finite)";
 
-    private static final List<UnsafeValue> UNSAFE_VALUES = List.of(
+    private static final List<UnsafeValue> MYSQL_VALUES = List.of(
             new UnsafeValue("^tinyint[(]1[)]", "not in (0, 1)"),
             new UnsafeValue("^tinyint.*unsigned", "> " + Byte.MAX_VALUE),
             new UnsafeValue("^smallint.*unsigned", "> " + Short.MAX_VALUE),
@@ -20,16 +20,15 @@ record ValueScan(Database database, Catalog catalog) {
             new UnsafeValue("^bigint.*unsigned", "> " + Long.MAX_VALUE),
             new UnsafeValue("auto_increment", "= 0"),
             new UnsafeValue("^(date|timestamp)", "regexp '^0000|-00'"));
+    private static final List<UnsafeValue> POSTGRES_VALUES = List.of(
+            new UnsafeValue("^numeric$", "::text in ('NaN', 'Infinity', '-Infinity')"));
 
     private record UnsafeValue(String typePattern, String condition) {}
 
     List<String> findTables(Predicate<String> isIncluded) throws SQLException {
-        if (database.url().isPostgres()) {
-            return List.of();
-        }
         List<String> tables = new ArrayList<>();
         for (String table : database.column("select table_name from information_schema.tables"
-                + " where table_schema = database() and table_type = 'BASE TABLE'")) {
+                + " where table_schema = ? and table_type = 'BASE TABLE'", catalog.currentSchema())) {
             if (isIncluded.test(table) && hasUnsafeValue(table)) {
                 tables.add(table);
             }
@@ -38,11 +37,13 @@ record ValueScan(Database database, Catalog catalog) {
     }
 
     private boolean hasUnsafeValue(String table) throws SQLException {
+        boolean isPostgres = database.url().isPostgres();
         List<String> conditions = new ArrayList<>();
-        for (UnsafeValue value : UNSAFE_VALUES) {
+        for (UnsafeValue value : isPostgres ? POSTGRES_VALUES : MYSQL_VALUES) {
             for (String column : database.column("select column_name from information_schema.columns"
-                    + " where table_schema = database() and table_name = ? and concat(column_type, ' ', extra) regexp ?",
-                    table, value.typePattern())) {
+                    + " where table_schema = ? and table_name = ? and "
+                    + (isPostgres ? "data_type ~ ?" : "concat(column_type, ' ', extra) regexp ?"),
+                    catalog.currentSchema(), table, value.typePattern())) {
                 conditions.add(catalog.quote(column) + " " + value.condition());
             }
         }

@@ -84,6 +84,7 @@ class SeataCheckIT {
             expectUnsafe("a primary key", "create table item (id int, v int, primary key (id) include (v))");
             expectUnsafe("a primary key", "create table item (id int primary key deferrable)");
             expectUnsafe("a column name", "create table item (id int primary key, \"user\" text)");
+            expectUnsafeValue("numeric", "1", "'NaN'");
             expectUnsafe("row security", "create table item (id int primary key)",
                     "alter table item enable row level security");
             expectUnsafe("an engine", "create unlogged table item (id int primary key)");
@@ -174,10 +175,11 @@ class SeataCheckIT {
     }
 
     private void expectUnsafeValue(String type, String safe, String unsafe) throws Exception {
-        execute("create table item (id int primary key, `order` " + type + ")",
+        String column = url.startsWith("jdbc:postgresql") ? "\"order\"" : "`order`";
+        execute("create table item (id int primary key, " + column + " " + type + ")",
                 "insert into item values (1, " + safe + ")");
         assertThat(CheckRun.ofSchema("--database " + url).code()).isZero();
-        execute("update item set `order` = " + unsafe);
+        execute("update item set " + column + " = " + unsafe);
         assertThat(CheckRun.ofSchema("--database " + url).output()).contains("tables with values", "are unsafe");
         execute("drop table item");
     }

@@ -92,6 +92,13 @@ class SeataAgentTablesIT {
     }
 
     @Test
+    void numericThatIsNotANumberIsRefused() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        refuses("cannot restore", table("numeric", "'NaN'"), DELETE);
+        refuses("cannot restore", table("numeric", "'NaN'"), "update %s set v = 5 where id = 1");
+    }
+
+    @Test
     void valuesThatTheDriverChangesAreRefused() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
         refuses("cannot restore", table("tinyint(1)", "5"), DELETE);
