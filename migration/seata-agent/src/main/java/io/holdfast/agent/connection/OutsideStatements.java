@@ -84,8 +84,8 @@ final class OutsideStatements {
 
     /** @param extended receives the table of a plain insertion */
     private void check(List<Reference> extended) throws SQLException {
-        if (sql.is(0, "do", "execute")) {
-            checkUses(sql.name(0), StoredDefinitions.usedByBlock(sql, Database.of(connection)), "");
+        if (StoredDefinitions.areHiddenBy(sql)) {
+            checkUses(sql.name(0), StoredDefinitions.hiddenBy(sql, Database.of(connection)), "");
         }
         if (!mayUseRows()) {
             return;
@@ -174,7 +174,7 @@ final class OutsideStatements {
                 check(used, path.isEmpty() ? " through " + user : path);
             } else if (AtTables.existIn(used.database)) {
                 throw refusal(user + " runs outside AT mode, and may use undecided rows, because its"
-                        + " definition is hidden or builds SQL. If its results do not depend on AT tables, list it in "
+                        + " definition is hidden or builds SQL, or a name has Unicode escapes. If its results do not depend on AT tables, list it in "
                         + Waiver.UNLOCKED_TABLES.property());
             }
         }

@@ -67,10 +67,21 @@ public final class StoredDefinitions {
         return uses.getOrDefault(Arrays.asList(kind, name), Collections.emptyList());
     }
 
-    /** What a {@code DO} block or an {@code EXECUTE} uses; empty for any other statement. */
-    public static List<Reference> usedByBlock(Tokens sql, Database database) {
-        if (sql.is(0, "execute")) {
+    /** Whether a statement uses tables that {@link Reference#in} does not find. */
+    public static boolean areHiddenBy(Tokens sql) {
+        return sql.is(0, "do", "execute", "refresh") || sql.hasEscapedName();
+    }
+
+    public static List<Reference> hiddenBy(Tokens sql, Database database) {
+        if (sql.is(0, "execute") || sql.hasEscapedName()) {
             return usesOf("", database, sql.isPostgres);
+        }
+        if (sql.is(0, "refresh")) {
+            return sql.contains("no", "data")
+                    ? Collections.emptyList()
+                    : Collections.singletonList(
+                            Reference.toTable(database, sql.name(sql.size() - (sql.contains("with", "data") ? 3 : 1)),
+                                    Effect.NONE));
         }
         return sql.block().isEmpty() ? Collections.emptyList() : usesOf(sql.block(), database, true);
     }
@@ -94,7 +105,7 @@ public final class StoredDefinitions {
         List<Tokens> statements = Tokens
                 .split(isPostgres ? "select " + definition.replace(";", "; select ") : definition, isPostgres);
         List<Reference> references = new ArrayList<>();
-        if (definition.isEmpty() || statements.stream().anyMatch(StoredDefinitions::buildsSql)) {
+        if (definition.isEmpty() || statements.stream().anyMatch(sql -> buildsSql(sql) || sql.hasEscapedName())) {
             references.add(new Reference(Reference.Kind.UNKNOWN_TABLES, database, "", Effect.NONE));
         }
         for (Tokens sql : statements) {

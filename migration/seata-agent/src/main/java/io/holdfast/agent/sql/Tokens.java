@@ -129,6 +129,13 @@ public final class Tokens {
                 : this;
     }
 
+    /** PostgreSQL's {@code U&"name"}, which can encode any character. */
+    boolean hasEscapedName() {
+        return isPostgres && contains("u", "&")
+                && IntStream.range(2, size())
+                        .anyMatch(i -> is(i - 2, "u") && is(i - 1, "&") && tokens.get(i).startsWith("`"));
+    }
+
     public boolean skipsDuplicates() {
         return is(1, "ignore") || is(2, "ignore") || contains("do", "nothing");
     }

@@ -305,6 +305,19 @@ class SeataAgentAtTablesIT {
     }
 
     @Test
+    void escapedNameAndRefreshCannotHideTheirTables() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        database.execute("create materialized view " + table + "_totals as " + read);
+        String xid = writeUndecided();
+
+        assertThat(outside(reader, "delete from U&\"" + table + "\"")).contains("Unicode escapes");
+        assertThat(outside(reader, "refresh materialized view public." + table + "_totals with data"))
+                .contains(REFUSED);
+        assertThat(database.column(read + "_totals")).isEmpty();
+        assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
+    }
+
+    @Test
     void diagnosticsDoNotHideAView() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
         database.execute("create view " + table + "_view as " + read, "create table " + table + "_log (n int)");
