@@ -37,7 +37,8 @@ class SeataIncidentsIT {
             client.complete(client.nextCall());
 
             eventually(() -> assertThat(client.call(Requests.status(xid)).status()).isEqualTo(Received.ROLLBACKED));
-            assertThat(full.get("transactions?parent=" + xid).findValuesAsText("name")).containsExactly("AT_IN_ACTION");
+            assertThat(full.get("transactions?incident=true").findValuesAsText("name")).containsExactly("AT_IN_ACTION");
+            assertThat(full.output()).contains("a standing incident affects a Seata transaction", xid);
         }
     }
 
