@@ -85,8 +85,9 @@ public final class DubboCalls {
         if (!propagation.startsWith("seata")) {
             reference.setFilter("-default");
         }
-        if (propagation.equals("seata,oneWay")) {
-            reference.setParameters(new HashMap<>(Map.of("reserve.return", "false")));
+        if (propagation.contains("=")) {
+            String[] setting = propagation.split("[,=]");
+            reference.setParameters(new HashMap<>(Map.of(setting[1], setting[2])));
         }
         Stock stock = reference.get();
         try {

@@ -23,7 +23,7 @@ public final class ConnectionChecks {
                         ClientReads.hooks(),
                         KeyGenerators.hooks(), XaParameters.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), ForwardedXid.hooks(),
-                        HandledExceptions.hooks(), RpcHandler.hooks())
+                        HandledExceptions.hooks(), HiddenRpcFailures.hooks(), RpcHandler.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());
     }

@@ -9,9 +9,9 @@ import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Interceptor;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
-import io.holdfast.agent.protocol.Veto;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public final class DubboCalls {
     }
 
     static Stream<Hook> hooks() {
-        return Stream.concat(invokers(), Stream.of(
+        return Stream.concat(onCalls(DubboCalls::invoke), Stream.of(
                 Hook.on(nameEndsWith("DubboTransactionPropagationFilter"), named("invoke"),
                         DubboCalls::keepSuspended)));
     }
@@ -38,14 +38,17 @@ public final class DubboCalls {
         return null;
     }
 
-    /** An injvm provider runs on the thread of its caller, or in a task that is followed. */
-    private static Stream<Hook> invokers() {
+    /** Selects the calls of all protocols, after their filters. */
+    public static Stream<Hook> onCalls(Interceptor interceptor) {
         return Stream.of("org.apache.dubbo.rpc.protocol.", "com.alibaba.dubbo.rpc.protocol.").map(protocols -> Hook.on(
                 nameStartsWith(protocols).and(hasSuperType(named(protocols + "AbstractInvoker"))),
-                named("doInvoke").and(takesArguments(1)), call -> {
-                    RpcHandler.suspendedXid().ifPresent(xid -> removeXid(call.argument(0), xid));
-                    return call.type().getName().startsWith(protocols + "injvm.") ? null : check(call);
-                }));
+                named("doInvoke").and(takesArguments(1)), interceptor));
+    }
+
+    /** An injvm provider runs on the thread of its caller, or in a task that is followed. */
+    private static @Nullable Completion invoke(Call call) {
+        RpcHandler.suspendedXid().ifPresent(xid -> removeXid(call.argument(0), xid));
+        return call.type().getName().contains(".dubbo.rpc.protocol.injvm.") ? null : check(call);
     }
 
     /** Dubbo copies the attachments of a request to the calls of its handler, which would thus rejoin a suspended transaction. */
@@ -69,20 +72,14 @@ public final class DubboCalls {
             String xid = attachment(invocation, HttpRule.XID);
             String service = String.valueOf(Members.call(url, "getServiceInterface"));
             HttpRule.checkRpc(origin, "Dubbo", service, Members.get(url, "getAddress"), xid);
-            if (xid != null && origin.isOf(xid) && isOneWay(url, invocation)) {
-                String reason = "a one-way Dubbo call of " + service + " can fail unnoticed."
-                        + " Remove return=false, or call it with Seata's propagation NOT_SUPPORTED";
-                if (origin.veto(reason)) {
-                    throw new IllegalStateException(Veto.refuse(reason));
-                }
-            }
         }
         return null;
     }
 
-    private static boolean isOneWay(Object url, Object invocation) {
-        return "false".equals(attachment(invocation, "return")) || "false".equalsIgnoreCase(
-                (String) Members.call(url, "getMethodParameter", Members.get(invocation, "getMethodName"), "return"));
+    /** Whether a call of this invoker is work of the current thread, and not exempt as a host or as infrastructure. */
+    public static boolean isManaged(Object url) {
+        return !Infrastructure.isService(String.valueOf(Members.call(url, "getServiceInterface")))
+                && HttpRule.isManaged("https://" + Members.get(url, "getAddress"));
     }
 
     /** Triple sends the names in lower case. */
