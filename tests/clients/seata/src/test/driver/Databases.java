@@ -45,6 +45,7 @@ public final class Databases {
         pool.setUrl(System.getProperty("driver.url").replace("DATABASE", name) + "&socketTimeout=600000");
         pool.setMaxActive(POOL_SIZE);
         pool.setTestWhileIdle(false);
+        pool.setPoolPreparedStatements(Boolean.getBoolean("driver.cachesStatements"));
         return pool;
     }
 

@@ -32,6 +32,14 @@ final class ClientReads {
                 Hook.on(Driver.statements(),
                         ElementMatchers.named("executeQuery").and(ElementMatchers.takesArguments(String.class)),
                         ClientReads::omitRow),
+                // A pool can return the statement from its cache, which already has the lock.
+                Hook.on(Driver.statements(),
+                        ElementMatchers.named("executeQuery").and(ElementMatchers.takesArguments(0)), call -> {
+                            if (!READS_METADATA.get()) {
+                                READS_IMAGE.remove();
+                            }
+                            return null;
+                        }),
                 Hook.on(Driver.connections(), ElementMatchers.named("prepareStatement"), ClientReads::addLock));
     }
 
