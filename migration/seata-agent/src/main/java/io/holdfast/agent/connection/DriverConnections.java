@@ -62,6 +62,12 @@ final class DriverConnections {
         if (!isPartial || !isByClient) {
             HeldLocks.release(connection);
         }
+        if (transaction != null && commits && transaction.hasLostUndoItems()) {
+            throw transaction.refuseIgnoredEnd(connection);
+        }
+        if (transaction != null && isPartial && isByClient) {
+            transaction.beforePartialRollback();
+        }
         if (transaction != null && !isByClient && transaction.hasUndoItems()) {
             if (commits || isPartial) {
                 throw transaction.refuseBypass(connection);

@@ -18,6 +18,7 @@ import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.WritingFunctions;
 import io.holdfast.agent.table.DurableCommits;
+import io.holdfast.agent.table.StorageEngines;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -97,6 +98,9 @@ final class DriverStatements {
             Optional.ofNullable(FencedWork.countRows(call, connection, statements, effect))
                     .ifPresent(resultChecks::add);
             FencedWork.check(connection, sql, effect, isPostgres);
+            if (effect == Effect.WRITE && !isPostgres && FencedWork.isOn(connection) && !Tables.areUnmanaged(sql)) {
+                requireTransactionalEngine(connection, text);
+            }
             if (participation == Participation.AT || participation == Participation.XA
                     || effect == Effect.WRITE && Seata.xid() != null) {
                 refuseDiagnostics(sql);
@@ -221,7 +225,11 @@ final class DriverStatements {
             Tables.claim(connection, sql, participation);
         }
         if (effect == Effect.WRITE && !Scope.XA_TEMPLATE.isEntered() && !connection.getAutoCommit()) {
-            LocalTransaction.addWrite(connection, isAt ? ProxyConnections.currentBuffer() : null);
+            LocalTransaction transaction = LocalTransaction.addWrite(connection,
+                    isAt ? ProxyConnections.currentBuffer() : null);
+            if (isAt) {
+                ProxyConnections.noteWrite(transaction);
+            }
         }
     }
 
@@ -252,7 +260,7 @@ final class DriverStatements {
                 : (Seata.xid() == null ? "@GlobalLock needs an AT data source. " : "")
                         + "Get the connection from a proxied data source after the global transaction has begun (set"
                         + " spring.jpa.open-in-view=false), do not unwrap it, and use execute, executeQuery, executeUpdate"
-                        + " or executeBatch. For work that must survive a rollback, suspend the global transaction or set "
+                        + " or executeBatch. For work that must survive a rollback or that a calling state machine compensates, suspend the global transaction or set "
                         + Waiver.UNMANAGED_TABLES.property();
         throw new SQLException(Veto.refuse((effect == Effect.LOCK ? "a locking read" : "a write")
                 + Tables.of(sql).stream().findFirst().map(table -> " of " + table).orElse("")
@@ -280,6 +288,18 @@ final class DriverStatements {
         try {
             return WritingFunctions.in(sql, connection, isPostgres)
                     .filter(name -> !Waiver.UNMANAGED_FUNCTIONS.lists(name)).findFirst().orElse(null);
+        } finally {
+            leave.run();
+        }
+    }
+
+    private static void requireTransactionalEngine(Connection connection, String text) throws Exception {
+        Completion leave = Scope.INTERNAL.enter();
+        try {
+            String objection = StorageEngines.objectionTo(text, connection, "a fenced method");
+            if (objection != null) {
+                throw new SQLException(Veto.refuse(objection));
+            }
         } finally {
             leave.run();
         }

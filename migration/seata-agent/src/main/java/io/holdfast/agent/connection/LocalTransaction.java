@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** The uncommitted writes on a connection of a driver. Thread-safe. */
 final class LocalTransaction {
 
+    static final String IGNORED_END = "a wrapper below Seata's proxy has ignored the end of a local transaction with AT writes, as"
+            + " @DSTransactional does. Use @Transactional, and proxy the pools themselves, as with spring.datasource.dynamic.seata=true";
+
     private static final Map<Connection, LocalTransaction> OPEN = Collections.synchronizedMap(new WeakHashMap<>());
     /** Includes transactions without writes, which have lost their locks. */
     private static final Set<Connection> ABORTED = Collections
@@ -26,6 +29,8 @@ final class LocalTransaction {
     private final @Nullable String xid;
     private final Thread writer = Thread.currentThread();
     private volatile @Nullable UndoBuffer buffer;
+    /** The client clears its buffer once it has ended the transaction, even if a wrapper below its proxy has ignored that. */
+    private volatile boolean hadUndoItems;
 
     private LocalTransaction(@Nullable String xid) {
         this.xid = xid;
@@ -36,12 +41,15 @@ final class LocalTransaction {
     }
 
     /** @param buffer where the client records the write, if it does */
-    static void addWrite(Connection connection, @Nullable UndoBuffer buffer) throws SQLException {
+    static LocalTransaction addWrite(Connection connection, @Nullable UndoBuffer buffer) throws SQLException {
         String xid = buffer == null ? null : Seata.xid();
         LocalTransaction transaction = OPEN.computeIfAbsent(connection, key -> new LocalTransaction(xid));
         if (!Objects.equals(xid, transaction.xid)) {
             throw transaction.refuse("a local transaction mixes AT writes of a global transaction with other writes."
                     + " End it before you begin or suspend a global transaction or call an action, or use another connection");
+        }
+        if (transaction.hasLostUndoItems()) {
+            throw transaction.refuseIgnoredEnd(connection);
         }
         if (buffer != null) {
             transaction.buffer = buffer;
@@ -49,6 +57,31 @@ final class LocalTransaction {
         if (xid != null) {
             BRANCHES.add(transaction);
         }
+        return transaction;
+    }
+
+    void afterStatement() {
+        hadUndoItems = hasUndoItems();
+    }
+
+    /** The client then removes the undo items since the savepoint, which can be all. */
+    void beforePartialRollback() {
+        hadUndoItems = false;
+    }
+
+    boolean hasLostUndoItems() {
+        return hadUndoItems && !Objects.requireNonNull(buffer).hasItems();
+    }
+
+    /** Whether the driver still has writes of a global transaction that the client has recorded there. */
+    static boolean isOpen(UndoBuffer buffer) {
+        return BRANCHES.stream().anyMatch(branch -> branch.hadUndoItems && buffer.isSameAs(branch.buffer));
+    }
+
+    SQLException refuseIgnoredEnd(Connection connection) throws SQLException {
+        SQLException refusal = refuse(IGNORED_END);
+        connection.rollback();
+        return refusal;
     }
 
     static void end(Connection connection) {
@@ -72,7 +105,7 @@ final class LocalTransaction {
     }
 
     boolean hasUndoItems() {
-        return buffer != null && buffer.hasItems();
+        return hadUndoItems || buffer != null && buffer.hasItems();
     }
 
     /** Without this, a later commit of the proxy would store undo logs for writes that the database has discarded. */

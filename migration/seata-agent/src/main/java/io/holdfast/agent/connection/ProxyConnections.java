@@ -12,6 +12,7 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Vetoes a global transaction if Seata's AT connection loses its writes. */
@@ -27,6 +28,8 @@ final class ProxyConnections {
         final Object statement;
         @Nullable
         String xidOfFailedCommit;
+        @Nullable
+        LocalTransaction transaction;
 
         Execution(Object statement) {
             this.statement = statement;
@@ -48,6 +51,11 @@ final class ProxyConnections {
         return new UndoBuffer(Members.get(Objects.requireNonNull(EXECUTION.get()).statement, "getConnectionProxy"));
     }
 
+    /** Requires {@link Scope#AT_TEMPLATE}. */
+    static void noteWrite(LocalTransaction transaction) {
+        Objects.requireNonNull(EXECUTION.get()).transaction = transaction;
+    }
+
     private static Completion execute(Call call) {
         Execution outer = EXECUTION.get();
         // Both overloads end with the statement, a callback and its arguments.
@@ -55,6 +63,7 @@ final class ProxyConnections {
         EXECUTION.set(execution);
         return Scope.AT_TEMPLATE.enter(() -> {
             EXECUTION.set(outer);
+            Optional.ofNullable(execution.transaction).ifPresent(LocalTransaction::afterStatement);
             if (call.failure() != null && execution.xidOfFailedCommit != null) {
                 Veto.cast(execution.xidOfFailedCommit, FAILED_COMMIT);
             }
@@ -69,6 +78,10 @@ final class ProxyConnections {
         return Scope.PROXY.enter(() -> {
             if (isImplicitUnderLock && call.failure() != null) {
                 HiddenFailures.report(null, "the commit of pending writes has failed when auto-commit was restored");
+            }
+            if (xid != null && call.failure() == null && !buffer.hasItems() && LocalTransaction.isOpen(buffer)) {
+                Veto.cast(xid, LocalTransaction.IGNORED_END);
+                throw new SQLException(Veto.refuse(LocalTransaction.IGNORED_END));
             }
             if (xid == null || call.failure() == null) {
                 return;

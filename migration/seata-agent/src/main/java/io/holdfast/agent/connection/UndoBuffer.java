@@ -22,6 +22,10 @@ final class UndoBuffer {
         return hasItems() ? (String) Members.call(context, "getXid") : null;
     }
 
+    boolean isSameAs(@Nullable UndoBuffer other) {
+        return other != null && context.equals(other.context);
+    }
+
     void clear() {
         Members.call(context, "reset");
     }

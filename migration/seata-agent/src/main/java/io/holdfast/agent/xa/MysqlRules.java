@@ -4,13 +4,12 @@ import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Queries;
 import io.holdfast.agent.sql.RecentVerdicts;
 import io.holdfast.agent.sql.Tokens;
+import io.holdfast.agent.table.StorageEngines;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -18,23 +17,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** MariaDB and MySQL refuse DDL and commits within a branch, but accept writes to engines without transactions. */
 final class MysqlRules implements DatabaseRules {
 
-    private static final String NAME = "(`[^`]++`|[\\p{L}\\w$]++)";
-    private static final Pattern TARGET = Pattern.compile("(?:\\s|/\\*.*?\\*/)*+(?:insert|replace|update|delete)\\s++"
-            + "(?:(?:low_priority|high_priority|delayed|quick|ignore|into|from)\\s++)*+(?:" + NAME + "\\.)?" + NAME,
-            Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     private static final int NO_SAVEPOINTS = 1178;
     private static final int INCOMPLETE_ROLLBACK = 1196;
-    private static final int MAX_TABLES = 10_000;
-    /** An outdated entry only defers the refusal to {@link #hasIrreversibleWrites}. */
-    private static final Map<List<String>, Boolean> TRANSACTIONAL = new ConcurrentHashMap<>();
     private static final RecentVerdicts<Set<String>> VIEWS = new RecentVerdicts<>();
     /** One entry for each data source. */
     private static final Map<String, Boolean> DETACHES = new ConcurrentHashMap<>();
@@ -59,34 +49,9 @@ final class MysqlRules implements DatabaseRules {
                 return "a view or procedure can hide shared locks, which end before the global commit. Lock and write base tables directly";
             }
         }
-        Matcher target = TARGET.matcher(sql);
         String end = DatabaseRules.objectionToEnd(statements);
-        if (end != null || !target.lookingAt()) {
-            return end;
-        }
-        String schema = target.group(1) == null ? connection.getCatalog() : target.group(1).replace("`", "");
-        String table = target.group(2).replace("`", "");
-        List<String> key = Arrays.asList(resourceId, schema, table);
-        if (TRANSACTIONAL.containsKey(key)) {
-            return null;
-        }
-        try (PreparedStatement query = connection.prepareStatement("select engine from information_schema.tables"
-                + " join information_schema.engines using (engine)"
-                + " where table_schema = ? and table_name = ? and xa <> 'YES'")) {
-            query.setString(1, schema);
-            query.setString(2, table);
-            try (ResultSet engine = query.executeQuery()) {
-                if (engine.next()) {
-                    return "the table " + table + " has the engine " + engine.getString(1)
-                            + ", which cannot roll back an XA branch. Convert it to InnoDB";
-                }
-            }
-        }
-        if (TRANSACTIONAL.size() >= MAX_TABLES) {
-            TRANSACTIONAL.clear();
-        }
-        TRANSACTIONAL.put(key, true);
-        return null;
+        // An outdated result only defers the refusal to hasIrreversibleWrites.
+        return end != null ? end : StorageEngines.objectionTo(sql, connection, "an XA branch");
     }
 
     private boolean namesView(Tokens sql) throws SQLException {

@@ -102,6 +102,39 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void wrapperBelowTheProxyCannotDeferTheEnd() throws Exception {
+        try (Application deferring = deployment.start("deferring", Application.WITH_AGENT, "driver.mode=none")) {
+            for (List<String> steps : List.of(List.of(write, "commit"), List.of(write, "rollback"),
+                    List.of(write, "rollback", write, "commit"), List.of(write))) {
+                String xid = shop.begin();
+                assertThat(deferring.scenario(xid, "DeferredTransactions.run", steps.toArray(String[]::new)))
+                        .contains("has ignored the end of a local transaction");
+                assertThat(account.balance()).isEqualTo(100);
+                shop.rollback(xid);
+            }
+        }
+    }
+
+    @Test
+    void poolCanCacheStatements() throws Exception {
+        deployment.orders.execute("create table coupon (id int primary key, code int unique)");
+        try (Application caching = deployment.start("caching", Application.WITH_AGENT, "driver.mode=at",
+                "driver.cachesStatements=true", "holdfast.agent.unlockedTables=")) {
+            String xid = caching.begin();
+            for (int id = 1; id <= 3; id++) {
+                assertThat(caching.scenario(xid, "Sessions.proxied",
+                        "bound: insert into coupon (id, code) values (?, ?) | " + id + "," + id,
+                        "bound: update coupon set code = ? where id = ? | " + -id + "," + id)).isEmpty();
+            }
+            assertThat(deployment.orders.column("select code from coupon order by id")).containsExactly("-1", "-2",
+                    "-3");
+
+            assertThat(caching.rollback(xid)).isEqualTo("Rollbacked");
+            assertThat(deployment.orders.column("select id from coupon")).isEmpty();
+        }
+    }
+
+    @Test
     void writesAndLocksPastTheProxyAreRefused() {
         for (String step : List.of(write, lock, "plain: " + write, "large: " + write, "batch: " + write,
                 "updateRow: " + account.select().replace("balance", "*"))) {

@@ -129,6 +129,16 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void tryCannotWriteWhatItsFenceCannotRollBack() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        account.database().execute("create table if not exists legacy_hold (id int) engine MyISAM");
+
+        assertRefused("has the engine MyISAM", "Fenced.execute", account.update(5),
+                "insert into legacy_hold values (1)");
+        assertThat(account.database().column("select id from legacy_hold")).isEmpty();
+    }
+
+    @Test
     void tryCannotWeakenItsCommit() throws Exception {
         assertRefused("without synchronous_commit", "Fenced.execute", account.update(5),
                 "set local synchronous_commit = off");
