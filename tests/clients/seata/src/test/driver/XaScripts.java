@@ -28,6 +28,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.event.TransactionalApplicationListener;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** JDBC calls on an XA connection that stays open between scenarios. Each pool has one connection, so the next user meets whatever is left on it. */
@@ -159,6 +160,18 @@ final class XaScripts {
                     .onApplicationEvent(new PayloadApplicationEvent<>(beans, "committed"));
             return new JdbcTemplate(source).update(sql[0]);
         });
+    }
+
+    /** The same with a listener that JPA's final flush would register. */
+    static Object withLateListener(ApplicationContext beans, String... sql) {
+        return new TransactionTemplate(new DataSourceTransactionManager(source) {
+            @Override
+            protected void doCommit(DefaultTransactionStatus status) {
+                TransactionalApplicationListener.<String>forPayload(System.err::println)
+                        .onApplicationEvent(new PayloadApplicationEvent<>(beans, "committed"));
+                super.doCommit(status);
+            }
+        }).execute(status -> new JdbcTemplate(source).update(sql[0]));
     }
 
     /** Takes an xid and a branch id, and commits that branch as for a call whose response is lost. */

@@ -95,7 +95,7 @@ final class FencedWork {
                     if (current != null && current.joined == 0) {
                         current.requireCompleteMethod();
                         current.sessions.beforeFenceCommits();
-                        current.requireNoCallbacks(call.type().getClassLoader());
+                        current.requireNoCallbacks();
                     }
                     return null;
                 }));
@@ -237,8 +237,8 @@ final class FencedWork {
     }
 
     /** They would run after the rest of the method. After a crash, the fence would skip the retry that repeats one. */
-    private void requireNoCallbacks(ClassLoader spring) throws ReflectiveOperationException {
-        if (!Waiver.PARTIAL_FENCE.lists(action) && SpringCallbacks.haveApplicationWork(spring)) {
+    private void requireNoCallbacks() {
+        if (!Waiver.PARTIAL_FENCE.lists(action) && SpringCallbacks.haveApplicationWork()) {
             throw new IllegalStateException(Veto.refuse("the action " + action
                     + " has a transaction listener or callback, which its fence would defer. Call it directly, or set "
                     + Waiver.PARTIAL_FENCE.property()));

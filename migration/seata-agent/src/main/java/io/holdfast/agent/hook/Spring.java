@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
@@ -27,6 +28,13 @@ public final class Spring {
 
     public static boolean isInWritingTransaction() {
         return CONTEXT != null && isInTransaction() && !(Boolean) Members.get(CONTEXT, "isCurrentTransactionReadOnly");
+    }
+
+    /** The callbacks of this thread's transaction. */
+    public static List<?> synchronizations() {
+        return CONTEXT != null && (Boolean) Members.get(CONTEXT, "isSynchronizationActive")
+                ? (List<?>) Members.get(CONTEXT, "getSynchronizations")
+                : Collections.emptyList();
     }
 
     /** The holders of the connections and sessions of this thread. */

@@ -445,6 +445,13 @@ class SeataAgentXaIT {
     }
 
     @Test
+    void listenerOfTheFinalFlushIsRefused() throws Exception {
+        assertThatThrownBy(() -> bank.scenario(xid, "XaScripts.withLateListener", add))
+                .hasMessageContaining("only prepared");
+        assertVetoed("only prepared");
+    }
+
+    @Test
     void rollbackOfAnAutoCommitStatementVetoes() throws Exception {
         run("open", add, "rollback", "close");
         assertVetoed("was rolled back");
