@@ -31,8 +31,10 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.interceptor.MatchAlwaysTransactionAttributeSource;
@@ -207,6 +209,18 @@ public interface Fenced {
         });
     }
 
+    /** Runs {@link Mappings} in a Try, which then declines. */
+    static Object mapped(ApplicationContext beans, String... arguments) throws Exception {
+        DataSource source = beans.getBean(Databases.class).source("orders");
+        configure(source, new TransactionTemplate(new DataSourceTransactionManager(source)));
+        FutureTask<Object> steps = new FutureTask<>(() -> Mappings.run(beans, arguments));
+        new FutureTask<>(() -> beans.getBean(Fenced.class).reserve(() -> {
+            steps.run();
+            return false;
+        })).run();
+        return steps.get(0, TimeUnit.SECONDS);
+    }
+
     /** Takes an account and the steps of each local transaction of a Try; see {@link Entities}. Returns the last result. */
     static Object merge(ApplicationContext beans, String... arguments) throws Exception {
         Entities entities = Entities.of(beans);
@@ -281,6 +295,32 @@ public interface Fenced {
         }
     }
 
+    /** Like Spring Data's {@code ChainedTransactionManager}. */
+    static TransactionTemplate chain(TransactionTemplate first, TransactionTemplate second) {
+        return new TransactionTemplate(new PlatformTransactionManager() {
+            private TransactionStatus inner;
+
+            @Override
+            public TransactionStatus getTransaction(TransactionDefinition definition) {
+                TransactionStatus outer = first.getTransactionManager().getTransaction(definition);
+                inner = second.getTransactionManager().getTransaction(definition);
+                return outer;
+            }
+
+            @Override
+            public void commit(TransactionStatus outer) {
+                second.getTransactionManager().commit(inner);
+                first.getTransactionManager().commit(outer);
+            }
+
+            @Override
+            public void rollback(TransactionStatus outer) {
+                second.getTransactionManager().rollback(inner);
+                first.getTransactionManager().rollback(outer);
+            }
+        });
+    }
+
     static Object run(ApplicationContext beans, String... arguments) throws Exception {
         String variant = arguments[0];
         IsolationLevelDataSourceRouter router = new IsolationLevelDataSourceRouter();
@@ -293,7 +333,7 @@ public interface Fenced {
         TransactionTemplate other = new TransactionTemplate(
                 new DataSourceTransactionManager(Databases.pool("billing")));
 
-        configure(source, variant.equals("foreign") ? other : own);
+        configure(source, variant.equals("foreign") ? other : variant.equals("chained") ? chain(own, other) : own);
         JdbcTemplate database = new JdbcTemplate(
                 variant.equals("ownConnection") ? new DelegatingDataSource(source) : source);
         BooleanSupplier work = () -> {
@@ -305,6 +345,9 @@ public interface Fenced {
                         throw new IllegalStateException("the listener has failed after its write");
                     }
                 });
+            }
+            if (variant.equals("routedRead")) {
+                new JdbcTemplate(router).execute("select 1");
             }
             if (variant.equals("uncommitted")) {
                 own.setIsolationLevel(TransactionTemplate.ISOLATION_READ_UNCOMMITTED);

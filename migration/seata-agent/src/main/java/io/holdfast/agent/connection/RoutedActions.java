@@ -84,6 +84,11 @@ public final class RoutedActions {
             throw new IllegalStateException(
                     refuse("is routed on a thread of the engine, without the values of its caller"));
         }
+        FencedWork.action().filter(action -> !Waiver.PARTIAL_FENCE.lists(action)).ifPresent(action -> {
+            throw new IllegalStateException(Veto.refuse("the fence of " + action
+                    + " would keep the first target of a routing data source"
+                    + " for its whole method. Use the target itself, or set " + Waiver.PARTIAL_FENCE.property()));
+        });
         return takeConnection(call, call.target());
     }
 

@@ -31,6 +31,8 @@ final class Fence {
     private @Nullable Connection connection;
     /** Spring's status of the transaction that has the fence row. */
     private @Nullable Object transaction;
+    /** Those that the fence has begun before its row. A composite manager begins one for each of its parts. */
+    private int begunTransactions;
 
     Fence(String action) {
         this.action = action;
@@ -79,6 +81,7 @@ final class Fence {
     }
 
     private void checkConfiguration(Class<?> handler) {
+        begunTransactions = 0;
         List<Object> layers = layersOf(Members.field(handler, "dataSource"));
         if (layers.stream().anyMatch(layer -> Types.inherits(layer.getClass(), ROUTING))) {
             RefusedActionException.throwUnless(Waiver.PARTIAL_FENCE, action,
@@ -111,6 +114,11 @@ final class Fence {
             if (connection.getAutoCommit()) {
                 throw new RefusedActionException(fence.action, FOREIGN_TRANSACTION);
             }
+            if (fence.begunTransactions != 1) {
+                throw new RefusedActionException(fence.action,
+                        "has a fence with a composite or custom transaction manager, such as ChainedTransactionManager."
+                                + " Give the fence Spring's manager of its data source");
+            }
             String table = String.valueOf(Members.field(call.target(), "logTableName"));
             if (!FenceTable.hasKey(connection, table)) {
                 throw new RefusedActionException(fence.action, "needs the unique key (xid, branch_id) on " + table);
@@ -124,6 +132,7 @@ final class Fence {
         Object status = begin.result();
         if (connection == null) {
             transaction = status;
+            begunTransactions++;
         } else if (status != null && (Boolean) Members.get(status, "isNewTransaction")
                 && !(Boolean) Members.get(status, "isReadOnly")) {
             try {

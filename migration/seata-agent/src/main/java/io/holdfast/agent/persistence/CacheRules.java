@@ -18,6 +18,11 @@ final class CacheRules {
         return writesCanBeUndone() || Seata.requiresGlobalLock();
     }
 
+    /** Unlike a global lock, that of an action ends with its local transaction. */
+    static boolean reliesOnLocks() {
+        return Seata.xid() != null || Seata.requiresGlobalLock() || FencedSessions.areActive();
+    }
+
     static IllegalStateException refuseWrite(String write) {
         return new IllegalStateException(
                 Veto.refuse(write + " affects a second-level cache, which would keep its values"

@@ -89,6 +89,10 @@ public final class FencedSessions {
         isCommitting = true;
     }
 
+    static boolean areActive() {
+        return CURRENT.get() != null;
+    }
+
     static boolean areUndeclared() {
         FencedSessions current = CURRENT.get();
         return current != null && !current.isDeclared() && !current.isCommitting;

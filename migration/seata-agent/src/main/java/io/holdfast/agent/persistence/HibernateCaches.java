@@ -91,7 +91,7 @@ final class HibernateCaches {
 
     /** The lock mode of a query is unknown here, so any query may be a locking read. */
     private static @Nullable Completion validateQuery(Call call) {
-        if (CacheRules.locksAreGlobal() || !Collections.disjoint(WRITTEN, tables(call))) {
+        if (CacheRules.reliesOnLocks() || !Collections.disjoint(WRITTEN, tables(call))) {
             call.returnInstead(false);
         }
         return null;

@@ -39,7 +39,7 @@ final class MyBatisCaches {
 
     private static @Nullable Completion query(Call call) {
         Object statement = call.argument(0);
-        if (Members.call(statement, "getCache") != null && CacheRules.locksAreGlobal()
+        if (Members.call(statement, "getCache") != null && CacheRules.reliesOnLocks()
                 && (Boolean) Members.get(statement, "isUseCache")
                 && locks((String) Members.get(call.argument(5), "getSql"))) {
             throw new IllegalStateException(Veto.refuse("a second-level cache would answer the locking read "

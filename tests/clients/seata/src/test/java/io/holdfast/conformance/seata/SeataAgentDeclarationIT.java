@@ -217,7 +217,8 @@ class SeataAgentDeclarationIT {
             "serializable, isolation level of its fence", "declined, has returned false", "uncovered, does not cover",
             "aborted, has aborted", "uncommitted, isolation level of its fence", "precheck, Lock before the first read",
             "unlocked, is read without a lock", "task, has handed it to another thread",
-            "ownConnection, on a connection that its fence"})
+            "ownConnection, on a connection that its fence", "chained, composite or custom transaction manager",
+            "routedRead, first target of a routing data source"})
     void ineffectiveFenceIsRefused(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE && (dialect == Dialect.POSTGRESQL || !usage.equals("aborted")));
         assertThatThrownBy(() -> shop.scenario("", "Fenced.run", usage, account.update(5)))

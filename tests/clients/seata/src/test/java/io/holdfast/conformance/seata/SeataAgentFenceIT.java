@@ -205,6 +205,14 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void secondLevelCacheCannotAnswerALock() throws Exception {
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Fenced.mapped", account.id(), "lockCached"))
+                .contains("second-level cache would answer");
+        shop.rollback(xid);
+    }
+
+    @Test
     void myBatisCachesOnlyWithinATransaction() throws Exception {
         assertRefused("has cached before", "Fenced.merge", account.id(), "addToObject", "addToObject");
         assertRefused("defers a MyBatis batch", "Fenced.merge", account.id(), "addInBatch", "addJdbc");
