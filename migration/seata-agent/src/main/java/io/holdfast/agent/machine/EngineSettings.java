@@ -45,10 +45,14 @@ final class EngineSettings {
 
     /** The client would fail to parse the id of a state from before {@link #reportStates}, and abort its recovery. */
     static @Nullable Completion skipUnregisteredState(Call report) {
-        if (!REGISTERED_ID.matcher((String) Members.get(report.argument(0), "getId")).matches()) {
+        if (!isRegistered(report.argument(0))) {
             report.returnInstead(null);
         }
         return null;
+    }
+
+    static boolean isRegistered(Object state) {
+        return REGISTERED_ID.matcher((String) Members.get(state, "getId")).matches();
     }
 
     /** After its timeout, an instance begins no further state, but its last one may still run. */

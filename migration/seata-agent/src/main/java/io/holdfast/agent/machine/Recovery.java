@@ -3,6 +3,7 @@ package io.holdfast.agent.machine;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.ProtocolHooks;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.value.Equivalence;
 import java.util.HashMap;
@@ -37,6 +38,8 @@ final class Recovery {
     }
 
     private static Completion enter(Call call, Direction direction) {
+        // The engine changes its log before it binds the xid.
+        ProtocolHooks.requireSupport(call);
         Completion restoration = ThreadContext.save();
         if (!Step.callsSubMachine()) {
             ThreadContext.requireNoTransaction(call.argument(0));
@@ -61,8 +64,11 @@ final class Recovery {
         }
         if (loaded != null) {
             Instance instance = new Instance(loaded);
+            boolean isOrdered = instance.review().order.restore(instance.states());
             restoreVariables(reload.target(), instance);
             if (recovery != null) {
+                instance.review().require(isOrdered || instance.review().isWaived(), instance.id()
+                        + " has states of a cycle with equal start times. Correct their gmt_started in seata_state_inst");
                 recovery.admit(instance, EngineSettings.of(reload.target()));
             }
         }

@@ -27,8 +27,10 @@ final class Review {
     /** The variables that some state reads and none assigns. */
     final Set<String> parameters;
     final Comparisons comparisons;
+    final StateOrder order;
 
-    private Review(String name, List<String> violations, Collection<MachineState> states) {
+    private Review(String name, List<String> violations, Collection<MachineState> states, StateOrder order) {
+        this.order = order;
         this.name = name;
         this.violations = violations;
         outputs = states.stream().flatMap(state -> state.outputs().stream()).collect(Collectors.toSet());
@@ -51,9 +53,10 @@ final class Review {
             definition.states().values().forEach(state -> state.exceptions().filter(type -> !isLoadable(type))
                     .forEach(type -> violations.add(state.name() + ": the engine would ignore the unknown exception "
                             + type + ". Use its binary class name")));
-            return new Review(name, violations, definition.states().values());
+            return new Review(name, violations, definition.states().values(), new StateOrder(definition));
         } catch (IOException e) {
-            return new Review(name, Collections.singletonList(String.valueOf(e.getMessage())), Collections.emptyList());
+            return new Review(name, Collections.singletonList(String.valueOf(e.getMessage())), Collections.emptyList(),
+                    StateOrder.UNKNOWN);
         }
     }
 

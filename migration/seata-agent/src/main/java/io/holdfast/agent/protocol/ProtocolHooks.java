@@ -36,7 +36,8 @@ public final class ProtocolHooks {
                 .collect(Collectors.toList());
     }
 
-    private static @Nullable Completion requireSupport(Call call) {
+    /** Throws unless the agent is complete, and supports both the client and its server. Returns null. */
+    public static @Nullable Completion requireSupport(Call call) {
         Installation.requireComplete();
         Servers.requireOneHoldfast();
         String version = (String) Members.get(Seata.type("core.protocol.Version"), "getCurrent");

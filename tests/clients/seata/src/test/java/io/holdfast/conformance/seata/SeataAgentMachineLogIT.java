@@ -138,6 +138,18 @@ class SeataAgentMachineLogIT {
     }
 
     @Test
+    void unregisteredStatesOfOneSecondAreCompensatedInReverse() throws Exception {
+        assertThat(start("")).startsWith("SU/null");
+        String xid = stored("id").getFirst();
+        database.execute("update seata_state_inst set id = concat('random', name), gmt_started = '2020-01-01'"
+                + " where machine_inst_id = '" + xid + "'");
+
+        assertThat(shop.scenario("", "Machines.compensate", xid)).startsWith("SU/SU");
+
+        assertThat(order.effects()).containsExactly("reserve", "pay", "refund", "release");
+    }
+
+    @Test
     void changedEndIsNotStored() throws Exception {
         assertThatThrownBy(() -> start("票")).hasMessageContaining("end_params would change");
 
