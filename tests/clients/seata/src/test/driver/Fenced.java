@@ -112,7 +112,7 @@ public interface Fenced {
     static Object confirming(ApplicationContext beans, String... statements) throws Exception {
         DataSource pool = Databases.pool("orders");
         configure(pool, new TransactionTemplate(new DataSourceTransactionManager(pool)));
-        NEXT_CONFIRM.set(() -> Stream.of(statements).skip(1).forEach(new JdbcTemplate(pool)::update));
+        NEXT_CONFIRM.set(() -> Stream.of(statements).skip(1).forEach(new JdbcTemplate(pool)::execute));
         return beans.getBean(Fenced.class).reserve(() -> new JdbcTemplate(pool).update(statements[0]) == 1);
     }
 

@@ -60,7 +60,7 @@ final class FencedWork {
     private boolean hasWrittenSinceJoin;
     /** Whether a statement after that of the fence row may have changed a row. */
     private boolean hasChangedRows;
-    /** Whether an update or deletion has matched no row. */
+    /** Whether an update, a deletion or a query of phase 2 has matched no row. */
     private boolean hasMissedRows;
 
     private FencedWork(String xid, String action, Submitter submitter) {
@@ -257,11 +257,18 @@ final class FencedWork {
         }
     }
 
-    /** Call this before {@link #check}. Returns the code that notes the result of a write of the method. */
+    /** Call this before {@link #check}. Returns the code that notes the result of a statement of the method. */
     static @Nullable Completion countRows(Call call, Connection connection, List<Tokens> statements, Effect effect) {
         FencedWork current = running();
-        if (current == null || !current.uses(connection) || effect != Effect.WRITE) {
+        if (current == null || !current.uses(connection)) {
             return null;
+        }
+        if (effect != Effect.WRITE) {
+            // JPA looks for a row before it changes it.
+            return current.submitter == Submitter.FENCED_PHASE_TWO && Tables.isBusinessQuery(statements.get(0))
+                    ? () -> current.hasMissedRows |= call.failure() == null
+                            && RowCounts.of(call).allMatch(count -> count == 0)
+                    : null;
         }
         return () -> {
             if (call.failure() != null) {

@@ -117,20 +117,20 @@ class SeataAgentConnectionIT {
 
     @Test
     void poolCanCacheStatements() throws Exception {
-        deployment.orders.execute("create table coupon (id int primary key, code int unique)");
+        deployment.orders.execute("create table promotion (id int primary key, code int unique)");
         try (Application caching = deployment.start("caching", Application.WITH_AGENT, "driver.mode=at",
                 "driver.cachesStatements=true", "holdfast.agent.unlockedTables=")) {
             String xid = caching.begin();
             for (int id = 1; id <= 3; id++) {
                 assertThat(caching.scenario(xid, "Sessions.proxied",
-                        "bound: insert into coupon (id, code) values (?, ?) | " + id + "," + id,
-                        "bound: update coupon set code = ? where id = ? | " + -id + "," + id)).isEmpty();
+                        "bound: insert into promotion (id, code) values (?, ?) | " + id + "," + id,
+                        "bound: update promotion set code = ? where id = ? | " + -id + "," + id)).isEmpty();
             }
-            assertThat(deployment.orders.column("select code from coupon order by id")).containsExactly("-1", "-2",
+            assertThat(deployment.orders.column("select code from promotion order by id")).containsExactly("-1", "-2",
                     "-3");
 
             assertThat(caching.rollback(xid)).isEqualTo("Rollbacked");
-            assertThat(deployment.orders.column("select id from coupon")).isEmpty();
+            assertThat(deployment.orders.column("select id from promotion")).isEmpty();
         }
     }
 

@@ -121,10 +121,13 @@ class SeataAgentFenceIT {
             assertThat(strict.commit(xid)).isEqualTo("Committed");
             assertThat(strict.output()).doesNotContain(refusal);
 
-            xid = strict.begin();
-            strict.scenario(xid, "Fenced.confirming", account.update(5), miss);
-            strict.commit(xid);
-            assertThat(strict.output()).contains(refusal);
+            for (String statement : List.of(miss, "select id from account where id = 'of another tenant' for update")) {
+                int logged = strict.output().length();
+                xid = strict.begin();
+                strict.scenario(xid, "Fenced.confirming", account.update(5), statement);
+                strict.commit(xid);
+                assertThat(strict.output().substring(logged)).contains(refusal);
+            }
         }
     }
 
