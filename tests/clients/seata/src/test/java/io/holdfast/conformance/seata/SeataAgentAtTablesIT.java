@@ -376,16 +376,16 @@ class SeataAgentAtTablesIT {
         createFunction("number_of", "select count(*) from " + table);
         database.execute("create table guarded (id int)", "create policy paid on guarded using (id in (" + read + "))",
                 "create table ruled (id int)", "create rule also as on delete to ruled do also delete from " + table,
-                "create table numbered (id int, n bigint default number_of())", "create foreign data wrapper link",
+                "create table queued (id int, n bigint default number_of())", "create foreign data wrapper link",
                 "create server remote foreign data wrapper link options (dbname 'orders')",
                 "create foreign table linked (id int) server remote options (table_name '" + table + "')");
         String xid = writeUndecided();
 
-        for (String sql : List.of("table guarded", "delete from ruled", "insert into numbered (id) values (1)",
+        for (String sql : List.of("table guarded", "delete from ruled", "insert into queued (id) values (1)",
                 "table linked")) {
             assertThat(outside(reader, sql)).as(sql).contains("AT table " + table);
         }
-        assertThat(outside(reader, "table ruled", "table numbered")).isEmpty();
+        assertThat(outside(reader, "table ruled", "table queued")).isEmpty();
         assertThat(writer.rollback(xid)).isEqualTo("Rollbacked");
     }
 
