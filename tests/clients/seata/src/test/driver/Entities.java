@@ -1,6 +1,8 @@
 package driver;
 
 import java.io.Serializable;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.util.HashSet;
@@ -10,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.persistence.AttributeConverter;
 import javax.persistence.Column;
 import javax.persistence.Convert;
@@ -40,12 +43,18 @@ import org.apache.seata.core.model.BranchType;
 import org.apache.seata.tm.TransactionManagerHolder;
 import org.apache.seata.tm.api.GlobalTransaction;
 import org.apache.seata.tm.api.GlobalTransactionContext;
+import org.hibernate.Interceptor;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.NotFound;
 import org.hibernate.annotations.NotFoundAction;
 import org.hibernate.cfg.Configuration;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.event.service.spi.EventListenerRegistry;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.PostCommitUpdateEventListener;
 import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.context.ApplicationContext;
@@ -204,6 +213,7 @@ final class Entities {
     private static Entities instance;
 
     private final Set<String> ids = new HashSet<>();
+    private final SessionFactory hibernate;
     private final EntityManager entities;
     private final Balances batch;
     private final Balances balances;
@@ -211,8 +221,8 @@ final class Entities {
     private final JdbcTemplate unproxied = new JdbcTemplate(Databases.pool("orders"));
     final TransactionTemplate local;
 
-    private Entities(DataSource source) throws Exception {
-        Configuration configuration = new Configuration().addAnnotatedClass(Account.class)
+    private Entities(DataSource source, Configuration configuration) throws Exception {
+        configuration.addAnnotatedClass(Account.class)
                 .addAnnotatedClass(Pouch.class).addAnnotatedClass(Coupon.class).addAnnotatedClass(DynamicPouch.class)
                 .addAnnotatedClass(LoosePouch.class).addAnnotatedClass(Voucher.class)
                 .setProperty("hibernate.cache.use_second_level_cache", "false")
@@ -221,7 +231,7 @@ final class Entities {
             configuration.setProperty("hibernate.dialect", "org.hibernate.dialect.MariaDBDialect");
         }
         configuration.getProperties().put("hibernate.connection.datasource", source);
-        SessionFactory hibernate = configuration.buildSessionFactory();
+        hibernate = configuration.buildSessionFactory();
         entities = SharedEntityManagerCreator.createSharedEntityManager(hibernate);
         JpaTransactionManager transactions = new JpaTransactionManager(hibernate);
         transactions.setDataSource(source);
@@ -237,11 +247,39 @@ final class Entities {
 
     static synchronized Entities of(ApplicationContext beans) throws Exception {
         if (instance == null) {
-            String xid = RootContext.unbind();
-            instance = new Entities(beans.getBean(Databases.class).source("orders"));
-            RootContext.bind(Objects.toString(xid, ""));
+            instance = create(beans, new Configuration());
         }
         return instance;
+    }
+
+    private static Entities create(ApplicationContext beans, Configuration configuration) throws Exception {
+        String xid = RootContext.unbind();
+        Entities created = new Entities(beans.getBean(Databases.class).source("orders"), configuration);
+        RootContext.bind(Objects.toString(xid, ""));
+        return created;
+    }
+
+    /** Takes an account, and the kind of callback that Hibernate runs after the local commit. */
+    static Object addWithCallback(ApplicationContext beans, String... arguments) throws Exception {
+        Configuration configuration = new Configuration();
+        if (arguments[1].equals("interceptor")) {
+            configuration.setInterceptor(idle(Interceptor.class));
+        }
+        Entities created = create(beans, configuration);
+        if (arguments[1].equals("listener")) {
+            ((SessionFactoryImplementor) created.hibernate).getServiceRegistry().getService(EventListenerRegistry.class)
+                    .appendListeners(EventType.POST_COMMIT_UPDATE, idle(PostCommitUpdateEventListener.class));
+        }
+        return created.inTransaction(arguments[0], arguments[1].equals("synchronization") ? "synchronize add" : "add",
+                "");
+    }
+
+    /** The interfaces differ between the versions of Hibernate. A listener claims every entity. */
+    private static <T> T idle(Class<T> type) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type},
+                (proxy, method, arguments) -> method.getReturnType() == boolean.class
+                        ? method.getName().startsWith("requires")
+                        : null));
     }
 
     /** Takes an account, its steps, and the xid for the step undo. Uses a global lock if it has no xid. Returns the last result. */
@@ -304,6 +342,12 @@ final class Entities {
                 GlobalTransaction global = GlobalTransactionContext.getCurrent();
                 global.resume(global.suspend());
                 yield "";
+            }
+            case "synchronize" -> {
+                Object transaction = entities.unwrap(Session.class).getTransaction();
+                Method register = Stream.of(transaction.getClass().getMethods())
+                        .filter(method -> method.getName().equals("registerSynchronization")).findFirst().orElseThrow();
+                yield register.invoke(transaction, idle(register.getParameterTypes()[0]));
             }
             case "clear" -> done(entities::clear);
             case "flush" -> done(entities::flush);

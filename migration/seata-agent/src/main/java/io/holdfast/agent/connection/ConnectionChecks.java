@@ -22,7 +22,7 @@ public final class ConnectionChecks {
                         LocalRollbacks.hooks(), FencedWork.hooks(), RoutedActions.hooks(), FenceLocations.hooks(),
                         ClientReads.hooks(),
                         KeyGenerators.hooks(), XaParameters.hooks(),
-                        GlobalBoundaries.hooks(), SpringCallbacks.hooks(), ForwardedXid.hooks(),
+                        GlobalBoundaries.hooks(), SpringCallbacks.hooks(), XaListeners.hooks(), ForwardedXid.hooks(),
                         HandledExceptions.hooks(), HiddenRpcFailures.hooks(), RpcHandler.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());

@@ -99,7 +99,7 @@ final class DriverStatements {
                     .ifPresent(resultChecks::add);
             FencedWork.check(connection, sql, effect, isPostgres);
             if (effect == Effect.WRITE && !isPostgres && FencedWork.isOn(connection) && !Tables.areUnmanaged(sql)) {
-                requireTransactionalEngine(connection, text);
+                requireTransactionalEngine(connection, sql);
             }
             if (participation == Participation.AT || participation == Participation.XA
                     || effect == Effect.WRITE && Seata.xid() != null) {
@@ -293,10 +293,11 @@ final class DriverStatements {
         }
     }
 
-    private static void requireTransactionalEngine(Connection connection, String text) throws Exception {
+    private static void requireTransactionalEngine(Connection connection, Tokens sql) throws Exception {
         Completion leave = Scope.INTERNAL.enter();
         try {
-            String objection = StorageEngines.objectionTo(text, connection, "a fenced method");
+            String objection = StorageEngines.objectionTo(sql, connection, "a fenced method",
+                    Waiver.UNMANAGED_TABLES::lists);
             if (objection != null) {
                 throw new SQLException(Veto.refuse(objection));
             }

@@ -9,24 +9,19 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.protocol.Veto;
-import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reports a failure that Spring only logs, such as that of a transaction listener, and refuses listeners that would run too early. */
-public final class SpringCallbacks {
+/** Reports a failure that Spring only logs, such as that of a transaction listener. */
+final class SpringCallbacks {
 
     private static final String SYNCHRONIZATION = "org.springframework.transaction.support.TransactionSynchronization";
     private static final Pattern FRAMEWORKS = Pattern
             .compile("org\\.(springframework\\.(jdbc|orm|cache|data)|mybatis)\\.");
-    private static final String AT_PREPARE = "a transaction listener or callback would run when its XA branch is only prepared,"
-            + " and its writes are invisible. Start that work after the global transaction, or set "
-            + Waiver.XA_LISTENERS.property();
     /** Set until Spring has fetched the callbacks for {@code beforeCompletion}. */
     private static final ThreadLocal<Boolean> IS_COMPLETING = ThreadLocal.withInitial(() -> false);
 
@@ -45,20 +40,6 @@ public final class SpringCallbacks {
                                 "an afterCommit callback of phase 2 has failed, and a fence skips it in the retry. Do its work before the commit"));
                     }
                 }),
-                Hook.on(named(SYNCHRONIZATION + "Utils"), named("triggerBeforeCommit"), call -> () -> {
-                    if (call.failure() == null) {
-                        objectionToPrepare().ifPresent(reason -> {
-                            throw new IllegalStateException(Veto.refuse(reason));
-                        });
-                    }
-                }),
-                Hook.on(named("org.hibernate.resource.transaction.internal.SynchronizationRegistryStandardImpl"),
-                        named("registerSynchronization"), call -> {
-                            if (isRestrictedByXa()) {
-                                throw new IllegalStateException(Veto.refuse(AT_PREPARE));
-                            }
-                            return null;
-                        }),
                 Hook.on(named(SYNCHRONIZATION + "Utils"), named("triggerBeforeCompletion"), call -> {
                     IS_COMPLETING.set(true);
                     return IS_COMPLETING::remove;
@@ -75,16 +56,6 @@ public final class SpringCallbacks {
     static boolean haveApplicationWork() {
         return Spring.synchronizations().stream()
                 .anyMatch(callback -> !FRAMEWORKS.matcher(callback.getClass().getName()).lookingAt());
-    }
-
-    /** The final flush of JPA can register further listeners, so this is also due at the prepare itself. */
-    public static Optional<String> objectionToPrepare() {
-        return isRestrictedByXa() && haveApplicationWork() ? Optional.of(AT_PREPARE) : Optional.empty();
-    }
-
-    private static boolean isRestrictedByXa() {
-        return Participation.current() == Participation.XA && Spring.isInWritingTransaction()
-                && !Waiver.XA_LISTENERS.isSet();
     }
 
     /** Without a global transaction to veto, only the caller can learn that the agent has stopped a listener. */

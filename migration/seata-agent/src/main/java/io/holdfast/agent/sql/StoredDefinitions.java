@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The views, partitions, routines, triggers and cascades of one database, with the names that each uses. A partition uses its parent. Immutable. */
 public final class StoredDefinitions {
@@ -89,15 +91,30 @@ public final class StoredDefinitions {
     /** The table, and those whose rows it shares as a view or partition. */
     public static List<Reference> withBaseTables(Reference table, Connection connection, boolean isPostgres)
             throws SQLException {
-        List<Reference> tables = new ArrayList<>(Collections.singleton(table));
-        for (int i = 0; i < tables.size(); i++) {
-            for (Reference used : usedBy(tables.get(i), connection, isPostgres)) {
-                if (used.kind == Reference.Kind.TABLE && !tables.contains(used)) {
-                    tables.add(used);
+        return follow(Collections.singletonList(table), used -> used.kind == Reference.Kind.TABLE, connection,
+                isPostgres);
+    }
+
+    /** Their subjects are the tables that a write can change, also through views, triggers and routines. */
+    public static List<Reference> targetsOf(Tokens write, Connection connection) throws SQLException {
+        List<Reference> targets = follow(Reference.in(write, Database.of(connection), Effect.WRITE),
+                used -> used.isEvent() || used.kind == Reference.Kind.ROUTINE, connection, write.isPostgres);
+        targets.removeIf(target -> !target.isEvent());
+        return targets;
+    }
+
+    private static List<Reference> follow(List<Reference> start, Predicate<Reference> isFollowed, Connection connection,
+            boolean isPostgres) throws SQLException {
+        List<Reference> found = start.stream().filter(isFollowed).distinct()
+                .collect(Collectors.toCollection(ArrayList::new));
+        for (int i = 0; i < found.size(); i++) {
+            for (Reference used : usedBy(found.get(i), connection, isPostgres)) {
+                if (isFollowed.test(used) && !found.contains(used)) {
+                    found.add(used);
                 }
             }
         }
-        return tables;
+        return found;
     }
 
     private static List<Reference> usesOf(String definition, Database database, boolean isPostgres) {

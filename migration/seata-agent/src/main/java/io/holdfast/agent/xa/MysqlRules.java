@@ -48,10 +48,15 @@ final class MysqlRules implements DatabaseRules {
             if (statement.is(0, "call", "execute") || Effect.of(statement) != Effect.NONE && namesView(statement)) {
                 return "a view or procedure can hide shared locks, which end before the global commit. Lock and write base tables directly";
             }
+            // An outdated result only defers the refusal to hasIrreversibleWrites.
+            String objection = Effect.of(statement) == Effect.WRITE
+                    ? StorageEngines.objectionTo(statement, connection, "an XA branch", table -> false)
+                    : null;
+            if (objection != null) {
+                return objection;
+            }
         }
-        String end = DatabaseRules.objectionToEnd(statements);
-        // An outdated result only defers the refusal to hasIrreversibleWrites.
-        return end != null ? end : StorageEngines.objectionTo(sql, connection, "an XA branch");
+        return DatabaseRules.objectionToEnd(statements);
     }
 
     private boolean namesView(Tokens sql) throws SQLException {

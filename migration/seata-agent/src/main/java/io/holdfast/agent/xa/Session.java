@@ -1,6 +1,6 @@
 package io.holdfast.agent.xa;
 
-import io.holdfast.agent.connection.SpringCallbacks;
+import io.holdfast.agent.connection.XaListeners;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
@@ -92,7 +92,7 @@ final class Session {
             return;
         }
         requireNoFailure();
-        String objection = SpringCallbacks.objectionToPrepare().orElse(null);
+        String objection = XaListeners.objectionToPrepare().orElse(null);
         if (objection != null) {
             throw fail(objection);
         }

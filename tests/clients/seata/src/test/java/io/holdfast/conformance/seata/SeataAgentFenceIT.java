@@ -134,11 +134,17 @@ class SeataAgentFenceIT {
     @Test
     void tryCannotWriteWhatItsFenceCannotRollBack() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
-        account.database().execute("create table if not exists legacy_hold (id int) engine MyISAM");
+        account.database().execute("create table if not exists Legacy_Hold (id int) engine MyISAM",
+                "create or replace view legacy_holds as select * from Legacy_Hold",
+                "create table if not exists hold_request (id int)",
+                "create or replace trigger copy_hold after insert on hold_request for each row insert into Legacy_Hold values (1)");
 
-        assertRefused("has the engine MyISAM", "Fenced.execute", account.update(5),
-                "insert into legacy_hold values (1)");
-        assertThat(account.database().column("select id from legacy_hold")).isEmpty();
+        for (String target : List.of("Legacy_Hold", "legacy_holds", "hold_request")) {
+            assertRefused("legacy_hold has the engine MyISAM", "Fenced.execute", account.update(5),
+                    "insert into " + target + " values (1)");
+        }
+        assertThat(account.database().column("select id from Legacy_Hold")).isEmpty();
+        commit("Fenced.execute", account.update(5), "delete from hold_request");
     }
 
     @Test

@@ -316,6 +316,23 @@ class SeataAgentPersistenceIT {
         }
     }
 
+    @Test
+    void hibernatesCallbacksCannotRunAtAnXaPrepare() throws Exception {
+        try (Application xa = start(dialect, hibernate, "xa")) {
+            for (String callback : List.of("synchronization", "interceptor", "listener")) {
+                String xid = xa.begin();
+                assertThatThrownBy(() -> xa.scenario(xid, "Entities.addWithCallback", account.id(), callback))
+                        .as(callback)
+                        .hasMessageContaining("only prepared");
+                assertThatThrownBy(() -> xa.commit(xid)).hasMessageContaining("cannot commit");
+            }
+            String xid = xa.begin();
+            xa.scenario(xid, "Entities.addWithCallback", account.id(), "none");
+            assertThat(xa.commit(xid)).isEqualTo("Committed");
+        }
+        assertThat(account.balance()).isEqualTo(110);
+    }
+
     private void assertFreshKeys(Application application) throws SQLException {
         for (String step : dialect == Dialect.POSTGRESQL ? List.of("create") : List.of("create", "increment")) {
             List<String> keys = new ArrayList<>();

@@ -299,13 +299,27 @@ class SeataAgentXaIT {
     }
 
     @Test
-    void indirectWriteWithoutTransactionsIsReported() throws Exception {
+    void indirectWriteWithoutTransactionsIsRefused() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
         database.execute(
                 "create table xa_indirect (id int) engine = " + (database.name().equals("orders") ? "MyISAM" : "Aria"),
                 "create table xa_source (id int)",
                 "create trigger xa_copy after insert on xa_source for each row insert into xa_indirect values (1)");
         run("open", add, "insert into xa_source values (1)", "close");
+        assertVetoed("xa_indirect has the engine");
+        assertThat(database.column("select id from xa_indirect")).isEmpty();
+    }
+
+    @Test
+    void writeAfterAChangeOfTheEngineIsReported() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        database.execute("create table xa_converted (id int)");
+        String earlier = bank.begin();
+        assertThat(bank.scenario(earlier, "XaScripts.run", "open", "insert into xa_converted values (1)", "close"))
+                .isEmpty();
+        assertThat(bank.commit(earlier)).isEqualTo("Committed");
+        database.execute("alter table xa_converted engine = MyISAM");
+        run("open", add, "insert into xa_converted values (2)", "close");
         assertVetoed("whose writes remain");
     }
 
