@@ -63,6 +63,8 @@ import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Loads, locks and creates entities in one local transaction, which MyBatis and a JdbcTemplate share. */
@@ -364,6 +366,22 @@ final class Entities {
             case "lockNested" -> balances.lockWithNestedRead(id).balance;
             case "readMapper" -> balances.read(id);
             case "addInBatch" -> batch.add(id);
+            case "addInBatchBeforeCommit" -> done(() -> TransactionSynchronizationManager
+                    .registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void beforeCommit(boolean isReadOnly) {
+                            batch.add(id);
+                        }
+                    }));
+            case "persistAfterCommit" -> done(() -> TransactionSynchronizationManager
+                    .registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCommit() {
+                            Account opened = new Account();
+                            opened.id = id + "-new";
+                            entities.persist(opened);
+                        }
+                    }));
             case "failInBatch" -> batch.violate(id);
             case "readAndCatch" -> done(() -> Declarations.discard(() -> balances.read(id)));
             case "fail" -> throw new UnsupportedOperationException("business failure");

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** Keeps a global transaction from committing without the work that one of its local transactions has rolled back. */
 public final class LocalRollbacks {
 
+    private static final String SPRING_MANAGER = "org.springframework.transaction.support.AbstractPlatformTransactionManager";
+    private static final int STATUS_COMMITTED = 0;
     private static final ThreadLocal<Long> MARKS = ThreadLocal.withInitial(() -> 0L);
 
     private LocalRollbacks() {
@@ -25,12 +27,13 @@ public final class LocalRollbacks {
         return Arrays.asList(Hook.onSeata("rm.datasource.ConnectionProxy", "rollback", LocalRollbacks::rollBack),
                 Hook.on(ElementMatchers.named("org.springframework.transaction.support.AbstractTransactionStatus"),
                         ElementMatchers.named("setRollbackOnly"), call -> () -> marked(call.target())),
-                Hook.on(ElementMatchers
-                        .named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
-                        ElementMatchers.named("processRollback"), LocalRollbacks::rollBackInSpring));
+                Hook.on(ElementMatchers.named(SPRING_MANAGER), ElementMatchers.named("processRollback"),
+                        LocalRollbacks::rollBackInSpring),
+                Hook.on(ElementMatchers.named(SPRING_MANAGER), ElementMatchers.named("triggerAfterCompletion"),
+                        LocalRollbacks::completeInSpring));
     }
 
-    /** Returns a test of whether this thread has since called {@code setRollbackOnly()} on a writing transaction, without the waiver. */
+    /** Returns a test of whether this thread has since called {@code setRollbackOnly()} on a writing transaction or discarded queued writes, without the waiver. */
     public static BooleanSupplier watchMarks() {
         long before = MARKS.get();
         return () -> MARKS.get() > before && !Waiver.LOCAL_ROLLBACKS.isSet();
@@ -49,20 +52,40 @@ public final class LocalRollbacks {
                 .enter(() -> preventCommit(xid, "a local transaction with row locks or AT writes was rolled back"));
     }
 
-    private static @Nullable Completion rollBackInSpring(Call call) {
+    private static Completion rollBackInSpring(Call call) {
         String xid = Seata.xid();
         Seata.Mode mode = Seata.mode();
         Object status = call.argument(0);
         if (xid == null || mode == Seata.Mode.SAGA || !(Boolean) Members.get(status, "isNewTransaction")) {
-            return null;
+            return Scope.SPRING_ROLLBACK.enter();
         }
         if (BoundSessions.haveDeferredWrites(xid)) {
             preventCommit(xid, "a local transaction with unflushed writes was rolled back");
         }
         // A method can fail before its first write. Any more specific reason comes first.
         return (mode == Seata.Mode.AT || mode == Seata.Mode.XA) && !(Boolean) Members.get(status, "isReadOnly")
-                ? () -> preventCommit(xid, "a Spring transaction was rolled back")
-                : null;
+                ? Scope.SPRING_ROLLBACK.enter(() -> preventCommit(xid, "a Spring transaction was rolled back"))
+                : Scope.SPRING_ROLLBACK.enter();
+    }
+
+    /** Nothing flushes what a read-only transaction or a listener after the commit has persisted. */
+    private static @Nullable Completion completeInSpring(Call call) {
+        if (Participation.current() == Participation.NONE || !call.argument(1).equals(STATUS_COMMITTED)
+                || !(Boolean) Members.get(call.argument(0), "isNewTransaction")) {
+            return null;
+        }
+        return () -> {
+            if (BoundSessions.haveQueuedEntities()) {
+                ofQueuedWrites(Seata.xid(), "a read-only transaction or a listener has persisted or removed an entity");
+            }
+        };
+    }
+
+    /** For writes that a session discards without having sent them. A rollback by Spring has its own rules. */
+    public static void ofQueuedWrites(@Nullable String xid, String event) {
+        if (!Scope.SPRING_ROLLBACK.isEntered()) {
+            mark(xid, event + ", so its writes were discarded");
+        }
     }
 
     /** The branches that have followed the savepoint would remain. */
@@ -83,10 +106,14 @@ public final class LocalRollbacks {
         if (Members.has(status, "isReadOnly") && (Boolean) Members.get(status, "isReadOnly")) {
             return;
         }
+        mark(Seata.xid(), "setRollbackOnly() has rolled back a local transaction");
+    }
+
+    private static void mark(@Nullable String xid, String event) {
         MARKS.set(MARKS.get() + 1);
         // A state may decline in this way.
         if (Seata.mode() != Seata.Mode.SAGA) {
-            preventCommit(Seata.xid(), "setRollbackOnly() has rolled back a local transaction");
+            preventCommit(xid, event);
         }
     }
 

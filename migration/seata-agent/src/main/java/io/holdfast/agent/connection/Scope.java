@@ -15,6 +15,8 @@ enum Scope {
     AT_MAINTENANCE,
     /** A driver, a pool or the Saga store runs its own statements. */
     INTERNAL,
+    /** Spring rolls back a local transaction, and closes its sessions. */
+    SPRING_ROLLBACK,
     /** The template of {@code @GlobalTransactional} begins a transaction. */
     TEMPLATE_BEGIN,
     /** Seata unbinds the xid to resume it later, or because the transaction has ended. */

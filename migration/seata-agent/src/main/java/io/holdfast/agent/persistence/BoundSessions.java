@@ -88,6 +88,14 @@ public final class BoundSessions {
         return havePendingChanges() || Spring.isInWritingTransaction() && MyBatisBatches.arePending(xid);
     }
 
+    /** Unlike a search for dirty entities, this ignores changes that the application never meant to store. */
+    public static boolean haveQueuedEntities() {
+        return persistenceContexts().stream().filter(context -> (Boolean) Members.get(context, "isOpen"))
+                .map(context -> Members.get(context, "getDelegate"))
+                .anyMatch(session -> Members.has(session, "getActionQueue")
+                        && (Boolean) Members.get(Members.get(session, "getActionQueue"), "hasAnyQueuedActions"));
+    }
+
     static boolean havePendingChanges() {
         return Spring.isInWritingTransaction() && joinedContexts().anyMatch(BoundSessions::isDirty);
     }

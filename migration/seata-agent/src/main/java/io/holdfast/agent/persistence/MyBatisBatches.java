@@ -3,6 +3,7 @@ package io.holdfast.agent.persistence;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
+import io.holdfast.agent.connection.LocalRollbacks;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -48,6 +49,9 @@ final class MyBatisBatches {
     private static @Nullable Completion flush(Call call) {
         Owner owner = PENDING.remove(call.target());
         boolean isRollback = (Boolean) call.argument(0);
+        if (owner != null && isRollback) {
+            LocalRollbacks.ofQueuedWrites(owner.xid, "a MyBatis batch was closed or rolled back without a flush");
+        }
         if (owner == null || isRollback || owner.isCurrent()) {
             return null;
         }

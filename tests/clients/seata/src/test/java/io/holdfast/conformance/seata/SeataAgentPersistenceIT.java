@@ -406,6 +406,19 @@ class SeataAgentPersistenceIT {
     }
 
     @Test
+    void discardedWritesVeto() throws Exception {
+        for (String steps : List.of("addJdbc addInBatchBeforeCommit", "addJdbc persistAfterCommit")) {
+            String xid = shop.begin();
+            runLocal(xid, steps);
+            assertThatThrownBy(() -> shop.commit(xid)).as(steps).hasMessageContaining("its writes were discarded");
+            eventually(() -> assertThat(account.balance()).isEqualTo(100));
+        }
+        String xid = shop.begin();
+        shop.scenario(xid, "Entities.runInScope", account.id(), "addInBatch");
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("without a flush");
+    }
+
+    @Test
     void caughtRollbackOfUnflushedWritesVetoes() throws Exception {
         for (String steps : List.of("lockNative add fail", "addInBatch fail")) {
             String xid = shop.begin();
