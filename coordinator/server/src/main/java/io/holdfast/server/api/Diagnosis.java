@@ -92,8 +92,8 @@ public final class Diagnosis {
 
     /** Describes the state. */
     public String stateText() {
-        int done = branchesDone(transaction);
-        return (resources == null ? kind.stateText(done) : resources.stateText(done)).orElseGet(this::stateTextOfMode);
+        return (resources == null ? kind.stateText(branchesDone(transaction)) : resources.stateText())
+                .orElseGet(this::stateTextOfMode);
     }
 
     private String stateTextOfMode() {

@@ -12,6 +12,7 @@ import io.holdfast.core.ResourceType;
 import io.holdfast.core.Transaction;
 import io.holdfast.engine.Coordinator.PendingCall;
 import io.holdfast.seata.translation.Incident;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,18 +42,22 @@ final class ResourceDiagnosis {
     }
 
     /** Empty if the text of the mode applies. */
-    Optional<String> stateText(int branchesDone) {
+    Optional<String> stateText() {
         if (isIncident() && !transaction.state().isFinished()) {
             return Optional.of("an incident of a Seata client, which awaits a review");
         }
         if (machine != null) {
             return machineText(machine.direction());
         }
-        String progress = branchesDone + " of " + transaction.branches().size();
+        Operation operation = transaction.state().operation();
+        List<Branch> branches = transaction.branches().stream().filter(branch -> !branch.isRefused()).toList();
+        String progress = branches.stream()
+                .filter(branch -> operation != null && branch.progress(operation) == Progress.DONE).count()
+                + " of " + branches.size();
         String blocked = transaction.isBlocked() ? ", but blocked; " : "; ";
         return switch (transaction.state()) {
             case TRYING -> Optional
-                    .of("undecided, with " + Diagnosis.counted(transaction.branches().size(), "branch", "branches"));
+                    .of("undecided, with " + Diagnosis.counted(branches.size(), "branch", "branches"));
             case CONFIRMING -> Optional.of("decided to commit" + blocked + progress + " completed");
             case CANCELLING -> Optional.of("decided to roll back" + blocked + progress + " rolled back");
             case RUNNING, COMPENSATING, CONFIRMED, CANCELLED, SETTLED_BY_HAND -> Optional.empty();

@@ -80,6 +80,8 @@ class BlockedRollbackTest {
         submit(begin("order"), SeataCommands.xa("order", "1"), SeataCommands.veto("order", "2"));
 
         assertThat(run(0, "show order")).contains("(Seata XA)", "2: a refusal or veto, from shop");
+        submit(new Command.Conclude("order", Decision.CANCEL));
+        assertThat(run(0, "show order")).contains("0 of 1 rolled back");
     }
 
     @Test
