@@ -4,11 +4,14 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -22,6 +25,7 @@ import org.apache.seata.rm.tcc.api.BusinessActionContextParameter;
 import org.apache.seata.rm.tcc.api.BusinessActionContextUtil;
 import org.apache.seata.rm.tcc.api.LocalTCC;
 import org.apache.seata.rm.tcc.api.TwoPhaseBusinessAction;
+import org.apache.seata.tm.TransactionManagerHolder;
 import org.springframework.aop.framework.Advised;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
@@ -106,6 +110,37 @@ public interface Fenced {
             Stream.of(statements).forEach(new JdbcTemplate(pool)::execute);
             return true;
         });
+    }
+
+    /** Takes the statement of a Try that stalls after its registration, and whether it is cancelled meanwhile. */
+    static Object stalled(ApplicationContext beans, String... arguments) throws Exception {
+        DataSource pool = Databases.pool("orders");
+        String xid = RootContext.getXID();
+        AtomicBoolean stalls = new AtomicBoolean();
+        DataSource stalling = new DelegatingDataSource(pool) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                if (BusinessActionContextUtil.getContext() != null && stalls.getAndSet(false)) {
+                    new CompletableFuture<>().completeOnTimeout("", 2_100, TimeUnit.MILLISECONDS).join();
+                    if (arguments[1].equals("cancelled")) {
+                        cancelAndCleanUp(xid, pool);
+                    }
+                }
+                return super.getConnection();
+            }
+        };
+        configure(stalling, new TransactionTemplate(new DataSourceTransactionManager(stalling)));
+        stalls.set(true);
+        return beans.getBean(Fenced.class).reserve(() -> new JdbcTemplate(stalling).update(arguments[0]) == 1);
+    }
+
+    private static void cancelAndCleanUp(String xid, DataSource pool) {
+        FutureTask<Integer> cleanup = new FutureTask<>(() -> {
+            TransactionManagerHolder.get().rollback(xid);
+            return new JdbcTemplate(pool).update("delete from tcc_fence_log where xid = ? and status = 4", xid);
+        });
+        // The agent does not follow a delayed task.
+        CompletableFuture.runAsync(cleanup, CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS)).join();
     }
 
     /** Runs the first statement in a Try, and the others in the first attempt of its Confirm. */

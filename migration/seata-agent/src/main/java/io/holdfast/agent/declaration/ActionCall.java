@@ -41,7 +41,7 @@ final class ActionCall {
         xid = (String) call.argument(2);
         Object settings = call.argument(3);
         name = (String) Members.get(settings, settings instanceof Annotation ? "name" : "getActionName");
-        fence = new Fence(name);
+        fence = new Fence(name, xid);
     }
 
     static List<Hook> hooks() {

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +25,14 @@ final class Fence {
     private static final Pattern ROUTING = Pattern.compile(".*\\.AbstractRoutingDataSource");
     private static final String FOREIGN_TRANSACTION = "writes its fence row outside its local transaction."
             + " Give the fence the transaction manager of its data source";
+    /** Far below any clean period. */
+    private static final long MAX_UNCHECKED_DELAY_MILLIS = 2_000;
     private static final ThreadLocal<@Nullable Connection> PHASE_TWO = new ThreadLocal<>();
 
     private final String action;
+    private final String xid;
+    private final long startMillis = System.currentTimeMillis();
+    private final long startNanos = System.nanoTime();
     /** Null until the Try writes a fence row. */
     private @Nullable Connection connection;
     /** Spring's status of the transaction that has the fence row. */
@@ -34,8 +40,9 @@ final class Fence {
     /** Those that the fence has begun before its row. A composite manager begins one for each of its parts. */
     private int begunTransactions;
 
-    Fence(String action) {
+    Fence(String action, String xid) {
         this.action = action;
+        this.xid = xid;
     }
 
     static List<Hook> hooks() {
@@ -119,13 +126,30 @@ final class Fence {
                         "has a fence with a composite or custom transaction manager, such as ChainedTransactionManager."
                                 + " Give the fence Spring's manager of its data source");
             }
-            String table = String.valueOf(Members.field(call.target(), "logTableName"));
-            if (!FenceTable.hasKey(connection, table)) {
-                throw new RefusedActionException(fence.action, "needs the unique key (xid, branch_id) on " + table);
-            }
+            FenceTable.require(connection, String.valueOf(Members.field(call.target(), "logTableName")), fence.action);
             fence.connection = connection;
+            return () -> {
+                if (call.failure() == null) {
+                    fence.requireNoEarlierCancel();
+                }
+            };
         }
         return null;
+    }
+
+    /** The cleanup deletes the row with which a Cancel stops its Try. A later Cancel waits for the new row. */
+    private void requireNoEarlierCancel() {
+        // Either clock can miss a pause of the machine.
+        long delayMillis = Math.max(System.currentTimeMillis() - startMillis,
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+        if (delayMillis < MAX_UNCHECKED_DELAY_MILLIS) {
+            return;
+        }
+        String status = Seata.statusOf(xid);
+        if (!status.equals("Begin") && !status.startsWith("Commit")) {
+            throw new RefusedActionException(action, "was delayed until its transaction had the status " + status
+                    + ", so no Cancel would follow it");
+        }
     }
 
     private void afterBegin(Call begin) {

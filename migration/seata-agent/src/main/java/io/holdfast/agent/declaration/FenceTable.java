@@ -1,6 +1,7 @@
 package io.holdfast.agent.declaration;
 
-import io.holdfast.agent.cache.Recent;
+import io.holdfast.agent.sql.Queries;
+import io.holdfast.agent.sql.RecentVerdicts;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -15,24 +16,32 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the key that stops a Try after its Cancel. Thread-safe. */
+/** Requires the key that stops a Try after its Cancel, and rows that outlast a crash. Thread-safe. */
 final class FenceTable {
 
     private static final Set<String> KEY = new HashSet<>(Arrays.asList("xid", "branch_id"));
-    private static final Recent<Boolean> VERIFIED = new Recent<>();
+    private static final RecentVerdicts<Boolean> VERIFIED = new RecentVerdicts<>();
 
     private FenceTable() {
     }
 
-    static boolean hasKey(Connection connection, String table) throws SQLException {
-        String identity = connection.getMetaData().getURL() + " " + table;
-        if (VERIFIED.get(identity) == null) {
+    static void require(Connection connection, String table, String action) throws SQLException {
+        VERIFIED.get(Arrays.asList(connection.getMetaData().getURL(), table), () -> {
             if (!uniqueKeys(connection, table).contains(KEY)) {
-                return false;
+                throw new RefusedActionException(action, "needs the unique key (xid, branch_id) on " + table);
             }
-            VERIFIED.add(identity, true);
-        }
-        return true;
+            if (isPostgres(connection) && !Queries.column(connection,
+                    "select relname from pg_class where oid = to_regclass(?) and relpersistence <> 'p'", table)
+                    .isEmpty()) {
+                throw new RefusedActionException(action,
+                        "would lose its fence rows in a crash. Run ALTER TABLE " + table + " SET LOGGED");
+            }
+            return true;
+        });
+    }
+
+    private static boolean isPostgres(Connection connection) throws SQLException {
+        return connection.getMetaData().getDatabaseProductName().equals("PostgreSQL");
     }
 
     private static Collection<Set<String>> uniqueKeys(Connection connection, String table) throws SQLException {
@@ -54,7 +63,7 @@ final class FenceTable {
 
     /** On PostgreSQL, the search path chooses among tables of one name. */
     private static @Nullable String schemaOf(Connection connection, String table) throws SQLException {
-        if (!connection.getMetaData().getDatabaseProductName().equals("PostgreSQL")) {
+        if (!isPostgres(connection)) {
             return null;
         }
         try (PreparedStatement query = connection.prepareStatement("select nspname from pg_namespace n"

@@ -144,8 +144,7 @@ final class Origin {
 
     private boolean hasCommitted() {
         try {
-            String status = Members.get(Members.get(Seata.type("tm.TransactionManagerHolder"), "get"), "getStatus", xid)
-                    .toString();
+            String status = Seata.statusOf(xid);
             return !status.equals("Begin") && !status.contains("Rollback");
         } catch (Exception e) {
             Logger.getLogger(Origin.class.getName()).log(Level.SEVERE,

@@ -89,4 +89,9 @@ public final class Seata {
             Installation.fail("two class loaders have a Seata client, but only one per process is supported");
         }
     }
+
+    /** Asks the server, and returns the name of a {@code GlobalStatus}. */
+    public static String statusOf(String xid) {
+        return Members.get(Members.get(type("tm.TransactionManagerHolder"), "get"), "getStatus", xid).toString();
+    }
 }

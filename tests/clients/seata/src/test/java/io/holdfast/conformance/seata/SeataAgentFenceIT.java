@@ -148,6 +148,28 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void stalledTryDoesNotFollowItsCancel() throws Exception {
+        String xid = shop.begin();
+        assertThatThrownBy(() -> shop.scenario(xid, "Fenced.stalled", account.update(5), "cancelled"))
+                .hasMessageContaining("no Cancel would follow it");
+        assertThat(account.balance()).isEqualTo(100);
+
+        commit("Fenced.stalled", account.update(5), "undecided");
+        assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @Test
+    void fenceTableMustOutlastACrash() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        account.database().execute("alter table tcc_fence_log set unlogged");
+        try {
+            Eventually.eventually(() -> assertRefused("SET LOGGED", "Fenced.execute", account.update(0)));
+        } finally {
+            account.database().execute("alter table tcc_fence_log set logged");
+        }
+    }
+
+    @Test
     void tryCannotWeakenItsCommit() throws Exception {
         assertRefused("without synchronous_commit", "Fenced.execute", account.update(5),
                 "set local synchronous_commit = off");
