@@ -1,6 +1,5 @@
 package io.holdfast.agent.handoff;
 
-import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import java.util.Collections;
