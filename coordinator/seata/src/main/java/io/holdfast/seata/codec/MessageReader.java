@@ -18,7 +18,7 @@ public final class MessageReader {
     private static final int MAX_NAME_CHARS = 1_000;
     private static final String NAME = "\n([^\n]{0," + MAX_NAME_CHARS + "})";
     private static final Pattern AT_TABLES = Pattern
-            .compile(Messages.AT_TABLES + "(AT_WRITE|AT_LOCK|UNLOCKED)" + NAME.repeat(3));
+            .compile(Messages.AT_TABLES + "(AT_WRITE|AT_LOCK|UNLOCKED|MISSED)" + NAME.repeat(3));
 
     private MessageReader() {
     }

@@ -42,7 +42,9 @@ public sealed interface Request {
             /** The table can have rows that only a global lock protects. */
             AT_LOCK,
             /** The statement relies on the table having neither. */
-            UNLOCKED
+            UNLOCKED,
+            /** A statement has relied on that without a lease, and the table has since turned out to be listed. */
+            MISSED
         }
     }
 

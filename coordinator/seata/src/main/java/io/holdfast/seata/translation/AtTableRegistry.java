@@ -2,29 +2,24 @@ package io.holdfast.seata.translation;
 
 import io.holdfast.core.Command;
 import io.holdfast.core.Reply;
+import io.holdfast.core.ResourceClient;
 import io.holdfast.core.StoredValue;
 import io.holdfast.engine.Coordinator;
 import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.Request;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables that agents have written or locked in AT mode, so that other processes can refuse to use their undecided rows. An agent relies on the
- * absence of a table for a lease, which the first writer waits out. Thread-safe.
+ * The tables that agents have written or locked in AT mode, so that other processes can refuse to use their undecided rows.
+ * Thread-safe.
  */
 final class AtTableRegistry {
 
     private static final String NAMESPACE = "seata-at-tables";
-    /** The agent's lease is a little shorter. */
-    private static final long LEASE_MILLIS = 4_000;
     /** A list has to fit into the text of a response. All tables of a database with a longer one count as AT tables. */
     private static final int MAX_LIST_BYTES = 30_000;
     /** Both leave half of the core's values to others. */
@@ -34,47 +29,71 @@ final class AtTableRegistry {
     private static final String WRITTEN = "W";
     private static final String LOCKED = "L";
     private static final String ALL_TABLES = "*";
-    /** An agent relies on the absence of all tables for a statement whose own are unknown. */
-    private static final String ANY_TABLE = "";
-    /** Tables that share a slot only wait for each other's leases. */
-    private static final int LEASE_SLOTS = 1 << 16;
 
-    private final AtomicLongArray leaseEndsMillis = new AtomicLongArray(LEASE_SLOTS);
     private final Coordinator coordinator;
     private final TranslationOptions options;
-    private final LongSupplier leaderSinceMillis;
-    private final InstantSource clock;
+    private final Incident.Recorder incidents;
+    private final AtTableLeases leases;
 
-    AtTableRegistry(Coordinator coordinator, TranslationOptions options, LongSupplier leaderSinceMillis,
-            InstantSource clock) {
-        this.leaderSinceMillis = leaderSinceMillis;
-        this.options = options;
+    AtTableRegistry(Coordinator coordinator, TranslationOptions options, Incident.Recorder incidents,
+            AtTableLeases leases) {
         this.coordinator = coordinator;
-        this.clock = clock;
+        this.options = options;
+        this.incidents = incidents;
+        this.leases = leases;
     }
 
-    CompletableFuture<byte[]> execute(Request.AtTables request) {
+    CompletableFuture<byte[]> execute(Request.AtTables request, ResourceClient client) {
+        List<String> keys = keysOf(request);
         return switch (request.use()) {
             case UNLOCKED -> {
                 // A writer stores its table before it reads the lease, so one of both sees the other.
-                leaseEndsMillis.set(slotOf(request, request.table()), clock.millis() + LEASE_MILLIS);
-                yield find(request).thenApply(stored -> response(request, 0, stored));
+                keys.forEach(key -> leases.grant(key, request.table()));
+                yield findMerged(keys).thenApply(list -> Messages.atTables(request.type(), 0, list));
             }
-            case AT_WRITE, AT_LOCK -> find(request).thenCompose(stored -> add(request, stored))
-                    .thenApply(stored -> response(request, waitMillis(request, stored), stored));
+            case AT_WRITE, AT_LOCK -> find(keys.getFirst()).thenCompose(stored -> add(request, stored)).thenApply(
+                    stored -> Messages.atTables(request.type(), leases.remainingMillis(stored, request.table()),
+                            stored.value()));
+            case MISSED -> new StandingIncident(Incident.MISSED_AT_TABLE, client,
+                    request.database() + "." + request.table()).record(incidents)
+                    .thenApply(gid -> Messages.atTables(request.type(), 0, ""));
         };
     }
 
-    private CompletableFuture<@Nullable StoredValue> find(Request.AtTables request) {
-        return coordinator.values(NAMESPACE, keyOf(request), 1).thenApply(
-                found -> found.isEmpty() || !found.getFirst().key().equals(keyOf(request)) ? null : found.getFirst());
+    private CompletableFuture<@Nullable StoredValue> find(String key) {
+        return coordinator.values(NAMESPACE, key, 1).thenApply(found -> {
+            if (found.isEmpty() || !found.getFirst().key().equals(key)) {
+                return null;
+            }
+            leases.observe(found.getFirst());
+            return found.getFirst();
+        });
     }
 
-    /** Unless all aliases are listed, any server may be a proxy or replica of another. */
-    private String keyOf(Request.AtTables request) {
+    private CompletableFuture<String> findMerged(List<String> keys) {
+        CompletableFuture<String> merged = CompletableFuture.completedFuture("");
+        for (String key : keys) {
+            merged = merged.thenCombine(find(key),
+                    (list, stored) -> stored == null ? list : stored.value() + "\n" + list);
+        }
+        return merged.thenApply(list -> fitsResponse(list) ? list : ALL_TABLES);
+    }
+
+    /**
+     * The key that a writer extends, followed by those of its aliases. A list thus stays effective when the aliases change. Unless all are
+     * listed, any server may be a proxy or replica of another.
+     */
+    private List<String> keysOf(Request.AtTables request) {
+        List<String> names = options.aliases().namesOf(request.server() + request.database());
         return options.accepts(Risk.UNLISTED_ALIASES)
-                ? options.aliases().commonName(request.server() + request.database())
-                : "/" + request.database();
+                ? names
+                : Stream.concat(Stream.of("/" + request.database()),
+                        names.stream().skip(1).map(name -> "/" + name.substring(name.indexOf('/') + 1))).distinct()
+                        .toList();
+    }
+
+    private static boolean fitsResponse(String list) {
+        return list.getBytes(StandardCharsets.UTF_8).length <= MAX_LIST_BYTES;
     }
 
     private CompletableFuture<StoredValue> add(Request.AtTables request,
@@ -89,29 +108,12 @@ final class AtTableRegistry {
             if (stored == null && all.size() >= MAX_DATABASES) {
                 throw new IllegalArgumentException("at most " + MAX_DATABASES + " databases may have AT tables");
             }
-            boolean fits = list.getBytes(StandardCharsets.UTF_8).length <= MAX_LIST_BYTES
+            boolean fits = fitsResponse(list)
                     && all.stream().mapToInt(each -> each.value().length()).sum() < MAX_TOTAL_CHARS;
-            return Failures.submit(coordinator, new Command.PutValue(NAMESPACE, keyOf(request),
+            return Failures.submit(coordinator, new Command.PutValue(NAMESPACE, keysOf(request).getFirst(),
                     fits ? list : ALL_TABLES, stored == null ? 0 : stored.version()));
         }).thenCompose(reply -> reply instanceof Reply.Value value
                 ? add(request, value.now())
                 : CompletableFuture.failedFuture(new IllegalArgumentException(((Reply.Refused) reply).message())));
-    }
-
-    /** The leases of an earlier leader are unknown. A lease that was granted after the list had changed relies on nothing. */
-    private long waitMillis(Request.AtTables request, StoredValue stored) {
-        long latestMillis = Math.max(leaderSinceMillis.getAsLong() + LEASE_MILLIS, Math.max(
-                leaseEndsMillis.get(slotOf(request, request.table())),
-                leaseEndsMillis.get(slotOf(request, ANY_TABLE))));
-        long endMillis = Math.min(latestMillis, stored.updatedWallMillis() + LEASE_MILLIS);
-        return Math.clamp(endMillis - clock.millis(), 0, LEASE_MILLIS);
-    }
-
-    private int slotOf(Request.AtTables request, String table) {
-        return Math.floorMod(Objects.hash(keyOf(request), table), LEASE_SLOTS);
-    }
-
-    private static byte[] response(Request.AtTables request, long waitMillis, @Nullable StoredValue stored) {
-        return Messages.atTables(request.type(), waitMillis, stored == null ? "" : stored.value());
     }
 }

@@ -4,11 +4,9 @@ import io.holdfast.core.lock.Row;
 import io.holdfast.core.lock.RowLocks;
 import io.holdfast.seata.codec.ResourceIds;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /** The databases that clients reach under several addresses. */
@@ -59,12 +57,13 @@ public record DatabaseAliases(Map<String, List<String>> others) {
         return new RowLocks(isComplete ? name : RowLocks.ANY_DATABASE, aliases, rows);
     }
 
-    /** One name for a database and its aliases, whatever schemas their entry has. */
-    String commonName(String url) {
+    /** The name of a database, followed by those of its aliases, whatever schemas their entry has. */
+    List<String> namesOf(String url) {
         String name = nameOf(ResourceIds.withoutCredentials(url));
-        return others.entrySet().stream().filter(entry -> withoutSchema(entry.getKey()).equals(name))
-                .flatMap(entry -> entry.getValue().stream()).map(DatabaseAliases::withoutSchema)
-                .reduce(name, BinaryOperator.minBy(Comparator.naturalOrder()));
+        return Stream.concat(Stream.of(name),
+                others.entrySet().stream().filter(entry -> withoutSchema(entry.getKey()).equals(name))
+                        .flatMap(entry -> entry.getValue().stream()).map(DatabaseAliases::withoutSchema))
+                .distinct().toList();
     }
 
     private static String withoutSchema(String name) {

@@ -172,6 +172,9 @@ public enum Incident {
     STATE_MACHINE_ENGINE(
             "an application has a state machine engine. Its state machines are refused, but nested and unpersisted"
                     + " ones start without a request. Add the agent or accept the risk state-machines, then settle this transaction"),
+    MISSED_AT_TABLE(
+            "while an application could not reach Holdfast, it used a table outside AT mode that another one may have begun to"
+                    + " write in AT mode. The payload names the application and the table. Check its results of that time for undecided data, then settle this transaction"),
     FAILED_STATE("a state has failed, and a compensation can omit its earlier attempts or later states. Once the state"
             + " machine has ended, check seata_state_inst against the business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"
@@ -247,7 +250,7 @@ public enum Incident {
                     DUPLICATE_DATA_SOURCE, CHANGED_KEY, RETRIED_WRITE, LEAKED_XID, REFUSED_QUERY, FORWARDED_ACTION,
                     SHARED_ACTION_NAME, STATE_MACHINE_ENGINE, COMPENSATED_ACTION, CLOSED_AFTER_CANCEL,
                     UNREVIEWED_AT, UNREVIEWED_ACTION, LOCKING_READ, INTERRUPTED_STATE, LOSSY_CONTEXT,
-                    COMPENSATED_MACHINE, AT_IN_ACTION,
+                    COMPENSATED_MACHINE, AT_IN_ACTION, MISSED_AT_TABLE,
                     LOOP_STATE, RESTORED_BACKUP ->
                 true;
             default -> false;

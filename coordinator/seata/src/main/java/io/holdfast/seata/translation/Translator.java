@@ -37,12 +37,12 @@ public final class Translator {
      * @param engine           without flow rules and access checks
      * @param otherCoordinator the address of a coordinator that may lock the same rows; empty for none
      * @param isSuspended      whether a restore still awaits its review
-     * @param leaderSinceMillis the wall time of the latest change of leader, or of the start of this node
+     * @param leaderSinceNanos the {@link System#nanoTime} of the latest change of leader, or of the start of this node
      */
     public Translator(Function<String, Coordinator> coordinators, Coordinator engine, Incident.Recorder incidents,
             TranslationOptions options,
             Supplier<String> otherCoordinator, Supplier<CompletableFuture<Boolean>> isSuspended,
-            Reachability reachability, LongSupplier leaderSinceMillis, InstantSource clock,
+            Reachability reachability, LongSupplier leaderSinceNanos, InstantSource clock,
             MeterRegistry registry) {
         this.coordinators = coordinators;
         this.incidents = incidents;
@@ -53,7 +53,8 @@ public final class Translator {
         this.machines = new MachineRequests(options, incidents,
                 new MachineReview(options, clock, reachability));
         this.abandoned = new AbandonedRequests(options, incidents);
-        this.atTables = new AtTableRegistry(engine, options, leaderSinceMillis, clock);
+        this.atTables = new AtTableRegistry(engine, options, incidents,
+                new AtTableLeases(System::nanoTime, leaderSinceNanos, clock));
         this.reports = new BranchReports(options, incidents, clock);
         this.branches = new BranchRequests(options, incidents, otherCoordinator, registry);
     }
@@ -121,7 +122,7 @@ public final class Translator {
                     : request.branchType() == BranchType.SAGA
                             ? machines.registerState(coordinator, invocation, request.xid())
                             : branches.register(coordinator, invocation, request);
-            case Request.AtTables request -> atTables.execute(request);
+            case Request.AtTables request -> atTables.execute(request, invocation.origin());
             case Request.BranchReport report when report.isVeto() -> branches.veto(coordinator, invocation, report);
             case Request.BranchReport report -> reports.report(coordinator, invocation, report);
         };

@@ -20,7 +20,6 @@ import io.holdfast.server.config.ClusterConfig;
 import io.holdfast.server.http.Leadership;
 import java.net.URI;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,11 +44,9 @@ final class RelayClient implements Cluster, AutoCloseable {
     private final ClientFactory factory;
     private final Map<URI, WebClient> clients = new ConcurrentHashMap<>();
     private final Set<SentRequest> requests = ConcurrentHashMap.newKeySet();
-    private final InstantSource clock;
-    private volatile long leaderSinceMillis;
+    private volatile long leaderSinceNanos;
 
-    RelayClient(ClusterPart cluster, @Nullable AccessToken token, InstantSource clock) {
-        this.clock = clock;
+    RelayClient(ClusterPart cluster, @Nullable AccessToken token) {
         this.cluster = cluster;
         this.token = token;
         ClientFactoryBuilder builder = ClientFactory.builder().connectTimeout(CONNECT_TIMEOUT)
@@ -65,14 +62,14 @@ final class RelayClient implements Cluster, AutoCloseable {
     /** A leader that is frozen or cut off would otherwise hold its requests until their clients give up. */
     private void followLeader() {
         CompletableFuture<Void> change = cluster.leadership().change();
-        leaderSinceMillis = clock.millis();
+        leaderSinceNanos = System.nanoTime();
         String leader = leader();
         requests.stream().filter(sent -> !sent.leader().equals(leader)).forEach(sent -> sent.response().abort());
         var unused = change.thenRun(this::followLeader);
     }
 
-    long leaderSinceMillis() {
-        return leaderSinceMillis;
+    long leaderSinceNanos() {
+        return leaderSinceNanos;
     }
 
     @Override

@@ -66,8 +66,8 @@ public final class SeataServer implements AutoCloseable {
     public SeataServer(ServerConfig server, SeataConfig config, Host host) {
         InstantSource clock = InstantSource.system();
         drainMillis = server.drainMillis();
-        relay = host.cluster() == null ? null : new RelayClient(host.cluster(), server.token(), clock);
-        long startMillis = clock.millis();
+        relay = host.cluster() == null ? null : new RelayClient(host.cluster(), server.token());
+        long startNanos = System.nanoTime();
         Cluster cluster = relay == null ? Cluster.NONE : relay;
         ClusterPart node = host.cluster();
         Supplier<String> coordinatorId = () -> node == null ? config.advertised() : node.group().get().toString();
@@ -82,7 +82,7 @@ public final class SeataServer implements AutoCloseable {
         Translator translator = new Translator(application -> host.coordinators().apply(principal(application)),
                 host.engine(), incidents, config.translation(), () -> otherCoordinator(predecessors),
                 restores::isSuspended,
-                availability, relay == null ? () -> startMillis : relay::leaderSinceMillis, clock,
+                availability, relay == null ? () -> startNanos : relay::leaderSinceNanos, clock,
                 host.registry());
         service = new SeataService(config.advertised(), coordinatorId, cluster, availability, translator,
                 host.participants()::reachable, clock,

@@ -170,6 +170,10 @@ final class OutsideStatements {
             return;
         }
         for (Reference used : uses) {
+            if (used.kind == Reference.Kind.REMOTE_ROWS) {
+                throw refusal("the table " + used.name + path + " keeps its rows in another database, where they may be"
+                        + " undecided. If they belong to no AT table, list it in " + Waiver.UNLOCKED_TABLES.property());
+            }
             if (used.kind != Reference.Kind.UNKNOWN_TABLES) {
                 check(used, path.isEmpty() ? " through " + user : path);
             } else if (AtTables.existIn(used.database)) {

@@ -2,6 +2,7 @@ package io.holdfast.agent.connection;
 
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.AtTables;
+import io.holdfast.agent.sql.CascadeSources;
 import io.holdfast.agent.sql.Database;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Reference;
@@ -9,8 +10,9 @@ import io.holdfast.agent.sql.StoredDefinitions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.WeakHashMap;
 
 /**
@@ -21,34 +23,40 @@ final class PendingTables {
 
     private static final Map<Connection, PendingTables> PENDING = Collections.synchronizedMap(new WeakHashMap<>());
 
-    private final Database database;
     private final String xid;
-    private final Map<String, Effect> tables = new HashMap<>();
+    private final Set<Reference> tables = new HashSet<>();
 
-    private PendingTables(Database database, String xid) {
-        this.database = database;
+    private PendingTables(String xid) {
         this.xid = xid;
     }
 
     /** The work of a {@code @GlobalLock} method is decided with its local transaction. */
     static void add(Connection connection, String table, Effect effect) throws SQLException {
         String xid = Seata.xid();
-        Database database = Database.of(connection);
-        if (xid == null || AtTables.isAnnounced(database, table, effect)) {
+        if (xid == null) {
             return;
         }
-        PendingTables pending = PENDING.computeIfAbsent(connection, key -> new PendingTables(database, xid));
-        Reference named = Reference.toTable(database, table, effect);
         Scope.INTERNAL.push();
         try {
-            for (Reference each : database.isPostgres()
-                    ? StoredDefinitions.withBaseTables(named, connection, true)
-                    : Collections.singleton(named)) {
-                pending.tables.merge(each.name, effect, (earlier, later) -> earlier == Effect.WRITE ? earlier : later);
+            for (Reference each : affectedBy(Reference.toTable(Database.of(connection), table, effect), connection)) {
+                if (!AtTables.isAnnounced(each)) {
+                    PENDING.computeIfAbsent(connection, key -> new PendingTables(xid)).tables.add(each);
+                }
             }
         } finally {
             Scope.pop();
         }
+    }
+
+    private static Set<Reference> affectedBy(Reference table, Connection connection) throws SQLException {
+        if (!table.database.isPostgres()) {
+            Set<Reference> affected = CascadeSources.of(table, connection);
+            affected.add(table);
+            return affected;
+        }
+        return AtTables.isAnnounced(table)
+                ? Collections.emptySet()
+                : new HashSet<>(StoredDefinitions.withBaseTables(table, connection, true));
     }
 
     /** @param commitsBranch whether Seata's proxy has registered a branch, and commits it now */
@@ -58,9 +66,7 @@ final class PendingTables {
             return;
         }
         try {
-            for (Map.Entry<String, Effect> table : pending.tables.entrySet()) {
-                AtTables.announce(pending.database, table.getKey(), table.getValue(), pending.xid);
-            }
+            AtTables.announce(pending.tables, pending.xid);
         } catch (SQLException e) {
             // Callers assume that a failed commit has ended the transaction.
             connection.rollback();

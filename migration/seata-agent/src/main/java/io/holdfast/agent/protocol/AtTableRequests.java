@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class AtTableRequests {
 
     enum Use {
-        AT_WRITE, AT_LOCK, UNLOCKED
+        AT_WRITE, AT_LOCK, UNLOCKED, MISSED
     }
 
     /** The AT tables of one database. Immutable. */

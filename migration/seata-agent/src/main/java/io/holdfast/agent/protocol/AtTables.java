@@ -4,6 +4,7 @@ import io.holdfast.agent.protocol.AtTableRequests.Response;
 import io.holdfast.agent.protocol.AtTableRequests.Use;
 import io.holdfast.agent.sql.Database;
 import io.holdfast.agent.sql.Effect;
+import io.holdfast.agent.sql.Reference;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collections;
@@ -19,6 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The tables that any process has written or locked in AT mode. The server keeps their names, and leases the absence of a table. Thread-safe. */
@@ -40,9 +42,10 @@ public final class AtTables {
     private static final String WRITTEN = "W";
     private static final String LOCKED = "L";
     private static final String ALL_TABLES = "*";
+    private static final String ANY_TABLE = "";
 
     private static final Map<String, Set<String>> BY_DATABASE = new ConcurrentHashMap<>();
-    private static final Set<List<Object>> ANNOUNCED = ConcurrentHashMap.newKeySet();
+    private static final Set<Reference> ANNOUNCED = ConcurrentHashMap.newKeySet();
     private static final Map<List<String>, Long> LEASE_STARTS = new ConcurrentHashMap<>();
     private static final Map<List<String>, Future<?>> RENEWALS = new ConcurrentHashMap<>();
     /** Its queue has at most one task per table. */
@@ -52,6 +55,7 @@ public final class AtTables {
                 thread.setDaemon(true);
                 return thread;
             });
+    private static final UnleasedUses UNLEASED_USES = new UnleasedUses(EXECUTOR, AtTables::verifyUse);
     /** An outage counts as over unless requests keep failing. Null after a response or a reconnect. */
     private static volatile @Nullable Long failureNanos;
 
@@ -63,23 +67,30 @@ public final class AtTables {
         return AtTableRequests.canBeSent();
     }
 
-    /** Returns once all processes know that a transaction writes the table, or locks its rows. */
-    public static void announce(Database database, String table, Effect effect, String xid) throws SQLException {
+    /** Returns once all processes know that a transaction writes the tables, or locks their rows. */
+    public static void announce(Set<Reference> tables, String xid) throws SQLException {
+        long waitMillis = 0;
         try {
-            Thread.sleep(request(effect == Effect.WRITE ? Use.AT_WRITE : Use.AT_LOCK, keyOf(database, table),
-                    xid).waitMillis);
+            for (Reference table : tables) {
+                waitMillis = Math.max(waitMillis, request(table.effect == Effect.WRITE ? Use.AT_WRITE : Use.AT_LOCK,
+                        keyOf(table.database, table.name), xid).waitMillis);
+            }
+            Thread.sleep(waitMillis);
         } catch (Exception e) {
-            throw refusal("the server has not registered " + table + " as an AT table (" + e + ")", e);
+            throw refusal("the server has not registered " + tables.stream().map(table -> table.name).distinct()
+                    .collect(Collectors.joining(", ")) + " as an AT table (" + e + ")", e);
         }
         if (ANNOUNCED.size() >= MAX_ENTRIES) {
             ANNOUNCED.clear();
         }
-        ANNOUNCED.add(Arrays.asList(database, table, Effect.LOCK));
-        ANNOUNCED.add(Arrays.asList(database, table, effect));
+        for (Reference table : tables) {
+            ANNOUNCED.add(table);
+            ANNOUNCED.add(Reference.toTable(table.database, table.name, Effect.LOCK));
+        }
     }
 
-    public static boolean isAnnounced(Database database, String table, Effect effect) {
-        return ANNOUNCED.contains(Arrays.asList(database, table, effect));
+    public static boolean isAnnounced(Reference table) {
+        return ANNOUNCED.contains(table);
     }
 
     /** A server may have lost its names, as by a restore. */
@@ -94,23 +105,38 @@ public final class AtTables {
     }
 
     /**
-     * Whether a statement without global locks can see undecided rows of the table, or bypass their locks. During an outage, in which no
-     * table can be added, the latest list of the database decides.
+     * Whether a statement without global locks can see undecided rows of the table, or bypass their locks. During an outage, the latest
+     * list of the database decides, and is verified afterwards.
      */
     public static boolean conflictWith(Database database, String table, Effect effect) throws SQLException {
         List<String> key = keyOf(database, table);
-        if (!isListed(key, effect) && areKnown()) {
-            requireLease(key);
+        boolean isCertain = isListed(key, effect) || !areKnown() || awaitLease(key);
+        if (isListed(key, effect)) {
+            return true;
         }
-        return isListed(key, effect);
+        if (!isCertain) {
+            UNLEASED_USES.add(key, effect);
+        }
+        return false;
     }
 
     public static boolean existIn(Database database) throws SQLException {
-        return conflictWith(database, "", Effect.NONE) || !listOf(keyOf(database, "").get(0)).isEmpty();
+        return conflictWith(database, ANY_TABLE, Effect.NONE);
+    }
+
+    /** Only this process may have been cut off, so another one can have added the table. */
+    private static void verifyUse(List<String> key, Effect effect) throws Exception {
+        request(Use.UNLOCKED, key, null);
+        if (isListed(key, effect)) {
+            request(Use.MISSED, key, null);
+        }
     }
 
     private static boolean isListed(List<String> key, Effect effect) {
         Set<String> tables = listOf(key.get(0));
+        if (key.get(1).equals(ANY_TABLE)) {
+            return !tables.isEmpty();
+        }
         return tables.contains(WRITTEN + key.get(1)) || effect != Effect.NONE && tables.contains(LOCKED + key.get(1))
                 || tables.contains(ALL_TABLES);
     }
@@ -119,29 +145,32 @@ public final class AtTables {
         return BY_DATABASE.getOrDefault(database, Collections.emptySet());
     }
 
-    private static void requireLease(List<String> key) throws SQLException {
+    /** Returns false during an outage. */
+    private static boolean awaitLease(List<String> key) throws SQLException {
         Long startNanos = LEASE_STARTS.get(key);
         long ageNanos = startNanos == null ? Long.MAX_VALUE : System.nanoTime() - startNanos;
         if (ageNanos < RENEW_AFTER_NANOS) {
-            return;
+            return true;
         }
         Future<?> renewal = renew(key);
         boolean hasList = BY_DATABASE.containsKey(key.get(0));
         if (hasList && (ageNanos < LEASE_NANOS || isServerDown())) {
-            return;
+            return ageNanos < LEASE_NANOS;
         }
         try {
             renewal.get(hasList ? RENEWAL_TIMEOUT_MILLIS : FIRST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
         } catch (ExecutionException | TimeoutException e) {
             failureNanos = System.nanoTime();
             if (!hasList) {
                 throw refusal("the server has not named the AT tables of " + key.get(0).replace("\n", "")
                         + ", so a statement could use undecided rows. Repeat it once Holdfast is reachable", e);
             }
+            return false;
         } catch (InterruptedException e) {
             // Drivers ignore an interrupt too.
             try {
-                requireLease(key);
+                return awaitLease(key);
             } finally {
                 Thread.currentThread().interrupt();
             }

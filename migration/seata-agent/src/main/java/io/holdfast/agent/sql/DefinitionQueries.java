@@ -75,6 +75,10 @@ final class DefinitionQueries {
                     + " on k.table_schema = r.constraint_schema and k.table_name = r.table_name and k.constraint_name = r.constraint_name"
                     + " where r.constraint_schema = ? and k.table_schema = ? and update_rule not in ('RESTRICT', 'NO ACTION') and referenced_column_name is not null");
 
+    /** Unlike the others, it returns only names. */
+    static final String MYSQL_REMOTE_TABLES = "select lower(table_name) from information_schema.tables"
+            + " where table_schema = ? and engine in ('FEDERATED', 'CONNECT', 'SPIDER')";
+
     private DefinitionQueries() {
     }
 }

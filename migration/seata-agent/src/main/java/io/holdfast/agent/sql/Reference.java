@@ -24,7 +24,9 @@ public final class Reference {
         /** The cascades of an update of {@code TABLE.COLUMN}. */
         KEY_UPDATE,
         /** Stands for the tables of a definition that is hidden or builds its SQL. */
-        UNKNOWN_TABLES
+        UNKNOWN_TABLES,
+        /** The rows that a table of a federating engine keeps in a database which the catalog does not name. */
+        REMOTE_ROWS
     }
 
     public final Kind kind;
@@ -92,7 +94,7 @@ public final class Reference {
 
     /** Whether it stands for what a write of a table triggers. */
     boolean isEvent() {
-        return kind != Kind.TABLE && kind != Kind.ROUTINE && kind != Kind.UNKNOWN_TABLES;
+        return kind == Kind.INSERTION || kind == Kind.UPDATE || kind == Kind.DELETION || kind == Kind.KEY_UPDATE;
     }
 
     /** The same event on a table whose rows this view or partition shares. */

@@ -32,6 +32,13 @@ public final class StoredDefinitions {
                                         row.size() > 3 ? database.sibling(row.get(3)) : database, isPostgres));
             }
         }
+        if (!isPostgres) {
+            for (List<String> row : Queries.rows(connection, DefinitionQueries.MYSQL_REMOTE_TABLES,
+                    Collections.singletonList(database.name))) {
+                uses.put(Arrays.asList(Reference.Kind.TABLE, row.get(0)), Collections
+                        .singletonList(new Reference(Reference.Kind.REMOTE_ROWS, database, row.get(0), Effect.NONE)));
+            }
+        }
     }
 
     /** What a name uses directly; empty for most. A definition is found at the first use of its name. */

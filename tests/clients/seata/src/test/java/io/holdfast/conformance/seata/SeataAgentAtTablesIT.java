@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -235,6 +237,33 @@ class SeataAgentAtTablesIT {
     }
 
     @Test
+    void readOfANewTableByAnIsolatedProcessIsAnIncident() throws Exception {
+        database.execute("create table " + table + "_rate (id int)");
+        List<Server> nodes = Server.launchCluster(3);
+        Server edge = nodes.getLast();
+        try (Application shop = new Application(ClientVersion.SELECTED, "shop", dialect, nodes.subList(0, 2),
+                Application.WITH_AGENT, "driver.mode=at");
+                Application relay = new Application(ClientVersion.SELECTED, "relay", dialect, List.of(edge),
+                        Application.WITH_AGENT, "driver.mode=none", "holdfast.agent.unlockedTables=report_of")) {
+            eventually(() -> assertThat(outside(relay, read + "_rate")).isEmpty());
+            edge.kill();
+            eventually(() -> shop.rollback(shop.begin()));
+            String xid = shop.begin();
+            assertThat(shop.scenario(xid, "Sessions.proxied", "insert into " + table + " (id) values (1)")).isEmpty();
+            assertThat(outside(relay, read + "_rate", "exists: " + read)).isEmpty();
+            assertThat(shop.rollback(xid)).isEqualTo("Rollbacked");
+            edge.revive();
+
+            eventually(() -> assertThat(nodes.getFirst().get("transactions?state=CANCELLING").findValuesAsText("gid"))
+                    .filteredOn(gid -> gid.startsWith("usage-relay-")).singleElement().asString()
+                    .startsWith("usage-relay-orders-" + table + ":late:"));
+            assertThat(outside(relay, read)).contains(REFUSED);
+        } finally {
+            nodes.forEach(Server::close);
+        }
+    }
+
+    @Test
     void lockingReadCannotTakeTheTableOfAnAction() {
         String xid = writer.begin();
         assertThat(writer.scenario(xid, "Sessions.unproxied", "mode: TCC", "insert into " + table + " values (1)"))
@@ -371,6 +400,37 @@ class SeataAgentAtTablesIT {
     }
 
     @Test
+    void cascadeFromAnotherDatabaseIsRefused() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        String customer = "billing." + table + "_customer";
+        String payee = table + "_payee";
+        database.execute("create table " + customer + " (id int primary key)",
+                "create table " + payee + " (id int primary key references " + customer + " (id) on delete cascade)",
+                "alter table " + table + " add payee int references " + payee + " (id) on delete cascade");
+
+        eventually(() -> {
+            assertThat(writer.rollback(writeUndecided())).isEqualTo("Rollbacked");
+            assertThat(outside(reader, "delete from " + customer)).contains("AT table " + table + "_customer");
+        });
+        assertThat(outside(reader, "insert into " + customer + " values (1)", "exists: select * from " + customer))
+                .isEmpty();
+    }
+
+    @Test
+    void federatedTableHasToBeDeclared() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        assumeTrue(Files.exists(Path.of(database.column("select @@plugin_dir").getFirst(), "ha_federatedx.so")),
+                "needs the engine from the package mariadb-server");
+        database.execute("install soname 'ha_federatedx'", "create table " + table + "_link (id int) engine = federated"
+                + " connection = 'mysql://root@" + database.column("select concat('127.0.0.1:', @@port)").getFirst()
+                + "/orders/" + table + "'", "create view " + table + "_view as " + read + "_link");
+
+        for (String sql : List.of(read + "_link", read + "_view", "delete from " + table + "_link")) {
+            assertThat(outside(reader, sql)).as(sql).contains("keeps its rows in another database");
+        }
+    }
+
+    @Test
     void policiesRulesDefaultsAndForeignTablesAreFollowed() throws Exception {
         assumeTrue(dialect == Dialect.POSTGRESQL);
         createFunction("number_of", "select count(*) from " + table);
@@ -452,8 +512,28 @@ class SeataAgentAtTablesIT {
             agent.call(Requests.atWrite("jdbc:mysql://a:3306/", "app", "wallet"));
             assertThat(agent.call(Requests.atWrite("jdbc:mysql://b/", "app", "cart")).error()).endsWith("\nWcart\n")
                     .doesNotContain("wallet");
-            assertThat(agent.call(Requests.atWrite("jdbc:mysql://replica/", "copy", "cart")).error())
-                    .contains("wallet");
+            assertThat(agent.call(Requests.atTables("UNLOCKED", "jdbc:mysql://replica/", "copy", "cart")).error())
+                    .contains("wallet").doesNotContain("cart");
+        }
+    }
+
+    @Test
+    void listOutlastsANewAlias() throws Exception {
+        for (String risks : List.of("seata.acceptedRisks: []\n", "seata.acceptedRisks: [unlisted-aliases]\n")) {
+            try (Server changed = Server.launch(risks).awaitReady()) {
+                try (RawClient agent = RawClient.java(changed, "teams")) {
+                    agent.call(Requests.atWrite("jdbc:mysql://primary/", "shop", "wallet"));
+                }
+                changed.restartWith(
+                        risks + "seata.resourceAliases: [\"jdbc:mysql://primary/shop jdbc:mysql://a/copy\"]");
+                try (RawClient agent = RawClient.java(changed.awaitReady(), "teams")) {
+                    assertThat(agent.call(Requests.atTables("UNLOCKED", "jdbc:mysql://a/", "copy", "cart")).error())
+                            .as(risks).contains("wallet");
+                    assertThat(
+                            agent.call(Requests.atTables("UNLOCKED", "jdbc:mysql://primary/", "shop", "cart")).error())
+                            .as(risks).contains("wallet");
+                }
+            }
         }
     }
 
