@@ -59,6 +59,8 @@ import org.mybatis.spring.SqlSessionFactoryBean;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -382,6 +384,9 @@ final class Entities {
                             entities.persist(opened);
                         }
                     }));
+            case "spoilFlush" -> entities.find(Account.class, id).id = "altered";
+            case "beginInVain" -> done(() -> Declarations.discard(() -> new DataSourceTransactionManager(
+                    new DriverManagerDataSource("jdbc:unknown:orders")).getTransaction(null)));
             case "failInBatch" -> batch.violate(id);
             case "readAndCatch" -> done(() -> Declarations.discard(() -> balances.read(id)));
             case "fail" -> throw new UnsupportedOperationException("business failure");

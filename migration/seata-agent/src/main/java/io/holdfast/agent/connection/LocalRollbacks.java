@@ -27,6 +27,8 @@ public final class LocalRollbacks {
         return Arrays.asList(Hook.onSeata("rm.datasource.ConnectionProxy", "rollback", LocalRollbacks::rollBack),
                 Hook.on(ElementMatchers.named("org.springframework.transaction.support.AbstractTransactionStatus"),
                         ElementMatchers.named("setRollbackOnly"), call -> () -> marked(call.target())),
+                Hook.on(ElementMatchers.named(SPRING_MANAGER), ElementMatchers.named("getTransaction"),
+                        call -> () -> afterBeginInSpring(call)),
                 Hook.on(ElementMatchers.named(SPRING_MANAGER), ElementMatchers.named("processRollback"),
                         LocalRollbacks::rollBackInSpring),
                 Hook.on(ElementMatchers.named(SPRING_MANAGER), ElementMatchers.named("triggerAfterCompletion"),
@@ -63,17 +65,41 @@ public final class LocalRollbacks {
             preventCommit(xid, "a local transaction with unflushed writes was rolled back");
         }
         // A method can fail before its first write. Any more specific reason comes first.
-        return (mode == Seata.Mode.AT || mode == Seata.Mode.XA) && !(Boolean) Members.get(status, "isReadOnly")
+        return (mode == Seata.Mode.AT || mode == Seata.Mode.XA) && isWriting(status)
                 ? Scope.SPRING_ROLLBACK.enter(() -> preventCommit(xid, "a Spring transaction was rolled back"))
                 : Scope.SPRING_ROLLBACK.enter();
     }
 
-    /** Nothing flushes what a read-only transaction or a listener after the commit has persisted. */
+    private static void afterBeginInSpring(Call call) {
+        if (call.failure() != null && (call.arguments()[0] == null || isWriting(call.argument(0)))) {
+            preventCommitOutsideState(Seata.xid(), "a Spring transaction could not begin");
+        }
+    }
+
+    /** A state may decline in this way, and reports that itself. */
+    private static void preventCommitOutsideState(@Nullable String xid, String event) {
+        if (Seata.mode() != Seata.Mode.SAGA) {
+            preventCommit(xid, event);
+        }
+    }
+
+    /** @param transaction its status or definition */
+    private static boolean isWriting(Object transaction) {
+        return !(Boolean) Members.get(transaction, "isReadOnly");
+    }
+
     private static @Nullable Completion completeInSpring(Call call) {
-        if (Participation.current() == Participation.NONE || !call.argument(1).equals(STATUS_COMMITTED)
+        if (Participation.current() == Participation.NONE
                 || !(Boolean) Members.get(call.argument(0), "isNewTransaction")) {
             return null;
         }
+        if (!call.argument(1).equals(STATUS_COMMITTED)) {
+            // The flush of a commit can fail before its first write.
+            return isWriting(call.argument(0)) && !Scope.SPRING_ROLLBACK.isEntered()
+                    ? () -> preventCommitOutsideState(Seata.xid(), "the commit of a Spring transaction has failed")
+                    : null;
+        }
+        // Nothing flushes what a read-only transaction or a listener after the commit has persisted.
         return () -> {
             if (BoundSessions.haveQueuedEntities()) {
                 ofQueuedWrites(Seata.xid(), "a read-only transaction or a listener has persisted or removed an entity");
@@ -111,10 +137,7 @@ public final class LocalRollbacks {
 
     private static void mark(@Nullable String xid, String event) {
         MARKS.set(MARKS.get() + 1);
-        // A state may decline in this way.
-        if (Seata.mode() != Seata.Mode.SAGA) {
-            preventCommit(xid, event);
-        }
+        preventCommitOutsideState(xid, event);
     }
 
     static void preventCommit(@Nullable String xid, String event) {

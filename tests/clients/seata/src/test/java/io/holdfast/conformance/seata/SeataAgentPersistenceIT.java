@@ -419,6 +419,19 @@ class SeataAgentPersistenceIT {
     }
 
     @Test
+    void caughtFailureOfALocalCommitOrBeginVetoes() throws Exception {
+        String flushed = shop.begin(account.add(1));
+        assertThatThrownBy(() -> runLocal(flushed, "spoilFlush")).isInstanceOf(ClientException.class);
+        assertThatThrownBy(() -> shop.commit(flushed))
+                .hasMessageContaining("the commit of a Spring transaction has failed");
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+
+        String xid = shop.begin();
+        runLocal(xid, "beginInVain");
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("could not begin");
+    }
+
+    @Test
     void caughtRollbackOfUnflushedWritesVetoes() throws Exception {
         for (String steps : List.of("lockNative add fail", "addInBatch fail")) {
             String xid = shop.begin();
