@@ -15,7 +15,14 @@ import org.apache.dubbo.config.ProtocolConfig;
 import org.apache.dubbo.config.ReferenceConfig;
 import org.apache.dubbo.config.RegistryConfig;
 import org.apache.dubbo.config.ServiceConfig;
+import org.apache.dubbo.rpc.AsyncRpcResult;
+import org.apache.dubbo.rpc.Filter;
+import org.apache.dubbo.rpc.Invocation;
+import org.apache.dubbo.rpc.Invoker;
+import org.apache.dubbo.rpc.Result;
 import org.apache.dubbo.rpc.RpcContext;
+import org.apache.dubbo.rpc.RpcException;
+import org.apache.dubbo.rpc.model.ApplicationModel;
 import org.apache.dubbo.rpc.service.EchoService;
 import org.apache.seata.core.context.RootContext;
 
@@ -24,6 +31,8 @@ public final class DubboCalls {
 
     public interface Stock {
         String reserve() throws Exception;
+
+        String decline();
 
         CompletableFuture<String> reserveLater();
 
@@ -34,6 +43,11 @@ public final class DubboCalls {
         @Override
         public String reserve() throws Exception {
             return handler.call();
+        }
+
+        @Override
+        public String decline() {
+            throw new UnsupportedOperationException("business failure");
         }
 
         @Override
@@ -51,6 +65,20 @@ public final class DubboCalls {
                 response.onNext("done");
                 response.onCompleted();
             }, response::onError);
+        }
+    }
+
+    /** Replaces any failure, as the fallback of a circuit breaker does. */
+    public static final class Fallback implements Filter {
+        @Override
+        public Result invoke(Invoker<?> invoker, Invocation invocation) {
+            Result fallback = AsyncRpcResult.newDefaultAsyncResult("done", invocation);
+            try {
+                Result result = invoker.invoke(invocation);
+                return result.hasException() ? fallback : result;
+            } catch (RpcException e) {
+                return fallback;
+            }
         }
     }
 
@@ -89,6 +117,9 @@ public final class DubboCalls {
             String[] setting = propagation.split("[,=]");
             reference.setParameters(new HashMap<>(Map.of(setting[1], setting[2])));
         }
+        if (propagation.startsWith("seata,fallback")) {
+            reference.setFilter("fallback");
+        }
         Stock stock = reference.get();
         try {
             if (propagation.equalsIgnoreCase(RootContext.KEY_XID)) {
@@ -101,6 +132,8 @@ public final class DubboCalls {
                 case "echo" -> ((EchoService) stock).$echo("done");
                 case "seata,async" -> stock.reserveLater().join();
                 case "seata,stream" -> stream(stock);
+                case "seata,cache=expiring" -> stock.reserve().equals("done") ? stock.reserve() : "other";
+                case "seata,fallback,decline" -> stock.decline();
                 default -> stock.reserve();
             };
             if (!result.equals("done")) {
@@ -140,6 +173,8 @@ public final class DubboCalls {
 
     private static void export() throws Exception {
         APPLICATION.setQosEnable(false);
+        ApplicationModel.defaultModel().getDefaultModule().getExtensionLoader(Filter.class).addExtension("fallback",
+                Fallback.class);
         ServiceConfig<Stock> service = new ServiceConfig<>();
         service.setApplication(APPLICATION);
         service.setRegistry(new RegistryConfig(RegistryConfig.NO_AVAILABLE));

@@ -23,7 +23,8 @@ public final class ConnectionChecks {
                         ClientReads.hooks(),
                         KeyGenerators.hooks(), XaParameters.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), XaListeners.hooks(), ForwardedXid.hooks(),
-                        HandledExceptions.hooks(), HiddenRpcFailures.hooks(), RpcHandler.hooks())
+                        HandledExceptions.hooks(), HiddenRpcFailures.hooks(), SubstitutedRpcResults.hooks(),
+                        RpcHandler.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());
     }

@@ -22,7 +22,8 @@ final class HiddenRpcFailures {
         RETURN("return", "false"),
         ASYNC("async", "true"),
         CLUSTER("cluster", "failsafe|failback"),
-        MOCK("mock", "(?!false$).+");
+        MOCK("mock", "(?!false$).+"),
+        MERGER("merger", "(?!false$).+");
 
         private final String parameter;
         private final Pattern values;
@@ -41,7 +42,7 @@ final class HiddenRpcFailures {
     }
 
     private static @Nullable Completion check(Call call) {
-        if (Seata.xid() == null && !PhaseTwo.current().isPresent() && !RunningState.xid().isPresent()) {
+        if (!isChecked()) {
             return null;
         }
         Object url = Members.get(call.target(), "getUrl");
@@ -54,17 +55,26 @@ final class HiddenRpcFailures {
             String value = Objects.toString(
                     attached != null ? attached : Members.call(url, "getMethodParameter", method, setting.parameter),
                     "");
-            if (setting.values.matcher(value).matches() && DubboCalls.isManaged(url)) {
-                String reason = "a Dubbo call of " + Members.call(url, "getServiceInterface") + " at "
+            if (setting.values.matcher(value).matches() && DubboCalls.isManaged(url)
+                    && !Waiver.FALLBACKS.lists(String.valueOf(Members.call(url, "getServiceInterface")))) {
+                throw refusal("a Dubbo call of " + Members.call(url, "getServiceInterface") + " at "
                         + Members.call(url, "getAddress") + " can fail unnoticed. Remove its setting '"
-                        + setting.parameter
-                        + "'. If it is optional, list the host in " + Waiver.UNMANAGED_HOSTS.property()
-                        + ", or outside states and phase 2 use Seata's propagation NOT_SUPPORTED";
-                // The same setting can hide this exception, and phase 2 has no commit to veto.
-                PhaseTwo.current().ifPresent(phase -> Veto.raiseIncident(phase.xid, reason));
-                throw new IllegalStateException(Veto.refuse(reason));
+                        + setting.parameter + "'");
             }
         }
         return null;
+    }
+
+    /** Whether the calls of this thread belong to a transaction, a state or phase 2. */
+    static boolean isChecked() {
+        return Seata.xid() != null || PhaseTwo.current().isPresent() || RunningState.xid().isPresent();
+    }
+
+    static IllegalStateException refusal(String problem) {
+        String reason = problem + ". If the call only reads or is optional, list the interface in "
+                + Waiver.FALLBACKS.property() + ", or outside states and phase 2 use Seata's propagation NOT_SUPPORTED";
+        // A fallback can hide this exception too, and phase 2 has no commit to veto.
+        PhaseTwo.current().ifPresent(phase -> Veto.raiseIncident(phase.xid, reason));
+        return new IllegalStateException(Veto.refuse(reason));
     }
 }

@@ -12,6 +12,7 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Interceptor;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.setting.Waiver;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -80,6 +81,11 @@ public final class DubboCalls {
     public static boolean isManaged(Object url) {
         return !Infrastructure.isService(String.valueOf(Members.call(url, "getServiceInterface")))
                 && HttpRule.isManaged("https://" + Members.get(url, "getAddress"));
+    }
+
+    /** Like {@link #isManaged}, for a call that has no host. */
+    public static boolean isManagedService(String name) {
+        return !Infrastructure.isService(name) && !Waiver.UNMANAGED_HOSTS.listsAll() && !Infrastructure.isCalling();
     }
 
     /** Triple sends the names in lower case. */

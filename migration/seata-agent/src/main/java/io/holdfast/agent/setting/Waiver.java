@@ -17,6 +17,7 @@ public enum Waiver {
     UNMANAGED_FUNCTIONS("unmanagedFunctions"),
     UNMANAGED_HOSTS("unmanagedHosts"),
     UNMANAGED_TOPICS("unmanagedTopics"),
+    FALLBACKS("servicesWithFallback"),
     UNLOCKED_TABLES("unlockedTables"),
     UNCOMMITTED_READS("uncommittedReads"),
     OWNED_TABLES("ownedTables"),

@@ -161,11 +161,47 @@ class SeataAgentRpcIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo:dubbo:seata,reserve.return=false", "SAGA dubbo:dubbo:seata,reserve.return=false",
-            "dubbo:tri:seata,async=true", "dubbo:dubbo:seata,cluster=failsafe", "dubbo:dubbo:seata,mock=throw"})
+            "dubbo:tri:seata,async=true", "dubbo:dubbo:seata,merger=true", "dubbo:dubbo:seata,cluster=failsafe",
+            "dubbo:dubbo:seata,mock=throw"})
     void aDubboCallThatHidesItsFailureIsRefused(String call) throws Exception {
         // Dubbo replaces the exception for the last two.
         assertThat(run(call + ":write")).containsAnyOf("can fail unnoticed", "NullPointerException", "mock");
         assertVetoed();
+    }
+
+    @Test
+    void aCachedDubboResultIsRefused() throws Exception {
+        assertThat(run("dubbo:dubbo:seata,cache=expiring:write")).contains("has called no provider");
+        var _ = catchThrowable(() -> shop.commit(xid));
+        assertThat(shop.status(xid)).contains("Rollback");
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo:dubbo", "dubbo:tri", "dubbo:injvm", "SAGA dubbo:dubbo"})
+    void theFallbackOfADubboFilterIsRefused(String call) throws Exception {
+        assertThat(run(call + ":seata,fallback")).isEqualTo(DONE);
+        assertThat(run(call + ":seata,fallback,decline")).contains("its provider has failed", "servicesWithFallback");
+        assertVetoed();
+    }
+
+    @Test
+    void anIndependentDubboCallMayFallBack() {
+        assertThat(run("NOT_SUPPORTED dubbo:dubbo:seata,fallback,decline")).isEqualTo(DONE);
+        assertThat(run("dubbo:unmanaged:seata,fallback,decline")).isEqualTo(DONE);
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+    }
+
+    @Test
+    void aListedDubboServiceMayFallBack() throws Exception {
+        try (Application waived = deployment.start("rpc-fallback", Application.WITH_AGENT, "driver.mode=at",
+                "holdfast.agent.servicesWithFallback=driver.rpc.DubboCalls$Stock", "--class-path=" + compileCalls())) {
+            for (String call : List.of("fallback,decline", "cache=expiring", "cluster=failsafe")) {
+                assertThat(waived.scenario(xid, "Handoffs.run", "dubbo:dubbo:seata," + call, account.update(1)))
+                        .isEqualTo(DONE);
+            }
+            assertThat(shop.commit(xid)).isEqualTo("Committed");
+        }
     }
 
     /** The provider has an xid that Seata's filter does not bind, as has any filter before that. */

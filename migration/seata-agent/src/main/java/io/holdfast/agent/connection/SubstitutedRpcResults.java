@@ -1,0 +1,113 @@
+package io.holdfast.agent.connection;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
+
+import io.holdfast.agent.handoff.DubboCalls;
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.setting.Waiver;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses a result of a Dubbo reference that no provider has returned. Caches, mocks, clusters and filters can all supply one, and a
+ * registry can turn them on at run time, so this compares the outcome of the proxy with that of the protocol.
+ */
+final class SubstitutedRpcResults {
+
+    private static final ThreadLocal<@Nullable Invocation> CURRENT = new ThreadLocal<>();
+
+    /** One call of a reference. */
+    private static final class Invocation {
+        /** Its latest call of a protocol. */
+        private @Nullable Call attempt;
+    }
+
+    private SubstitutedRpcResults() {
+    }
+
+    static List<Hook> hooks() {
+        return Stream.concat(DubboCalls.onCalls(SubstitutedRpcResults::send), Stream.of(
+                Hook.on(namedOneOf("org.apache.dubbo.rpc.proxy.InvokerInvocationHandler",
+                        "com.alibaba.dubbo.rpc.proxy.InvokerInvocationHandler"), named("invoke"),
+                        SubstitutedRpcResults::callProxy),
+                Hook.on(named("org.apache.dubbo.rpc.stub.StubInvocationUtil"), named("call").and(takesArguments(3)),
+                        call -> watch(call, call.argument(0)))))
+                .collect(Collectors.toList());
+    }
+
+    private static @Nullable Completion callProxy(Call call) {
+        Method method = (Method) call.argument(1);
+        // The proxy handles these itself, even if the interface declares them.
+        boolean isLocal = method.getDeclaringClass() == Object.class
+                || Stream.of("toString", "hashCode", "equals", "$destroy", "$echo").anyMatch(method.getName()::equals);
+        return isLocal ? null : watch(call, Objects.requireNonNull(Members.field(call.target(), "invoker")));
+    }
+
+    private static @Nullable Completion watch(Call call, Object invoker) {
+        if (!HiddenRpcFailures.isChecked()) {
+            return null;
+        }
+        Invocation outer = CURRENT.get();
+        Invocation invocation = new Invocation();
+        CURRENT.set(invocation);
+        return () -> {
+            CURRENT.set(outer);
+            if (call.failure() == null) {
+                verify(invoker, invocation.attempt, call.result());
+            }
+        };
+    }
+
+    /** An injvm provider runs within its attempt, and its own calls must not count as further ones. */
+    private static @Nullable Completion send(Call attempt) {
+        Invocation invocation = CURRENT.get();
+        if (invocation == null) {
+            return null;
+        }
+        CURRENT.set(null);
+        return () -> {
+            CURRENT.set(invocation);
+            invocation.attempt = attempt;
+        };
+    }
+
+    private static void verify(Object invoker, @Nullable Call attempt, @Nullable Object result) {
+        if (attempt != null && (result instanceof Future || !hasFailed(attempt)
+                || !DubboCalls.isManaged(Members.get(attempt.target(), "getUrl")))) {
+            return;
+        }
+        String service = serviceOf(invoker);
+        if (DubboCalls.isManagedService(service) && !Waiver.FALLBACKS.lists(service)) {
+            throw HiddenRpcFailures.refusal("a Dubbo call of " + service + " has returned a result although "
+                    + (attempt == null ? "its thread has called no provider" : "its provider has failed")
+                    + ". Remove the cache, mock, cluster or filter that supplies it");
+        }
+    }
+
+    private static boolean hasFailed(Call attempt) {
+        Object response = attempt.result();
+        try {
+            return response == null || (Boolean) Members.get(response, "hasException");
+        } catch (RuntimeException timeoutOrLostConnection) {
+            return true;
+        }
+    }
+
+    /** A generic reference names its service only in its URL. */
+    private static String serviceOf(Object invoker) {
+        String type = ((Class<?>) Members.get(invoker, "getInterface")).getName();
+        return type.endsWith(".dubbo.rpc.service.GenericService")
+                ? String.valueOf(Members.call(Members.get(invoker, "getUrl"), "getServiceInterface"))
+                : type;
+    }
+}
