@@ -23,7 +23,7 @@ final class AtTableRegistry {
     /** A list has to fit into the text of a response. All tables of a database with a longer one count as AT tables. */
     private static final int MAX_LIST_BYTES = 30_000;
     /** Both leave half of the core's values to others. */
-    private static final int MAX_DATABASES = 5_000;
+    private static final int MAX_LISTS = 5_000;
     private static final int MAX_TOTAL_CHARS = 4 << 20;
     /** Each line of a list is one of these, followed by a table. */
     private static final String WRITTEN = "W";
@@ -44,16 +44,19 @@ final class AtTableRegistry {
     }
 
     CompletableFuture<byte[]> execute(Request.AtTables request, ResourceClient client) {
-        List<String> keys = keysOf(request);
+        boolean areAliasesListed = options.accepts(Risk.UNLISTED_ALIASES);
+        List<String> keys = keysOf(request, areAliasesListed);
         return switch (request.use()) {
             case UNLOCKED -> {
                 // A writer stores its table before it reads the lease, so one of both sees the other.
                 keys.forEach(key -> leases.grant(key, request.table()));
                 yield findMerged(keys).thenApply(list -> Messages.atTables(request.type(), 0, list));
             }
-            case AT_WRITE, AT_LOCK -> find(keys.getFirst()).thenCompose(stored -> add(request, stored)).thenApply(
-                    stored -> Messages.atTables(request.type(), leases.remainingMillis(stored, request.table()),
-                            stored.value()));
+            // A table is stored for both settings, so that it stays known when the risk is accepted or withdrawn.
+            case AT_WRITE, AT_LOCK -> extend(keysOf(request, !areAliasesListed).getFirst(), request)
+                    .thenCompose(other -> extend(keys.getFirst(), request)).thenApply(
+                            stored -> Messages.atTables(request.type(), leases.remainingMillis(stored, request.table()),
+                                    stored.value()));
             case MISSED -> new StandingIncident(Incident.MISSED_AT_TABLE, client,
                     request.database() + "." + request.table()).record(incidents)
                     .thenApply(gid -> Messages.atTables(request.type(), 0, ""));
@@ -83,9 +86,9 @@ final class AtTableRegistry {
      * The key that a writer extends, followed by those of its aliases. A list thus stays effective when the aliases change. Unless all are
      * listed, any server may be a proxy or replica of another.
      */
-    private List<String> keysOf(Request.AtTables request) {
+    private List<String> keysOf(Request.AtTables request, boolean areAliasesListed) {
         List<String> names = options.aliases().namesOf(request.server() + request.database());
-        return options.accepts(Risk.UNLISTED_ALIASES)
+        return areAliasesListed
                 ? names
                 : Stream.concat(Stream.of("/" + request.database()),
                         names.stream().skip(1).map(name -> "/" + name.substring(name.indexOf('/') + 1))).distinct()
@@ -96,7 +99,11 @@ final class AtTableRegistry {
         return list.getBytes(StandardCharsets.UTF_8).length <= MAX_LIST_BYTES;
     }
 
-    private CompletableFuture<StoredValue> add(Request.AtTables request,
+    private CompletableFuture<StoredValue> extend(String key, Request.AtTables request) {
+        return find(key).thenCompose(stored -> add(key, request, stored));
+    }
+
+    private CompletableFuture<StoredValue> add(String key, Request.AtTables request,
             @Nullable StoredValue stored) {
         String line = (request.use() == Request.AtTables.Use.AT_LOCK ? LOCKED : WRITTEN) + request.table();
         if (stored != null && Stream.of(stored.value().split("\n", -1))
@@ -104,16 +111,17 @@ final class AtTableRegistry {
             return CompletableFuture.completedFuture(stored);
         }
         String list = (stored == null ? "" : stored.value()) + line + "\n";
-        return coordinator.values(NAMESPACE, "", MAX_DATABASES).thenCompose(all -> {
-            if (stored == null && all.size() >= MAX_DATABASES) {
-                throw new IllegalArgumentException("at most " + MAX_DATABASES + " databases may have AT tables");
+        return coordinator.values(NAMESPACE, "", MAX_LISTS).thenCompose(all -> {
+            if (stored == null && all.size() >= MAX_LISTS) {
+                throw new IllegalArgumentException(
+                        "at most " + MAX_LISTS + " names and addresses of databases may have AT tables");
             }
             boolean fits = fitsResponse(list)
                     && all.stream().mapToInt(each -> each.value().length()).sum() < MAX_TOTAL_CHARS;
-            return Failures.submit(coordinator, new Command.PutValue(NAMESPACE, keysOf(request).getFirst(),
+            return Failures.submit(coordinator, new Command.PutValue(NAMESPACE, key,
                     fits ? list : ALL_TABLES, stored == null ? 0 : stored.version()));
         }).thenCompose(reply -> reply instanceof Reply.Value value
-                ? add(request, value.now())
+                ? add(key, request, value.now())
                 : CompletableFuture.failedFuture(new IllegalArgumentException(((Reply.Refused) reply).message())));
     }
 }

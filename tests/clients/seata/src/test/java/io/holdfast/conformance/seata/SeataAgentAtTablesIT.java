@@ -538,6 +538,24 @@ class SeataAgentAtTablesIT {
     }
 
     @Test
+    void listOutlastsAChangeOfTheRisk() throws Exception {
+        List<String> risks = List.of("seata.acceptedRisks: []\n", "seata.acceptedRisks: [unlisted-aliases]\n");
+        for (List<String> change : List.of(risks, risks.reversed())) {
+            try (Server changed = Server.launch(change.getFirst()).awaitReady()) {
+                try (RawClient agent = RawClient.java(changed, "teams")) {
+                    agent.call(Requests.atWrite("jdbc:mysql://primary/", "shop", "wallet"));
+                }
+                changed.restartWith(change.getLast());
+                try (RawClient agent = RawClient.java(changed.awaitReady(), "teams")) {
+                    assertThat(
+                            agent.call(Requests.atTables("UNLOCKED", "jdbc:mysql://primary/", "shop", "cart")).error())
+                            .as(change.getLast()).contains("wallet");
+                }
+            }
+        }
+    }
+
+    @Test
     void writerRepeatsItsTablesToANewServer() throws Exception {
         assertThat(writer.rollback(writeUndecided())).isEqualTo("Rollbacked");
         server.restartWithoutData();
