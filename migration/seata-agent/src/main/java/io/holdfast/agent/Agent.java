@@ -1,6 +1,7 @@
 package io.holdfast.agent;
 
 import io.holdfast.agent.connection.ConnectionChecks;
+import io.holdfast.agent.connection.LocalRollbacks;
 import io.holdfast.agent.declaration.DeclarationChecks;
 import io.holdfast.agent.handoff.HandoffChecks;
 import io.holdfast.agent.hook.Installation;
@@ -43,7 +44,7 @@ public final class Agent {
                         StatementChecks.hooks(),
                         TableChecks.hooks(),
                         ConnectionChecks.hooks(),
-                        PersistenceChecks.hooks(),
+                        PersistenceChecks.hooks(LocalRollbacks::ofQueuedWrites),
                         XaChecks.hooks(),
                         DeclarationChecks.hooks(),
                         MachineChecks.hooks())

@@ -3,7 +3,6 @@ package io.holdfast.agent.persistence;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
-import io.holdfast.agent.connection.LocalRollbacks;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -30,11 +29,11 @@ final class MyBatisBatches {
     private MyBatisBatches() {
     }
 
-    static List<Hook> hooks() {
+    static List<Hook> hooks(DiscardListener listener) {
         String[] executors = {"org.apache.ibatis.executor.BatchExecutor",
                 "com.baomidou.mybatisplus.core.executor.MybatisBatchExecutor"};
         return Arrays.asList(Hook.on(namedOneOf(executors), named("doUpdate"), MyBatisBatches::queue),
-                Hook.on(namedOneOf(executors), named("doFlushStatements"), MyBatisBatches::flush),
+                Hook.on(namedOneOf(executors), named("doFlushStatements"), call -> flush(call, listener)),
                 Hook.onSeata("tm.api.DefaultGlobalTransaction", "commit", MyBatisBatches::commit));
     }
 
@@ -46,11 +45,11 @@ final class MyBatisBatches {
         return null;
     }
 
-    private static @Nullable Completion flush(Call call) {
+    private static @Nullable Completion flush(Call call, DiscardListener listener) {
         Owner owner = PENDING.remove(call.target());
         boolean isRollback = (Boolean) call.argument(0);
         if (owner != null && isRollback) {
-            LocalRollbacks.ofQueuedWrites(owner.xid, "a MyBatis batch was closed or rolled back without a flush");
+            listener.onDiscard(owner.xid, "a MyBatis batch was closed or rolled back without a flush");
         }
         if (owner == null || isRollback || owner.isCurrent()) {
             return null;

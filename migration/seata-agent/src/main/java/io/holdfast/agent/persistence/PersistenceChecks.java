@@ -11,9 +11,10 @@ public final class PersistenceChecks {
     private PersistenceChecks() {
     }
 
-    public static List<Hook> hooks() {
+    public static List<Hook> hooks(DiscardListener listener) {
         return Stream
-                .of(BoundSessions.hooks(), MyBatisBatches.hooks(), MyBatisCaches.hooks(), MyBatisSessionCaches.hooks(),
+                .of(BoundSessions.hooks(), MyBatisBatches.hooks(listener), MyBatisCaches.hooks(),
+                        MyBatisSessionCaches.hooks(),
                         HibernateCaches.hooks(), StaleEntities.hooks(), CurrentRows.hooks(), EntityUpdates.hooks(),
                         UnchangedMerges.hooks(), FencedSessions.hooks())
                 .flatMap(List::stream).collect(Collectors.toList());
