@@ -144,6 +144,10 @@ final class ForwardedXid {
         };
     }
 
+    static Optional<String> received() {
+        return Optional.ofNullable(CURRENT.get()).map(request -> request.xid);
+    }
+
     static Optional<String> unbound() {
         return Optional.ofNullable(CURRENT.get()).filter(request -> !request.wasBound).map(request -> request.xid);
     }

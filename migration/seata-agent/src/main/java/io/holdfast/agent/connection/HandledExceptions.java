@@ -7,6 +7,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,7 @@ final class HandledExceptions {
             if (status < FIRST_ERROR_STATUS) {
                 LocalRollbacks.preventCommit(xid,
                         "a handler has responded to " + failure + " with the HTTP status " + status);
+                Veto.requireDelivered(xid);
             }
         };
         Runnable outer = PENDING.get();

@@ -27,6 +27,8 @@ public final class RpcHandler {
     private final @Nullable RpcHandler outer = CURRENT.get();
     /** Known only for Dubbo, whose filters have already run. */
     private final @Nullable String xid = Seata.xid();
+    /** The first xid that the handler has had. */
+    private @Nullable String boundXid = xid;
     private boolean servesAction;
     private boolean hasClosedCall;
 
@@ -45,7 +47,12 @@ public final class RpcHandler {
                 Hook.onSeata("integration.grpc.interceptor.server.ServerListenerProxy", "onHalfClose",
                         call -> enter(call, handler -> !handler.hasClosedCall)),
                 Hook.on(named("io.grpc.internal.ServerCallImpl"), named("close"), call -> {
-                    current().ifPresent(handler -> handler.hasClosedCall = true);
+                    current().ifPresent(handler -> handler.closeCall(call.argument(0)));
+                    return null;
+                }),
+                Hook.onSeata("core.context.RootContext", "bind", call -> {
+                    current().filter(handler -> handler.boundXid == null)
+                            .ifPresent(handler -> handler.boundXid = (String) call.arguments()[0]);
                     return null;
                 }),
                 Hook.on(nameEndsWith(INTEGRATION + "sofa.rpc.TransactionContextProviderFilter")
@@ -91,7 +98,21 @@ public final class RpcHandler {
                 LostXid.vetoPendingTasks(
                         "an asynchronous RPC handler would continue without its xid. Finish its work before it returns");
             }
+            if (call.failure() == null && !handler.hasClosedCall) {
+                handler.requireDeliveredVetoes();
+            }
         };
+    }
+
+    private void closeCall(Object grpcStatus) {
+        if ((Boolean) Members.get(grpcStatus, "isOk")) {
+            requireDeliveredVetoes();
+        }
+        hasClosedCall = true;
+    }
+
+    private void requireDeliveredVetoes() {
+        Optional.ofNullable(boundXid).ifPresent(Veto::requireDelivered);
     }
 
     /** Its callbacks have neither the xid nor an origin, so a veto alone would not stop their writes. */

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** The tables that statements have used during an outage. Each is verified as soon as the server responds. Thread-safe. */
@@ -37,6 +38,11 @@ final class UnleasedUses {
         if (uses.size() >= MAX_TABLES) {
             throw new SQLException(Veto.refuse("more than " + MAX_TABLES
                     + " tables were used during an outage. Repeat the statement once Holdfast is reachable"));
+        }
+        if (!uses.containsKey(key)) {
+            // Only this line remains if the process stops before the outage ends.
+            Logger.getLogger(Veto.class.getName()).warning(
+                    "Holdfast is unreachable, so a statement may have used undecided rows of a new AT table: " + key);
         }
         remember(key, effect);
         if (!isVerifying) {

@@ -13,6 +13,7 @@ public final class Veto {
 
     private static final int MAX_REASON_CHARS = 1_000;
     private static final Recent<String> REASONS = new Recent<>();
+    private static final Recent<String> UNDELIVERED = new Recent<>();
     private static final ThreadLocal<@Nullable Consumer<String>> OBSERVER = new ThreadLocal<>();
 
     private Veto() {
@@ -29,6 +30,10 @@ public final class Veto {
         if (xid != null) {
             cast(xid, reason);
         }
+        return describe(reason);
+    }
+
+    private static String describe(String reason) {
         return "Holdfast agent: " + reason + ". See " + MANUAL;
     }
 
@@ -52,7 +57,25 @@ public final class Veto {
     private static boolean send(String xid, String reason, String status) {
         String shortened = reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
         REASONS.add(xid, shortened);
-        return new VetoReport(xid, shortened, status).deliver();
+        boolean isDelivered = new VetoReport(xid, shortened, status).deliver();
+        if (!isDelivered) {
+            UNDELIVERED.add(xid, shortened);
+        }
+        return isDelivered;
+    }
+
+    /**
+     * For a service that is about to report success. The retries of a veto end with its process, so only a failure is certain to reach the
+     * launcher.
+     *
+     * @param xid that of the request
+     */
+    public static void requireDelivered(String xid) {
+        String reason = UNDELIVERED.get(xid);
+        if (reason != null) {
+            throw new IllegalStateException(
+                    describe("this request fails because Holdfast has not received its veto: " + reason));
+        }
     }
 
     static @Nullable String reasonFor(String xid) {

@@ -204,6 +204,24 @@ class SeataAgentRpcIT {
         }
     }
 
+    @Test
+    void aHandlerFailsIfItsVetoIsUndelivered() throws Exception {
+        try (Server server = Server.launch("seata.acceptedRisks: []");
+                Application cutOff = new Application(ClientVersion.SELECTED, "cut-off", Dialect.POSTGRESQL,
+                        List.of(server), Application.WITH_AGENT, "driver.mode=at", "--class-path=" + compileCalls())) {
+            String overDubbo = cutOff.begin();
+            String overGrpc = cutOff.begin();
+            server.kill();
+
+            // The handlers catch the failure of their write.
+            assertThat(cutOff.scenario(overDubbo, "Handoffs.run", "dubbo:dubbo:seata,retries=0:write",
+                    account.update(1))).contains("has not received its veto");
+            assertThat(cutOff.scenario(overGrpc, "Handoffs.run", "grpc:netty:seata:write", account.update(1)))
+                    .contains("StatusRuntimeException: UNKNOWN");
+            assertThat(account.balance()).isEqualTo(100);
+        }
+    }
+
     /** The provider has an xid that Seata's filter does not bind, as has any filter before that. */
     @Test
     void aDubboProviderCannotWriteBeforeItsXidIsBound() throws Exception {

@@ -103,6 +103,25 @@ class SeataAgentServerIT {
         }
     }
 
+    @Test
+    void requestFailsIfItsVetoIsUndelivered() throws Exception {
+        Account account = Dialect.MARIADB.database("orders").newAccount();
+        try (Server server = Server.launch("seata.acceptedRisks: []");
+                Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB, List.of(server),
+                        Application.WITH_AGENT, "driver.mode=at")) {
+            String delivered = shop.begin();
+            String caught = shop.begin();
+            String handled = shop.begin();
+            assertThat(shop.scenario("", "Provider.call", delivered, account.update(1))).contains("nothing has bound");
+            server.kill();
+
+            assertThatThrownBy(() -> shop.scenario("", "Provider.call", caught, account.update(1)))
+                    .hasStackTraceContaining("has not received its veto");
+            assertThatThrownBy(() -> shop.scenario("", "Provider.callFailing", handled, "200", "/failing"))
+                    .isInstanceOf(ClientException.class);
+        }
+    }
+
     private static final class VersionProxy implements Endpoint, AutoCloseable {
         private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         private final List<Socket> clients = new CopyOnWriteArrayList<>();
