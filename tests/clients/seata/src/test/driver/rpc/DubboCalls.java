@@ -47,7 +47,7 @@ public final class DubboCalls {
 
         @Override
         public String decline() {
-            throw new UnsupportedOperationException("business failure");
+            throw new RuntimeException("business failure");
         }
 
         @Override
@@ -79,6 +79,24 @@ public final class DubboCalls {
             } catch (RpcException e) {
                 return fallback;
             }
+        }
+    }
+
+    /** Erases the failure of a response in place. */
+    public static final class Eraser implements Filter, Filter.Listener {
+        @Override
+        public Result invoke(Invoker<?> invoker, Invocation invocation) {
+            return invoker.invoke(invocation);
+        }
+
+        @Override
+        public void onResponse(Result response, Invoker<?> invoker, Invocation invocation) {
+            response.setException(null);
+            response.setValue("done");
+        }
+
+        @Override
+        public void onError(Throwable failure, Invoker<?> invoker, Invocation invocation) {
         }
     }
 
@@ -117,13 +135,19 @@ public final class DubboCalls {
             String[] setting = propagation.split("[,=]");
             reference.setParameters(new HashMap<>(Map.of(setting[1], setting[2])));
         }
-        if (propagation.startsWith("seata,fallback")) {
-            reference.setFilter("fallback");
+        if (propagation.matches("seata,(fallback|eraser).*")) {
+            reference.setFilter(propagation.split(",")[1]);
+        }
+        if (propagation.startsWith("seata,provider,")) {
+            reference.setVersion(propagation.split(",")[2]);
         }
         Stock stock = reference.get();
         try {
             if (propagation.equalsIgnoreCase(RootContext.KEY_XID)) {
                 RpcContext.getContext().setAttachment(propagation, "value");
+            }
+            if (propagation.equals("seata,attachedAsync")) {
+                RpcContext.getClientAttachment().setAttachment("async", "true");
             }
             if (propagation.equals("marker")) {
                 RpcContext.getContext().setAttachment("Holdfast-Seata-Xid", RootContext.getXID());
@@ -132,8 +156,11 @@ public final class DubboCalls {
                 case "echo" -> ((EchoService) stock).$echo("done");
                 case "seata,async" -> stock.reserveLater().join();
                 case "seata,stream" -> stream(stock);
-                case "seata,cache=expiring" -> stock.reserve().equals("done") ? stock.reserve() : "other";
-                case "seata,fallback,decline" -> stock.decline();
+                case "seata,cache=expiring", "seata,provider,cache" ->
+                    stock.reserve().equals("done") ? stock.reserve() : "other";
+                case "seata,fallback,decline", "seata,eraser,decline", "seata,provider,fallback",
+                        "seata,provider,eraser" ->
+                    stock.decline();
                 default -> stock.reserve();
             };
             if (!result.equals("done")) {
@@ -173,8 +200,9 @@ public final class DubboCalls {
 
     private static void export() throws Exception {
         APPLICATION.setQosEnable(false);
-        ApplicationModel.defaultModel().getDefaultModule().getExtensionLoader(Filter.class).addExtension("fallback",
-                Fallback.class);
+        var filters = ApplicationModel.defaultModel().getDefaultModule().getExtensionLoader(Filter.class);
+        filters.addExtension("fallback", Fallback.class);
+        filters.addExtension("eraser", Eraser.class);
         ServiceConfig<Stock> service = new ServiceConfig<>();
         service.setApplication(APPLICATION);
         service.setRegistry(new RegistryConfig(RegistryConfig.NO_AVAILABLE));
@@ -189,13 +217,21 @@ public final class DubboCalls {
         service.setRef(new Provider());
         service.export();
 
-        ServiceConfig<Stock> unfiltered = new ServiceConfig<>();
-        unfiltered.setRegistry(new RegistryConfig(RegistryConfig.NO_AVAILABLE));
-        unfiltered.setProtocols(service.getProtocols());
-        unfiltered.setInterface(Stock.class);
-        unfiltered.setVersion(UNFILTERED);
-        unfiltered.setFilter("-default");
-        unfiltered.setRef(new Provider());
-        unfiltered.export();
+        exportVariant(service, UNFILTERED, variant -> variant.setFilter("-default"));
+        exportVariant(service, "cache", variant -> variant.setCache("expiring"));
+        exportVariant(service, "fallback", variant -> variant.setFilter("fallback"));
+        exportVariant(service, "eraser", variant -> variant.setFilter("eraser"));
+    }
+
+    private static void exportVariant(ServiceConfig<Stock> original, String version,
+            Consumer<ServiceConfig<Stock>> change) {
+        ServiceConfig<Stock> variant = new ServiceConfig<>();
+        variant.setRegistry(new RegistryConfig(RegistryConfig.NO_AVAILABLE));
+        variant.setProtocols(original.getProtocols());
+        variant.setInterface(Stock.class);
+        variant.setVersion(version);
+        variant.setRef(new Provider());
+        change.accept(variant);
+        variant.export();
     }
 }

@@ -59,9 +59,7 @@ final class ForwardedXid {
                         ElementMatchers.named("invoke"),
                         call -> receiveHeaders(name -> DubboCalls.attachment(call.argument(1), name))),
                 // A provider can be configured without either filter.
-                Hook.on(ElementMatchers.nameEndsWith(".dubbo.rpc.proxy.AbstractProxyInvoker")
-                        .or(ElementMatchers.nameEndsWith(".dubbo.rpc.stub.StubInvoker")),
-                        ElementMatchers.named("invoke"),
+                DubboCalls.onImplementations(
                         call -> CURRENT.get() == null && Seata.xid() == null
                                 ? receiveHeaders(name -> DubboCalls.attachment(call.argument(0), name))
                                 : null),

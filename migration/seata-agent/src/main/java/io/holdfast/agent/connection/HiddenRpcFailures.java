@@ -48,8 +48,8 @@ final class HiddenRpcFailures {
         Object url = Members.get(call.target(), "getUrl");
         Object method = Members.get(call.argument(0), "getMethodName");
         for (Setting setting : Setting.values()) {
-            // One call can also be made one-way by its attachment.
-            String attached = setting == Setting.RETURN
+            // One call can also be made one-way or asynchronous by its attachment.
+            String attached = setting == Setting.RETURN || setting == Setting.ASYNC
                     ? DubboCalls.attachment(call.argument(0), setting.parameter)
                     : null;
             String value = Objects.toString(

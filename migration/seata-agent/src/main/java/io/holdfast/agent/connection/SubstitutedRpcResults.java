@@ -9,6 +9,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -30,6 +31,9 @@ final class SubstitutedRpcResults {
     private static final class Invocation {
         /** Its latest call of a protocol. */
         private @Nullable Call attempt;
+        private boolean hasErasedFailure;
+        /** Dubbo can swallow the exception of a refusal. */
+        private @Nullable String refusal;
     }
 
     private SubstitutedRpcResults() {
@@ -41,7 +45,9 @@ final class SubstitutedRpcResults {
                         "com.alibaba.dubbo.rpc.proxy.InvokerInvocationHandler"), named("invoke"),
                         SubstitutedRpcResults::callProxy),
                 Hook.on(named("org.apache.dubbo.rpc.stub.StubInvocationUtil"), named("call").and(takesArguments(3)),
-                        call -> watch(call, call.argument(0)))))
+                        call -> watch(call, call.argument(0))),
+                Hook.on(namedOneOf("org.apache.dubbo.rpc.AppResponse", "com.alibaba.dubbo.rpc.RpcResult"),
+                        namedOneOf("setException", "clear"), SubstitutedRpcResults::changeResponse)))
                 .collect(Collectors.toList());
     }
 
@@ -60,12 +66,22 @@ final class SubstitutedRpcResults {
         Invocation outer = CURRENT.get();
         Invocation invocation = new Invocation();
         CURRENT.set(invocation);
+        Runnable stopObserving = Veto.observe(reason -> invocation.refusal = reason);
         return () -> {
+            stopObserving.run();
             CURRENT.set(outer);
             if (call.failure() == null) {
-                verify(invoker, invocation.attempt, call.result());
+                verify(invoker, invocation, call.result());
             }
         };
+    }
+
+    /** The listener of a filter changes the response in place. */
+    private static @Nullable Completion changeResponse(Call call) {
+        Invocation invocation = CURRENT.get();
+        return invocation == null || Members.call(call.target(), "getException") == null
+                ? null
+                : () -> invocation.hasErasedFailure |= Members.call(call.target(), "getException") == null;
     }
 
     /** An injvm provider runs within its attempt, and its own calls must not count as further ones. */
@@ -78,12 +94,18 @@ final class SubstitutedRpcResults {
         return () -> {
             CURRENT.set(invocation);
             invocation.attempt = attempt;
+            invocation.hasErasedFailure = false;
         };
     }
 
-    private static void verify(Object invoker, @Nullable Call attempt, @Nullable Object result) {
-        if (attempt != null && (result instanceof Future || !hasFailed(attempt)
-                || !DubboCalls.isManaged(Members.get(attempt.target(), "getUrl")))) {
+    private static void verify(Object invoker, Invocation invocation, @Nullable Object result) {
+        Call attempt = invocation.attempt;
+        if (attempt == null && invocation.refusal != null) {
+            throw new IllegalStateException(Veto.refuse(invocation.refusal));
+        }
+        if (attempt != null
+                && (!invocation.hasErasedFailure && (result instanceof Future || !DubboCalls.hasFailed(attempt))
+                        || !DubboCalls.isManaged(Members.get(attempt.target(), "getUrl")))) {
             return;
         }
         String service = serviceOf(invoker);
@@ -91,15 +113,6 @@ final class SubstitutedRpcResults {
             throw HiddenRpcFailures.refusal("a Dubbo call of " + service + " has returned a result although "
                     + (attempt == null ? "its thread has called no provider" : "its provider has failed")
                     + ". Remove the cache, mock, cluster or filter that supplies it");
-        }
-    }
-
-    private static boolean hasFailed(Call attempt) {
-        Object response = attempt.result();
-        try {
-            return response == null || (Boolean) Members.get(response, "hasException");
-        } catch (RuntimeException timeoutOrLostConnection) {
-            return true;
         }
     }
 

@@ -46,6 +46,12 @@ public final class DubboCalls {
                 named("doInvoke").and(takesArguments(1)), interceptor));
     }
 
+    /** Selects the calls of a provider's implementation, after its filters. */
+    public static Hook onImplementations(Interceptor interceptor) {
+        return Hook.on(nameEndsWith(".dubbo.rpc.proxy.AbstractProxyInvoker")
+                .or(nameEndsWith(".dubbo.rpc.stub.StubInvoker")), named("invoke"), interceptor);
+    }
+
     /** An injvm provider runs on the thread of its caller, or in a task that is followed. */
     private static @Nullable Completion invoke(Call call) {
         RpcHandler.suspendedXid().ifPresent(xid -> removeXid(call.argument(0), xid));
@@ -86,6 +92,16 @@ public final class DubboCalls {
     /** Like {@link #isManaged}, for a call that has no host. */
     public static boolean isManagedService(String name) {
         return !Infrastructure.isService(name) && !Waiver.UNMANAGED_HOSTS.listsAll() && !Infrastructure.isCalling();
+    }
+
+    /** For a completed call of an invoker or filter. A pending response has not failed. */
+    public static boolean hasFailed(Call call) {
+        Object response = call.result();
+        try {
+            return response == null || (Boolean) Members.get(response, "hasException");
+        } catch (RuntimeException timeoutOrLostConnection) {
+            return true;
+        }
     }
 
     /** Triple sends the names in lower case. */

@@ -38,12 +38,10 @@ public final class RpcHandler {
     /** These must run inside the hooks that unbind the xid of a gRPC request. */
     public static List<Hook> hooks() {
         return Arrays.asList(
-                Hook.on(nameEndsWith(".dubbo.rpc.proxy.AbstractProxyInvoker")
-                        .or(nameEndsWith(".dubbo.rpc.stub.StubInvoker")),
-                        named("invoke"), call -> {
-                            refuseStream(call.argument(0));
-                            return enter(call, handler -> isUnfinished(call.result()));
-                        }),
+                DubboCalls.onImplementations(call -> {
+                    refuseStream(call.argument(0));
+                    return enter(call, handler -> isUnfinished(call.result()));
+                }),
                 Hook.onSeata("integration.grpc.interceptor.server.ServerListenerProxy", "onHalfClose",
                         call -> enter(call, handler -> !handler.hasClosedCall)),
                 Hook.on(named("io.grpc.internal.ServerCallImpl"), named("close"), call -> {

@@ -161,11 +161,12 @@ class SeataAgentRpcIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"dubbo:dubbo:seata,reserve.return=false", "SAGA dubbo:dubbo:seata,reserve.return=false",
-            "dubbo:tri:seata,async=true", "dubbo:dubbo:seata,merger=true", "dubbo:dubbo:seata,cluster=failsafe",
+            "dubbo:tri:seata,async=true", "dubbo:dubbo:seata,attachedAsync", "dubbo:dubbo:seata,merger=true",
+            "dubbo:dubbo:seata,cluster=failsafe",
             "dubbo:dubbo:seata,mock=throw"})
     void aDubboCallThatHidesItsFailureIsRefused(String call) throws Exception {
-        // Dubbo replaces the exception for the last two.
-        assertThat(run(call + ":write")).containsAnyOf("can fail unnoticed", "NullPointerException", "mock");
+        // A mock replaces the exception.
+        assertThat(run(call + ":write")).contains(call.contains("mock") ? "mock" : "can fail unnoticed");
         assertVetoed();
     }
 
@@ -185,6 +186,26 @@ class SeataAgentRpcIT {
         assertVetoed();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo", "tri", "injvm"})
+    void aDubboFilterCannotEraseAFailure(String protocol) throws Exception {
+        assertThat(run("dubbo:" + protocol + ":seata,eraser")).isEqualTo(DONE);
+        assertThat(run("dubbo:" + protocol + ":seata,eraser,decline")).contains("its provider has failed");
+        assertVetoed();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo:seata,provider,cache", "dubbo:seata,provider,fallback",
+            "dubbo:seata,provider,eraser",
+            "tri:seata,provider,eraser"})
+    void aDubboProviderCannotSubstituteASuccess(String call) throws Exception {
+        assertThat(run("NOT_SUPPORTED dubbo:" + call)).isEqualTo(DONE);
+        assertThat(deployment.server.get("transactions/" + xid).path("branches")).isEmpty();
+
+        assertThat(run("dubbo:" + call)).isEqualTo(DONE);
+        assertVetoed();
+    }
+
     @Test
     void anIndependentDubboCallMayFallBack() {
         assertThat(run("NOT_SUPPORTED dubbo:dubbo:seata,fallback,decline")).isEqualTo(DONE);
@@ -196,7 +217,7 @@ class SeataAgentRpcIT {
     void aListedDubboServiceMayFallBack() throws Exception {
         try (Application waived = deployment.start("rpc-fallback", Application.WITH_AGENT, "driver.mode=at",
                 "holdfast.agent.servicesWithFallback=driver.rpc.DubboCalls$Stock", "--class-path=" + compileCalls())) {
-            for (String call : List.of("fallback,decline", "cache=expiring", "cluster=failsafe")) {
+            for (String call : List.of("fallback,decline", "cache=expiring", "cluster=failsafe", "provider,eraser")) {
                 assertThat(waived.scenario(xid, "Handoffs.run", "dubbo:dubbo:seata," + call, account.update(1)))
                         .isEqualTo(DONE);
             }
