@@ -42,7 +42,8 @@ final class UnleasedUses {
         if (!uses.containsKey(key)) {
             // Only this line remains if the process stops before the outage ends.
             Logger.getLogger(Veto.class.getName()).warning(
-                    "Holdfast is unreachable, so a statement may have used undecided rows of a new AT table: " + key);
+                    "Holdfast is unreachable, so a statement may have used undecided rows of a new AT table: "
+                            + String.join(".", key).replace("\n", ""));
         }
         remember(key, effect);
         if (!isVerifying) {
