@@ -275,8 +275,8 @@ class SeataAgentPersistenceIT {
         String xid = shop.begin();
         assertThatThrownBy(() -> runLocal(xid, "loadPouches competeForPouch roundPouch"))
                 .hasMessageContaining("OptimisticLock");
-        runLocal(xid, "addPouches");
-        shop.commit(xid);
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("acceptLocalRollbacks");
+        commit("addPouches");
         assertThat(pouchBalances()).containsExactly("60", "110");
     }
 
