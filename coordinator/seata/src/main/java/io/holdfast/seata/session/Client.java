@@ -47,6 +47,11 @@ public record Client(int version, boolean isJava, String application, String gro
                 hasDuplicateDataSource, registration.hasAgent());
     }
 
+    /** Whether the connection has named no application, so that it can belong to any of its host. */
+    boolean isAnonymous() {
+        return application.isEmpty();
+    }
+
     /** The resource that a state machine engine registers. */
     public String stateMachineResourceId() {
         return application + "#" + group;

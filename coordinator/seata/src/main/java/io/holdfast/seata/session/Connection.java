@@ -232,6 +232,9 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
     private CompletableFuture<byte[]> handle(Message.Single single, boolean mayWait) {
         byte[] refusal = goAdmission.refusal(client, single.request());
         if (refusal != null) {
+            if (GoAdmission.isAnonymousAction(client, single.request())) {
+                closeWhenIdle();
+            }
             return CompletableFuture.completedFuture(refusal);
         }
         if (single.request() instanceof Request.OfResource request) {

@@ -1,6 +1,7 @@
 package io.holdfast.seata.session;
 
 import io.holdfast.core.ResourceClient;
+import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.Frame;
 import io.holdfast.seata.codec.Messages;
 import io.holdfast.seata.codec.ResourceIds;
@@ -70,12 +71,12 @@ public final class Connections {
     /** Another process can have got the same port since. */
     private @Nullable Connection origin(BranchCall call) {
         Connection connection = open.get(new Address(call.origin().host(), call.origin().port()));
-        return connection != null && isOfApplication(connection.client(), call.origin())
+        return connection != null && isOfApplication(connection.client(), call)
                 && connection.hasResource(call.resourceId()) ? connection : null;
     }
 
     private @Nullable Connection choose(BranchCall call) {
-        List<Connection> audience = open.values().stream().filter(each -> isOfApplication(each.client(), call.origin())
+        List<Connection> audience = open.values().stream().filter(each -> isOfApplication(each.client(), call)
                 && admitted.test(each.client())
                 && (call.audience() == BranchCall.Audience.APPLICATION
                         || each.client().host().equals(call.origin().host())))
@@ -88,10 +89,13 @@ public final class Connections {
         return candidates.isEmpty() ? null : candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
     }
 
-    private static boolean isOfApplication(Client client, ResourceClient origin) {
-        return client.application().isEmpty() || origin.application().isEmpty()
-                ? client.host().equals(origin.host())
-                : client.application().equals(origin.application());
+    private static boolean isOfApplication(Client client, BranchCall call) {
+        ResourceClient origin = call.origin();
+        if (!client.isAnonymous() && !origin.application().isEmpty()) {
+            return client.application().equals(origin.application());
+        }
+        // A URL means the same to all applications of a host, but the name of an action does not.
+        return call.type() != BranchType.TCC && client.host().equals(origin.host());
     }
 
     /** Asks one client of each database to delete its older undo logs. */

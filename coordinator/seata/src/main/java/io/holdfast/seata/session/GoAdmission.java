@@ -17,6 +17,8 @@ final class GoAdmission {
     /** The client reads at most 127 bytes of a message. */
     private static final String REFUSAL = "seata-go can report wrong results, and needs go-clients in the server's seata.acceptedRisks";
 
+    private static final String ANONYMOUS = "this connection has not named its application: set an application id, or retry after the reconnect";
+
     private final boolean isAllowed;
     private final Rejections rejections;
 
@@ -39,7 +41,15 @@ final class GoAdmission {
                 && branch.branchType() != BranchType.AT && refuses(client)) {
             return Messages.failure(request.type(), ExceptionCode.REGISTER_FAILED, REFUSAL);
         }
-        return null;
+        return isAnonymousAction(client, request)
+                ? Messages.failure(request.type(), ExceptionCode.REGISTER_FAILED, ANONYMOUS)
+                : null;
+    }
+
+    /** No other connection could be trusted with its phase 2. */
+    static boolean isAnonymousAction(Client client, Request request) {
+        return client.isAnonymous() && request instanceof Request.OfResource branch
+                && branch.type() == MessageType.BRANCH_REGISTER && branch.branchType() == BranchType.TCC;
     }
 
     private boolean refuses(Client client) {

@@ -26,7 +26,7 @@ public final class PendingCalls {
         byte[] body = Messages.branchCall(call.isCommit(), call.xid(), call.branchId(), call.type(),
                 receiver.fullResourceId(call.resourceId()), call.data());
         Key key = new Key(call.xid(), call.branchId(), call.isCommit());
-        Pending sent = new Pending(receiver, call, frameIds.incrementAndGet(), isToOrigin, new CompletableFuture<>());
+        Pending sent = new Pending(receiver, call, nextFrameId(), isToOrigin, new CompletableFuture<>());
         // The call of an earlier leader ends by its timeout.
         pending.put(key, sent);
         var unused = sent.end()
@@ -37,6 +37,11 @@ public final class PendingCalls {
             sent.end().complete(Delivery.without(Delivery.End.CONNECTION_LOST));
         }
         return sent.end();
+    }
+
+    /** Negative, because the Go client forgets its own request when it responds to a call with the same id. */
+    private int nextFrameId() {
+        return frameIds.incrementAndGet() | Integer.MIN_VALUE;
     }
 
     /**

@@ -73,6 +73,30 @@ class SeataConnectionsIT {
     }
 
     @Test
+    void anonymousGoConnectionNeitherReceivesNorRegistersAnAction() throws Exception {
+        String xid;
+        try (RawClient wallet = RawClient.go(server, "wallet").offer("pay")) {
+            xid = wallet.begin(Requests.TCC, "pay", "");
+        }
+        try (RawClient launcher = RawClient.go(server, "checkout"); RawClient anonymous = new RawClient(server)) {
+            launcher.send(Requests.rollback(xid));
+            eventually(() -> assertThat(server.get("transactions/" + xid).toString()).contains("is connected"));
+
+            assertThat(anonymous.call(Requests.branch(launcher.begin(), Requests.TCC, "pay", "")).error())
+                    .contains("has not named its application");
+            assertThatThrownBy(anonymous::nextCall).isInstanceOf(SocketException.class);
+
+            try (RawClient wallet = RawClient.go(server, "wallet")) {
+                Received.Call cancel = wallet.nextCall();
+                assertThat(cancel.xid()).isEqualTo(xid);
+                assertThat(cancel.frameId()).as("distinct from the ids of the client").isNegative();
+                wallet.complete(cancel);
+                eventually(() -> assertThat(wallet.call(Requests.status(xid)).status()).isEqualTo(Received.ROLLBACKED));
+            }
+        }
+    }
+
+    @Test
     void passwordInAGoResourceIdIsNeitherShownNorLogged() throws Exception {
         try (RawClient client = RawClient.go(server, "secretive")) {
             String xid = client.begin(Requests.AT, "app:hunter2@tcp(db.invalid:3306)/shop", "ACCOUNT:1;");
