@@ -133,7 +133,11 @@ public final class DubboCalls {
         }
         if (propagation.contains("=")) {
             String[] setting = propagation.split("[,=]");
-            reference.setParameters(new HashMap<>(Map.of(setting[1], setting[2])));
+            Map<String, String> parameters = new HashMap<>();
+            for (int i = 1; i < setting.length; i += 2) {
+                parameters.put(setting[i], setting[i + 1]);
+            }
+            reference.setParameters(parameters);
         }
         if (propagation.matches("seata,(fallback|eraser).*")) {
             reference.setFilter(propagation.split(",")[1]);

@@ -77,7 +77,7 @@ public final class LocalRollbacks {
     }
 
     /** A state may decline in this way, and reports that itself. */
-    private static void preventCommitOutsideState(@Nullable String xid, String event) {
+    static void preventCommitOutsideState(@Nullable String xid, String event) {
         if (Seata.mode() != Seata.Mode.SAGA) {
             preventCommit(xid, event);
         }

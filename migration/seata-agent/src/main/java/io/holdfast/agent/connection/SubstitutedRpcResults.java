@@ -9,6 +9,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.lang.reflect.Method;
@@ -21,10 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a result of a Dubbo reference that no provider has returned. Caches, mocks, clusters and filters can all supply one, and a
- * registry can turn them on at run time, so this compares the outcome of the proxy with that of the protocol.
+ * registry can turn them on at run time, so this compares the outcome of the proxy with that of the protocol. A call without a response prevents the commit.
  */
 final class SubstitutedRpcResults {
 
+    private static final String RPC_EXCEPTION = ".dubbo.rpc.RpcException";
     private static final ThreadLocal<@Nullable Invocation> CURRENT = new ThreadLocal<>();
 
     /** One call of a reference. */
@@ -72,6 +74,8 @@ final class SubstitutedRpcResults {
             CURRENT.set(outer);
             if (call.failure() == null) {
                 verify(invoker, invocation, call.result());
+            } else if (invocation.attempt != null && call.failure().getClass().getName().endsWith(RPC_EXCEPTION)) {
+                vetoUnknownOutcome(invoker, invocation.attempt);
             }
         };
     }
@@ -113,6 +117,15 @@ final class SubstitutedRpcResults {
             throw HiddenRpcFailures.refusal("a Dubbo call of " + service + " has returned a result although "
                     + (attempt == null ? "its thread has called no provider" : "its provider has failed")
                     + ". Remove the cache, mock, cluster or filter that supplies it");
+        }
+    }
+
+    /** After a timeout, the provider can still complete a branch that its caller takes for failed. */
+    private static void vetoUnknownOutcome(Object invoker, Call attempt) {
+        String service = serviceOf(invoker);
+        if (DubboCalls.isManaged(Members.get(attempt.target(), "getUrl")) && !Waiver.FALLBACKS.lists(service)) {
+            LocalRollbacks.preventCommitOutsideState(Seata.xid(),
+                    "a Dubbo call of " + service + " has an unknown outcome");
         }
     }
 

@@ -207,6 +207,16 @@ class SeataAgentRpcIT {
     }
 
     @Test
+    void aCaughtDubboTimeoutPreventsTheCommit() throws Exception {
+        try {
+            assertThat(run("dubbo:dubbo:seata,reserve.timeout=200,retries=0:gate")).contains("RpcException");
+        } finally {
+            service.scenario("", "Handoffs.openGate");
+        }
+        assertVetoed();
+    }
+
+    @Test
     void anIndependentDubboCallMayFallBack() {
         assertThat(run("NOT_SUPPORTED dubbo:dubbo:seata,fallback,decline")).isEqualTo(DONE);
         assertThat(run("dubbo:unmanaged:seata,fallback,decline")).isEqualTo(DONE);
