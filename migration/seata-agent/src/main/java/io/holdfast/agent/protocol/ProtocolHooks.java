@@ -32,7 +32,10 @@ public final class ProtocolHooks {
                 Hook.onSeata("core.context.RootContext", "bind", ProtocolHooks::requireSupport),
                 Hook.onSeata("rm.AbstractResourceManager", "branchRegister", ProtocolHooks::requireSupport),
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", ProtocolHooks::requireSupport),
-                Hook.onSeata("tm.DefaultTransactionManager", "commit", ProtocolHooks::beforeCommit)))
+                Hook.onSeata("tm.DefaultTransactionManager", "commit", ProtocolHooks::beforeCommit),
+                Hook.onSeata("tm.DefaultTransactionManager", "rollback",
+                        call -> explainFailure(call,
+                                "after a commit or an outage, or with a client 1.6 close to the timeout"))))
                 .collect(Collectors.toList());
     }
 
@@ -53,7 +56,7 @@ public final class ProtocolHooks {
         String xid = (String) call.argument(0);
         String reason = Veto.reasonFor(xid);
         if (reason == null) {
-            return () -> explainFailedCommit(call, xid);
+            return explainFailure(call, "after a veto, a timeout or an outage");
         }
         IllegalStateException vetoed = new IllegalStateException(
                 "Holdfast agent: " + xid + " cannot commit: " + reason);
@@ -66,10 +69,14 @@ public final class ProtocolHooks {
     }
 
     /** Holdfast makes any client throw by a response of another type. */
-    private static void explainFailedCommit(Call call, String xid) {
-        if (call.failure() instanceof ClassCastException) {
-            throw new IllegalStateException("Holdfast agent: the server has not confirmed the commit of " + xid
-                    + ", as after a veto, a timeout or an outage. For the outcome, run holdfast tx show " + xid);
-        }
+    private static Completion explainFailure(Call decision, String causes) {
+        return () -> {
+            if (decision.failure() instanceof ClassCastException) {
+                Object xid = decision.argument(0);
+                throw new IllegalStateException(
+                        "Holdfast agent: the server has not confirmed the " + decision.name() + " of " + xid
+                                + ", as " + causes + ". For the outcome, run holdfast tx show " + xid);
+            }
+        };
     }
 }

@@ -85,6 +85,19 @@ class SeataAgentServerIT {
     }
 
     @Test
+    void failedRollbackIsExplained() throws Exception {
+        try (Server server = Server.launch("seata.acceptedRisks: []");
+                Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB, List.of(server),
+                        Application.WITH_AGENT, "driver.mode=at")) {
+            String xid = shop.begin(Dialect.MARIADB.database("orders").newAccount().add(5));
+            shop.commit(xid);
+
+            assertThatThrownBy(() -> shop.rollback(xid))
+                    .hasMessageContaining("has not confirmed the rollback of " + xid);
+        }
+    }
+
+    @Test
     void vetoSurvivesAnOutage() throws Exception {
         Account account = Dialect.MARIADB.database("orders").newAccount();
         try (Server server = Server.launch("seata.acceptedRisks: []");
