@@ -157,10 +157,9 @@ final class BranchRequests {
             throw new IllegalArgumentException("two data sources of this process have one URL. See the server's risk "
                     + Risk.DUPLICATE_DATA_SOURCES.key());
         }
-        if (isAt && invocation.client().isJava() && invocation.client().version() < Client.VERSION_1_7
-                && request.resourceId().startsWith("jdbc:postgresql:") && !options.accepts(Risk.LEGACY_POSTGRES)) {
-            throw new IllegalArgumentException("AT on PostgreSQL needs a client 1.7 or later. See the server's risk "
-                    + Risk.LEGACY_POSTGRES.key());
+        if (isAt && invocation.client().isJava() && invocation.client().version() < Client.VERSION_1_7) {
+            refuseLegacyUrl(request.resourceId(), "jdbc:postgresql:", "on PostgreSQL", Risk.LEGACY_POSTGRES);
+            refuseLegacyUrl(request.resourceId(), "jdbc:mariadb:", "with MariaDB's driver", Risk.LEGACY_MARIADB);
         }
         if (isAt && !options.accepts(Risk.AMBIGUOUS_KEYS) && LockKeys.hasAmbiguousKeys(request.lockKey())) {
             throw new IllegalArgumentException("two rows of a statement have the same lock key. See the server's risk "
@@ -187,6 +186,13 @@ final class BranchRequests {
                 .thenCompose(reply -> reply instanceof Reply.Done done
                         ? afterWait(coordinator, invocation, policy, done.transaction())
                         : CompletableFuture.completedFuture(refusal(policy, request, reply)));
+    }
+
+    private void refuseLegacyUrl(String url, String prefix, String usage, Risk risk) {
+        if (url.startsWith(prefix) && !options.accepts(risk)) {
+            throw new IllegalArgumentException(
+                    "AT " + usage + " needs a client 1.7 or later. See the server's risk " + risk.key());
+        }
     }
 
     private CompletableFuture<Reply> review(Reply reply, Invocation invocation, Resource added) {

@@ -32,6 +32,8 @@ public enum Risk {
     LEGACY_ROLLBACK_RETRIES,
     /** On PostgreSQL, clients before 1.7 can take another column for a generated key, and delete the wrong row in a rollback. */
     LEGACY_POSTGRES,
+    /** Clients before 1.7 admit a URL of MariaDB's driver, but lack the keyword checker that its rollbacks need. */
+    LEGACY_MARIADB,
     /** After its own timeout, a client 1.6 sends a rollback instead of the commit, and returns normally. */
     LEGACY_TIMEOUTS,
     /** The cleanup of a TCC fence deletes all rows of a transaction, including those that still await their Cancel. */

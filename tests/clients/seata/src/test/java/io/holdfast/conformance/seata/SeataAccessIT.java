@@ -114,6 +114,21 @@ class SeataAccessIT {
         }
     }
 
+    @Test
+    void clientThatCannotRollBackThroughMariaDbsDriverIsRefused() throws Exception {
+        try (Server strict = Server.launch("{}").awaitReady();
+                RawClient old = new RawClient(strict).register(RawClient.REQUEST, "1.6.1", "bank");
+                RawClient newer = new RawClient(strict).register(RawClient.REQUEST, "1.7.0", "bank")) {
+            String url = "jdbc:mariadb://db.invalid/bank";
+
+            assertThat(old.call(Requests.branch(old.begin(), Requests.AT, url, "account:1")).error())
+                    .contains("legacy-mariadb");
+            assertThat(newer.call(Requests.branch(newer.begin(), Requests.AT, url, "account:2")).isSuccess()).isTrue();
+            assertThat(old.call(Requests.branch(old.begin(), Requests.AT, "jdbc:mysql://db.invalid/bank", "account:3"))
+                    .isSuccess()).isTrue();
+        }
+    }
+
     private static boolean admitsXa(Server target, String version) throws Exception {
         try (RawClient client = new RawClient(target).register(RawClient.REQUEST, version, "bank")) {
             return client.call(Requests.branch(client.begin(), Requests.XA, "jdbc:postgresql://db.invalid/bank", ""))
