@@ -206,10 +206,12 @@ final class Isolation {
                 HeldLocks.add(connection, table);
             }
         } else if (!isProtected && (!isInsertion() || sql.skipsDuplicates())) {
+            String xid = Seata.xid();
             String reason = access.describe(table,
                     "had no confirmed match for a statement, which has thus locked nothing",
-                    "Roll back in that case");
-            String xid = Seata.xid();
+                    xid == null
+                            ? "A job can skip the row and try it in its next run. Otherwise roll back"
+                            : "Roll back in that case");
             // The application can still throw its own exception, such as for insufficient funds.
             if (xid == null || !GlobalBoundaries.preventCommit(xid, reason)) {
                 throw new SQLException(Veto.refuse(reason));
