@@ -44,6 +44,7 @@ final class SubstitutedRpcResponses {
                 }));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static @Nullable Completion watch(Call call, Object invoker, Object invocation) {
         Request outer = CURRENT.get();
         String xid = DubboCalls.attachment(invocation, "TX_XID");
