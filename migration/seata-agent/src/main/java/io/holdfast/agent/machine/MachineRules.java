@@ -21,6 +21,8 @@ public final class MachineRules {
     private static final List<String> MACHINE_ATTRIBUTES = Arrays.asList("Name", "Comment", "Version", "StartState",
             "States",
             "RecoverStrategy", "style", "edge");
+    private static final List<String> RETRY_ATTRIBUTES = Arrays.asList("Exceptions", "IntervalSeconds", "MaxAttempts",
+            "BackoffRate", "Comment");
     private static final List<String> FALSE_BY_DEFAULT = Arrays.asList("IsAsync", "IsRetryPersistModeUpdate",
             "IsCompensatePersistModeUpdate");
 
@@ -137,6 +139,7 @@ public final class MachineRules {
                 .map(entry -> entry.getValue().asText()).collect(Collectors.toList());
         require(ofResults.contains("SU") && Arrays.asList("SU", "FA", "UN").containsAll(ofResults), task,
                 "map its return values in Status, to SU and optionally to FA or UN");
+        task.json().path("Retry").forEach(rule -> checkRetry(task, rule));
         if (machine.isCompensation(task)) {
             require(task.successors().isEmpty() && task.outputs().isEmpty() && task.compensation().isEmpty(), task,
                     "remove Next, Catch, Output and CompensateState from this compensation");
@@ -154,6 +157,12 @@ public final class MachineRules {
                 "list Exceptions in each Catch, or it never applies");
         checkEffects(task);
         checkVariables(task);
+    }
+
+    private void checkRetry(MachineState task, JsonNode rule) {
+        require(rule.path("MaxAttempts").isInt(), task, "give each Retry an integer MaxAttempts");
+        rule.properties().forEach(entry -> require(RETRY_ATTRIBUTES.contains(entry.getKey()), task,
+                "remove '" + entry.getKey() + "' from its Retry; allowed: " + String.join(", ", RETRY_ATTRIBUTES)));
     }
 
     private void checkEffects(MachineState task) {

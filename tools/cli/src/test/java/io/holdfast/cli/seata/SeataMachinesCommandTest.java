@@ -57,6 +57,8 @@ class SeataMachinesCommandTest {
             /States/Debit  | {"Output": {"order": "$.#root"}}                | reads 'order'
             /States/Debit  | {"Catch": [{"Exceptions": ["java.lang.Error"]}]} | route each Catch
             /States/Debit  | {"Catch": [{"Next": "Undo"}]}                   | list Exceptions
+            /States/Debit  | {"Retry": [{"IntervalSeconds": 1}]}             | an integer MaxAttempts
+            /States/Refund | {"Retry": [{"MaxAttempts": 2, "Exception": []}]} | remove 'Exception'
             /States/Debit  | {"catch": [{"Next": "Undo"}]}                   | rename 'catch'
             /States/Debit  | {"Next": null}                                  | Done: no path leads to it
             /States/Refund | {"ServiceMethod": "debit"}                      | repeats its call
