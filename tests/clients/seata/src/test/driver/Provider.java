@@ -1,15 +1,21 @@
 package driver;
 
+import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.concurrent.CompletableFuture;
 import javax.servlet.DispatcherType;
+import javax.servlet.http.HttpServlet;
+import javax.servlet.http.HttpServletRequest;
+import javax.servlet.http.HttpServletResponse;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.tm.TransactionManagerHolder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.http.HttpOutputMessage;
 import org.springframework.http.ResponseEntity;
 import org.springframework.http.converter.StringHttpMessageConverter;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.test.web.servlet.request.MockMvcRequestBuilders;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
 import org.springframework.util.ClassUtils;
@@ -43,6 +49,33 @@ public record Provider(Databases databases, String steps) {
                     }
                 }).build().perform(MockMvcRequestBuilders.post("/").header("TX_XID", arguments[0])).andReturn()
                 .getResponse().getContentAsString();
+    }
+
+    /** Like {@link #call}, in a plain servlet that discards the errors. Returns the status of the response that it has flushed. */
+    static Object flush(ApplicationContext beans, String... arguments) throws Exception {
+        Provider provider = new Provider(beans.getBean(Databases.class), arguments[1]);
+        MockHttpServletRequest request = new MockHttpServletRequest("POST", "/");
+        request.addHeader("TX_XID", arguments[0]);
+        MockHttpServletResponse response = new MockHttpServletResponse();
+        HttpServlet servlet = new HttpServlet() {
+            @Override
+            protected void doPost(HttpServletRequest received, HttpServletResponse sent) throws IOException {
+                RootContext.bind(arguments[0]);
+                try {
+                    provider.handle();
+                } catch (Exception e) {
+                    throw new IOException(e);
+                }
+                sent.setStatus(HttpServletResponse.SC_OK);
+                sent.flushBuffer();
+            }
+        };
+        try {
+            servlet.service(request, response);
+        } catch (IllegalStateException e) {
+            // The caller already has its response.
+        }
+        return response.getStatus();
     }
 
     /** Like {@link #call}, with an asynchronous controller. Returns whether the thread still has an xid. */

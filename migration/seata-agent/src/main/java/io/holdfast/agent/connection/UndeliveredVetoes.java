@@ -3,16 +3,24 @@ package io.holdfast.agent.connection;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
+import io.holdfast.agent.handoff.RequestMarker;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.PendingResponses;
 import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
 import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Fails an HTTP request whose veto has not reached the server, before its response is written where the framework allows that. */
+/** Fails an HTTP request whose veto has not reached the server, before the application can write a successful response. */
 final class UndeliveredVetoes {
+
+    private static final int INTERNAL_SERVER_ERROR = 500;
+    private static final ThreadLocal<Boolean> IS_SERVING = ThreadLocal.withInitial(() -> false);
 
     private UndeliveredVetoes() {
     }
@@ -20,16 +28,51 @@ final class UndeliveredVetoes {
     static List<Hook> hooks() {
         return Arrays.asList(
                 Hook.on(named("org.springframework.web.method.support.InvocableHandlerMethod"), named("doInvoke"),
-                        UndeliveredVetoes::handle),
+                        call -> ForwardedXid.received().<Completion>map(xid -> () -> requireDelivered(call, xid))
+                                .orElse(null)),
+                Hook.on(ForwardedXid.FILTERS, named("doFilter"), UndeliveredVetoes::serve),
                 Hook.on(namedOneOf("javax.servlet.http.HttpServlet", "jakarta.servlet.http.HttpServlet"),
-                        named("service"), UndeliveredVetoes::handle));
+                        named("service"), UndeliveredVetoes::serve));
     }
 
-    private static @Nullable Completion handle(Call call) {
-        return ForwardedXid.received().<Completion>map(xid -> () -> {
-            if (call.failure() == null) {
-                Veto.requireDelivered(xid);
-            }
-        }).orElse(null);
+    private static @Nullable Completion serve(Call call) {
+        if (IS_SERVING.get()) {
+            return null;
+        }
+        String xid = xidOf(call.argument(0));
+        IS_SERVING.set(true);
+        if (xid == null) {
+            return () -> IS_SERVING.set(false);
+        }
+        Runnable end = PendingResponses.register(xid, () -> sendError(call.argument(1)));
+        return () -> {
+            IS_SERVING.set(false);
+            end.run();
+            requireDelivered(call, xid);
+        };
+    }
+
+    private static @Nullable String xidOf(Object request) {
+        if (!Members.has(request, "getHeader")) {
+            return null;
+        }
+        String xid = (String) Members.call(request, "getHeader", "TX_XID");
+        return xid == null || xid.isEmpty() ? (String) Members.call(request, "getHeader", RequestMarker.HEADER) : xid;
+    }
+
+    /** The response then counts as committed, so the container ignores a later status or flush. */
+    private static void sendError(Object response) {
+        try {
+            Members.call(response, "sendError", INTERNAL_SERVER_ERROR);
+        } catch (Exception e) {
+            Logger.getLogger(Veto.class.getName()).log(Level.SEVERE,
+                    "Cannot fail the response of a request with an undelivered veto", e);
+        }
+    }
+
+    private static void requireDelivered(Call call, String xid) {
+        if (call.failure() == null) {
+            Veto.requireDelivered(xid);
+        }
     }
 }

@@ -60,6 +60,7 @@ public final class Veto {
         boolean isDelivered = new VetoReport(xid, shortened, status).deliver();
         if (!isDelivered) {
             UNDELIVERED.add(xid, shortened);
+            PendingResponses.fail(xid);
         }
         return isDelivered;
     }
