@@ -1,5 +1,6 @@
 package driver;
 
+import io.holdfast.example.saga.Accounts;
 import java.math.BigDecimal;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -71,6 +73,7 @@ public final class Machines {
                         .addPropertyValue("txServiceGroup", "default_tx_group");
         GenericApplicationContext context = new GenericApplicationContext();
         context.registerBean("shop", Machines.class);
+        context.registerBean("accounts", Accounts.class, () -> FencedSagas.ACCOUNTS);
         context.registerBeanDefinition("config", config.addPropertyValue("resources", arguments[1])
                 .addPropertyValue("sagaJsonParser", arguments[0].equals("jackson") ? "jackson" : "fastjson")
                 .addPropertyValue("enableAsync", true).addPropertyValue("threadPoolExecutor", EXECUTOR)
@@ -108,6 +111,12 @@ public final class Machines {
         parameters.put("free", null);
         parameters.put(name, value);
         return Collections.unmodifiableMap(parameters);
+    }
+
+    /** Takes the account and the amount for the example, and starts it as the manual describes. */
+    static Object startPayment(ApplicationContext beans, String... arguments) {
+        return outcome(engine().start("pay", null, Map.of("sagaId", UUID.randomUUID().toString(), "account",
+                arguments[0], "amount", Integer.valueOf(arguments[1]))));
     }
 
     /** Modifies a parameter before the first state runs. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Enforces the dependency rule between the root folders, and compares the diagram in the architecture page with the code. It reads sources
- * instead of classes, because the examples are not part of the Maven build.
+ * instead of classes, because most examples are not part of the Maven build.
  */
 class FolderLayoutTest {
 

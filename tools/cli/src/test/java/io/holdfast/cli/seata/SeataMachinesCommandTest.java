@@ -54,7 +54,7 @@ class SeataMachinesCommandTest {
             /States/Debit  | {"CompensateState": null, "IsForUpdate": true}  | would leave its writes
             /States/Debit  | {"Next": "Done"}                                | make a Choice
             /States/Debit  | {"Catch": [{"Next": "Done"}]}                   | route each Catch
-            /States/Debit  | {"Output": {"order": "$.#root"}}                | reads 'order'
+            /States/Debit  | {"Output": {"amount": "$.#root"}}               | reads 'amount'
             /States/Debit  | {"Catch": [{"Exceptions": ["java.lang.Error"]}]} | route each Catch
             /States/Debit  | {"Catch": [{"Next": "Undo"}]}                   | list Exceptions
             /States/Debit  | {"Retry": [{"IntervalSeconds": 1}]}             | an integer MaxAttempts

@@ -28,6 +28,7 @@ record ClientVersion(String number) {
     /** The sources that need more than the oldest client. */
     private static final Map<String, String> FIRST_VERSIONS = Map.of("Receipt.java", "1.5", "Fenced.java", "1.5",
             "Resilient.java", "1.5", "MovedFence.java", "1.5", "RenamedFence.java", "2.0", "Booking.java", "2.6",
+            "Debit.java", "2.6",
             "TccHooks.java", "2.6");
     private static final Map<ClientVersion, String> CLASS_PATHS = new HashMap<>();
 
@@ -46,7 +47,8 @@ record ClientVersion(String number) {
             if (classPath == null) {
                 Path directory = Files.createDirectories(Workspace.BUILD.resolve("seata-" + number));
                 String libraries = Libraries.resolve("libraries.xml", directory.resolve("classpath.txt"),
-                        "-Dseata.group=" + namespace(), "-Dseata.version=" + number);
+                        "-Dseata.group=" + namespace(), "-Dseata.version=" + number) + File.pathSeparator
+                        + Workspace.SAGA_EXAMPLE;
                 classPath = compile(directory, libraries, "*.java", source -> source) + File.pathSeparator + libraries;
                 CLASS_PATHS.put(this, classPath);
             }

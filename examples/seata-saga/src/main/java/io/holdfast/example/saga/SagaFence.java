@@ -1,0 +1,161 @@
+package io.holdfast.example.saga;
+
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import javax.sql.DataSource;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Lets a step of a Seata Saga and its compensation take effect at most once, whatever the order of their calls. Copy it into your application. It
+ * needs Java 8, Spring JDBC, and {@link #CREATE_TABLE} in the business database: PostgreSQL, or MariaDB or MySQL with InnoDB. Thread-safe.
+ */
+public final class SagaFence {
+
+    public static final String CREATE_TABLE = "create table saga_fence (saga_id varchar(128) not null,"
+            + " step varchar(128) not null, state varchar(16) not null,"
+            + " created_at timestamp default current_timestamp, primary key (saga_id, step))";
+
+    private static final int MAX_KEY_LENGTH = 128;
+
+    private enum State {
+        NEW,
+        /** Never committed. The row loses this state if the database aborts the transaction and the work catches that error. */
+        RUNNING,
+        DONE,
+        DECLINED,
+        COMPENSATED
+    }
+
+    private final DataSource dataSource;
+    private final JdbcTemplate jdbc;
+    private final TransactionTemplate transactions;
+    private final String insertion;
+
+    /** @param dataSource that of the business tables and of the transaction manager */
+    public SagaFence(DataSource dataSource, PlatformTransactionManager transactionManager) {
+        this.dataSource = dataSource;
+        jdbc = new JdbcTemplate(dataSource);
+        transactions = new TransactionTemplate(transactionManager);
+        String product = jdbc
+                .execute((ConnectionCallback<String>) connection -> connection.getMetaData().getDatabaseProductName());
+        insertion = "insert into saga_fence (saga_id, step, state) values (?, ?, 'NEW') "
+                + ("PostgreSQL".equals(product) ? "on conflict do nothing" : "on duplicate key update state = state");
+    }
+
+    /**
+     * Runs the work in a local transaction, unless an earlier call has completed it or declined.
+     *
+     * @param sagaId identifies one run of the Saga, and is never used again
+     * @param step identifies the step within that run
+     * @param work returns false to decline, which rolls back its writes. It must write only in the transaction of the fence
+     * @return true if the work is in effect, and false if the step is declined permanently
+     * @throws IllegalStateException if the step has been compensated
+     */
+    public boolean run(String sagaId, String step, BooleanSupplier work) {
+        Row row = insert(sagaId, step);
+        State state = transactions.execute(transaction -> {
+            State found = row.lock();
+            if (found != State.NEW) {
+                return found;
+            }
+            row.change(State.NEW, State.RUNNING);
+            if (work.getAsBoolean()) {
+                return row.change(State.RUNNING, State.DONE);
+            }
+            transaction.setRollbackOnly();
+            return State.NEW;
+        });
+        if (state == State.NEW) {
+            // A concurrent attempt can have succeeded since the rollback. A later one must not.
+            state = transactions.execute(transaction -> {
+                State found = row.lock();
+                return found == State.NEW ? row.change(found, State.DECLINED) : found;
+            });
+        }
+        if (state != State.DONE && state != State.DECLINED) {
+            throw new IllegalStateException(row + " is " + state);
+        }
+        return state == State.DONE;
+    }
+
+    /**
+     * Undoes the work in a local transaction if it is in effect, and prevents any later attempt.
+     *
+     * @param step as in {@link #run}, not the name of the compensation
+     * @param undo must throw if it fails, and write only in the transaction of the fence
+     */
+    public void compensate(String sagaId, String step, Runnable undo) {
+        Row row = insert(sagaId, step);
+        transactions.execute(transaction -> {
+            State found = row.lock();
+            row.change(found, State.RUNNING);
+            if (found == State.DONE) {
+                undo.run();
+            }
+            return row.change(State.RUNNING, State.COMPENSATED);
+        });
+    }
+
+    /** The row is committed first, because the rollback of an insertion deadlocks the calls that wait for it. */
+    private Row insert(String sagaId, String step) {
+        if (TransactionSynchronizationManager.isActualTransactionActive()) {
+            throw new IllegalStateException("call the fence outside a local transaction, because it begins its own");
+        }
+        Row row = new Row(requireKey("sagaId", sagaId), requireKey("step", step));
+        transactions.execute(transaction -> {
+            if (!TransactionSynchronizationManager.hasResource(dataSource)) {
+                throw new IllegalStateException("the transaction manager of the fence must manage its data source");
+            }
+            return jdbc.update(insertion, sagaId, step);
+        });
+        return row;
+    }
+
+    private static String requireKey(String name, String value) {
+        if (Objects.requireNonNull(value, name).isEmpty() || value.length() > MAX_KEY_LENGTH) {
+            throw new IllegalArgumentException(
+                    name + " has " + value.length() + " characters; allowed: 1 to " + MAX_KEY_LENGTH);
+        }
+        return value;
+    }
+
+    /** The row of one step. */
+    private final class Row {
+        private final String sagaId;
+        private final String step;
+
+        Row(String sagaId, String step) {
+            this.sagaId = sagaId;
+            this.step = step;
+        }
+
+        State lock() {
+            return jdbc.queryForObject(
+                    "select saga_id, step, state from saga_fence where saga_id = ? and step = ? for update",
+                    (result, number) -> {
+                        if (!sagaId.equals(result.getString(1)) || !step.equals(result.getString(2))) {
+                            throw new IllegalStateException(
+                                    "the collation of saga_fence confuses " + this + " with another key");
+                        }
+                        return State.valueOf(result.getString(3));
+                    }, sagaId, step);
+        }
+
+        State change(State from, State to) {
+            if (jdbc.update("update saga_fence set state = ? where saga_id = ? and step = ? and state = ?", to.name(),
+                    sagaId, step, from.name()) != 1) {
+                throw new IllegalStateException("the local transaction of " + this + " has ended early");
+            }
+            return to;
+        }
+
+        @Override
+        public String toString() {
+            return "step " + step + " of " + sagaId;
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package driver;
+
+import io.holdfast.example.saga.Accounts;
+import io.holdfast.example.saga.SagaFence;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Scenarios for the fence of the Saga example. Most take the id of the Saga, the account and the amount. */
+final class FencedSagas {
+
+    private static final DataSource DATABASE = Databases.pool("orders");
+    private static final JdbcTemplate JDBC = new JdbcTemplate(DATABASE);
+    private static final SagaFence FENCE = new SagaFence(DATABASE, new DataSourceTransactionManager(DATABASE));
+    private static final int CALLERS = 8;
+
+    static final Accounts ACCOUNTS = new Accounts(JDBC, FENCE);
+
+    private FencedSagas() {
+    }
+
+    static void createTable(ApplicationContext beans, String... none) {
+        JDBC.execute(SagaFence.CREATE_TABLE);
+    }
+
+    static Object debit(ApplicationContext beans, String... arguments) {
+        return ACCOUNTS.debit(arguments[0], arguments[1], Integer.parseInt(arguments[2]));
+    }
+
+    static Object refund(ApplicationContext beans, String... arguments) {
+        return ACCOUNTS.refund(arguments[0], arguments[1], Integer.parseInt(arguments[2]));
+    }
+
+    /** Also takes how many of the concurrent calls are refunds. Returns the distinct outcomes of the debits. */
+    static Object race(ApplicationContext beans, String... arguments) throws Exception {
+        int refunds = Integer.parseInt(arguments[3]);
+        List<Callable<String>> calls = IntStream.range(0, CALLERS).<Callable<String>>mapToObj(caller -> () -> {
+            if (caller >= CALLERS - refunds) {
+                refund(beans, arguments);
+                return "";
+            }
+            try {
+                return debit(beans, arguments).toString();
+            } catch (IllegalStateException e) {
+                return e.getMessage().replaceAll(".* is ", "");
+            }
+        }).toList();
+        ExecutorService threads = Executors.newFixedThreadPool(CALLERS);
+        try {
+            Set<String> outcomes = new TreeSet<>();
+            for (Future<String> outcome : threads.invokeAll(calls)) {
+                outcomes.add(outcome.get());
+            }
+            return String.join(" ", outcomes).strip();
+        } finally {
+            threads.shutdown();
+        }
+    }
+
+    /** Takes the id of the Saga, the result of the work, and its statements. */
+    static Object run(ApplicationContext beans, String... arguments) {
+        return FENCE.run(arguments[0], "Debit", () -> {
+            List.of(arguments).subList(2, arguments.length).forEach(JDBC::execute);
+            return Boolean.parseBoolean(arguments[1]);
+        });
+    }
+
+    static Object debitInLocalTransaction(ApplicationContext beans, String... arguments) {
+        return new TransactionTemplate(new DataSourceTransactionManager(DATABASE))
+                .execute(status -> debit(beans, arguments));
+    }
+
+    static Object debitWithAnotherManager(ApplicationContext beans, String... arguments) {
+        return new Accounts(JDBC, new SagaFence(DATABASE, new DataSourceTransactionManager(Databases.pool("billing"))))
+                .debit(arguments[0], arguments[1], Integer.parseInt(arguments[2]));
+    }
+}

@@ -1,0 +1,168 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The Saga example of the manual and its fence, under the agent. */
+@Tag("nightly")
+@ParameterizedClass
+@MethodSource(Dialect.SELECTED)
+@SuppressWarnings("NullAway.Init")
+class SeataAgentSagaFenceIT {
+
+    private static final boolean HAS_SAGA_ACTIONS = ClientVersion.SELECTED.isAtLeast("2.6");
+    private static final int RACES = 20;
+
+    private static Server server;
+    private static Application shop;
+
+    private final Dialect dialect;
+    private String sagaId;
+    private Account account;
+
+    SeataAgentSagaFenceIT(Dialect dialect) {
+        this.dialect = dialect;
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void start(Dialect dialect) throws Exception {
+        server = Server.launch(
+                "seata.acceptedRisks: [saga-actions, unfenced-compensations, failed-states, unreported-recoveries]");
+        dialect.database("orders");
+        dialect.database("billing");
+        shop = new Application(ClientVersion.SELECTED, "shop", dialect, List.of(server), Application.WITH_AGENT,
+                "driver.actions=" + (HAS_SAGA_ACTIONS ? "Debit" : ""));
+        shop.scenario("", "FencedSagas.createTable");
+        String example = Files.readString(Workspace.MANUAL.resolve("seata-saga.md")).split("```json", -1)[1]
+                .split("```", -1)[0];
+        shop.scenario("", "Machines.deploy", "database",
+                Files.writeString(Workspace.BUILD.resolve("pay.json"), example).toUri().toString());
+    }
+
+    @AfterParameterizedClassInvocation
+    static void stop(Dialect dialect) throws Exception {
+        shop.close();
+        server.close();
+        dialect.database("orders").execute("drop table saga_fence");
+    }
+
+    @BeforeEach
+    void openAccount() throws Exception {
+        sagaId = Database.newId();
+        account = dialect.database("orders").newAccount();
+    }
+
+    @Test
+    void stateMachinePaysUntilItIsDeclined() throws Exception {
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("SU/null");
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("SU/null");
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("UN/SU");
+
+        assertThat(account.balance()).isEqualTo(20);
+        assertThat(server.output()).doesNotContain(":late:");
+    }
+
+    @Test
+    void declinedActionIsNotRefunded() throws Exception {
+        assumeTrue(HAS_SAGA_ACTIONS, "older clients lack the annotation");
+        Step debit = new Step("action", "debit", account.id());
+
+        assertThatThrownBy(() -> shop.transactional(debit, debit)).hasMessageContaining("too low");
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+
+        shop.transactional(debit);
+        assertThat(account.balance()).isEqualTo(40);
+    }
+
+    @Test
+    void repeatedCallsTakeEffectOnce() throws Exception {
+        assertThat(List.of(call("debit", 60), call("debit", 60))).containsOnly("true");
+        assertThat(account.balance()).isEqualTo(40);
+
+        call("refund", 60);
+        call("refund", 60);
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void stepFailsAfterItsCompensation() throws Exception {
+        call("refund", 60);
+
+        assertThatThrownBy(() -> call("debit", 60)).hasMessageContaining("is COMPENSATED");
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void declineIsPermanentAndHasNoEffect() throws Exception {
+        assertThat(shop.scenario("", "FencedSagas.run", sagaId, "false", account.update(-1))).isEqualTo("false");
+
+        assertThat(call("debit", 60)).isEqualTo("false");
+        call("refund", 60);
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void failedStepCanBeRepeated() throws Exception {
+        assertThatThrownBy(() -> shop.scenario("", "FencedSagas.run", sagaId, "true", account.update(-1), "nonsense"))
+                .hasMessageContaining("nonsense");
+
+        assertThat(call("debit", 60)).isEqualTo("true");
+        assertThat(account.balance()).isEqualTo(40);
+    }
+
+    @Test
+    void stepFailsIfItsTransactionHasEnded() throws Exception {
+        assertThatThrownBy(() -> shop.scenario("", "FencedSagas.run", sagaId, "true", account.update(-1), "rollback"))
+                .hasMessageContaining("has ended early");
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, 0, true, 40", "160, 0, false, 100", "60, 4, (COMPENSATED)? ?(true)?, 100"})
+    void concurrentCallsAgree(String amount, String refunds, String outcomes, int balance) throws Exception {
+        for (int race = 0; race < RACES; race++) {
+            openAccount();
+
+            assertThat(shop.scenario("", "FencedSagas.race", sagaId, account.id(), amount, refunds)).matches(outcomes);
+            assertThat(account.balance()).isEqualTo(balance);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"debitInLocalTransaction, outside a local transaction", "debitWithAnotherManager, must manage"})
+    void foreignTransactionIsRefused(String scenario, String reason) throws Exception {
+        assertThatThrownBy(() -> call(scenario, 60)).hasMessageContaining(reason);
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void keysThatTheCollationConfusesAreRefused() {
+        assumeTrue(dialect == Dialect.MARIADB, "PostgreSQL distinguishes them");
+        sagaId += "a";
+        call("debit", 10);
+        sagaId = sagaId.toUpperCase(Locale.ROOT);
+
+        assertThatThrownBy(() -> call("debit", 10)).hasMessageContaining("collation");
+    }
+
+    private String call(String scenario, int amount) {
+        return shop.scenario("", "FencedSagas." + scenario, sagaId, account.id(), String.valueOf(amount));
+    }
+}
