@@ -12,5 +12,7 @@
 
   <dependencies>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-jdbc</artifactId><version>5.3.39</version><scope>provided</scope></dependency>
+    <!-- The compiler warns about Spring's annotations without it. -->
+    <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>3.0.2</version><scope>provided</scope></dependency>
   </dependencies>
 </project>

@@ -134,7 +134,7 @@ public final class SagaFence {
         }
 
         State lock() {
-            return jdbc.queryForObject(
+            return Objects.requireNonNull(jdbc.queryForObject(
                     "select saga_id, step, state from saga_fence where saga_id = ? and step = ? for update",
                     (result, number) -> {
                         if (!sagaId.equals(result.getString(1)) || !step.equals(result.getString(2))) {
@@ -142,7 +142,7 @@ public final class SagaFence {
                                     "the collation of saga_fence confuses " + this + " with another key");
                         }
                         return State.valueOf(result.getString(3));
-                    }, sagaId, step);
+                    }, sagaId, step));
         }
 
         State change(State from, State to) {
