@@ -41,8 +41,10 @@ public final class MachineChecks {
                         call -> afterReturn(call, () -> Outcomes.ofCompensation(call))),
                 Hook.onSeata("saga.engine.store.db.AbstractStore",
                         ElementMatchers.named("executeUpdate").and(ElementMatchers.takesArguments(3)), LogWrite::enter),
-                Hook.onSeata(EngineSettings.STORE, "recordStateMachineRestarted",
-                        call -> afterReturn(call, () -> Cancellation.record(call))),
+                Hook.onSeata(EngineSettings.STORE, "recordStateMachineRestarted", call -> {
+                    InstanceClaim.awaitDistinctTime(new Instance(call.argument(0)));
+                    return afterReturn(call, () -> Cancellation.record(call));
+                }),
                 Hook.onSeata("saga.engine.strategy.impl.DefaultStatusDecisionStrategy",
                         "setMachineStatusBasedOnStateListAndException",
                         call -> afterReturn(call, () -> Outcomes.ofFailure(new Instance(call.argument(0))))),

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -86,6 +87,17 @@ class SeataAgentMachineLogIT {
                 "update seata_state_inst set gmt_started = '2020-01-01'");
         assertThat(shop.scenario("", "Machines.compensate", xid)).startsWith("UN/SU");
         assertThat(order.effects()).containsExactly("reserve", "release");
+    }
+
+    /** An unchanged value would let a concurrent recovery claim the instance too. */
+    @RepeatedTest(3)
+    void recoveryChangesTheOptimisticLockWithinOneSecond() throws Exception {
+        start("");
+        String before = stored("gmt_updated").getFirst();
+
+        assertThat(shop.scenario("", "Machines.compensate", stored("id").getFirst())).startsWith("SU/SU");
+
+        assertThat(stored("gmt_updated").getFirst()).isGreaterThan(before);
     }
 
     @ParameterizedTest
