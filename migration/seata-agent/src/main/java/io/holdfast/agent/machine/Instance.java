@@ -5,6 +5,7 @@ import io.holdfast.agent.hook.Seata;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** A view of Seata's {@code StateMachineInstance}. */
 final class Instance {
@@ -52,6 +53,20 @@ final class Instance {
     /** A compensation with nothing to undo leaves only its status. */
     boolean isCancelled() {
         return hasBegunCompensation() || Members.call(target, "getCompensationStatus") != null;
+    }
+
+    /** The name of a state that may have written, and that has no {@code CompensateState}. */
+    Optional<String> irreversibleState() {
+        return states().stream()
+                .filter(state -> (Boolean) Members.get(state, "isForUpdate") && !hasStatus(state, "FA")
+                        && !(Boolean) Members.get(state, "isForCompensation")
+                        && !(Boolean) Members.get(state, "isIgnoreStatus"))
+                .map(state -> (String) Members.get(state, "getName")).filter(this::lacksCompensation).findFirst();
+    }
+
+    private boolean lacksCompensation(String name) {
+        Object state = Members.call(definition(), "getState", name);
+        return state != null && Objects.toString(Members.call(state, "getCompensateState"), "").isEmpty();
     }
 
     /** @param attempt one of its states */

@@ -103,6 +103,13 @@ final class Recovery {
                 instance.id() + " is still running. Wait for its end, or after a crash for its timeouts");
         review.require(direction == Direction.BACKWARD || !instance.isCancelled(),
                 instance.id() + " has begun its compensation. Call compensate(), and start a new instance");
+        if (direction == Direction.BACKWARD) {
+            // The engine would store a failed compensation, which prevents any later forward().
+            instance.irreversibleState().ifPresent(state -> {
+                throw review.refusal(instance.id() + " has run " + state
+                        + ", which has no CompensateState. Call forward(), or repair its data");
+            });
+        }
         if (!review.isWaived()) {
             replacements.forEach((name, value) -> review.require(
                     Equivalence.EXACT.holds(value, instance.endParameters().get(name)),

@@ -114,6 +114,20 @@ class SeataAgentMachineIT {
     }
 
     @Test
+    void compensationOfAnIrreversibleStateIsRefusedWithoutEffect() throws Exception {
+        deploy("database", expand("""
+                {"Name": "sale", "Version": "1", "RecoverStrategy": "Forward", "StartState": "Pay", "States": {
+                  "Pay": {TASK: "pay", "Input": ["$.[order]", "$.[item]"], "IsForUpdate": true,
+                    "Status": {THROWN, "#root == true": "SU"}, "Next": "Done"},
+                  "Done": {"Type": "Succeed"}}}"""));
+        start("sale");
+
+        assertThatThrownBy(() -> call("compensate", xid())).hasMessageContaining("has run Pay");
+
+        assertThat(call("forward", xid())).isEqualTo(SUCCEEDED);
+    }
+
+    @Test
     void unknownExceptionClassIsRefused() throws Exception {
         deploy("database", SALE.replace("[\"java.lang.Throwable", "[\"java.lang.Throwble"));
 
