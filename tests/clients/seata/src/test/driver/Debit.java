@@ -25,14 +25,15 @@ public interface Debit extends Action {
 
         @Override
         public void run(@BusinessActionContextParameter(paramName = "account") String account) {
-            if (!FencedSagas.ACCOUNTS.debit(sagaId(BusinessActionContextUtil.getContext()), account, AMOUNT)) {
+            if (!FencedSagas.ACCOUNTS.debit(sagaId(BusinessActionContextUtil.getContext()), "debit", account, AMOUNT)) {
                 throw new IllegalStateException("the balance is too low");
             }
         }
 
         @Override
         public boolean compensate(BusinessActionContext context) {
-            return FencedSagas.ACCOUNTS.refund(sagaId(context), (String) context.getActionContext("account"), AMOUNT);
+            return FencedSagas.ACCOUNTS.refund(sagaId(context), "debit", (String) context.getActionContext("account"),
+                    AMOUNT);
         }
 
         private static String sagaId(BusinessActionContext context) {

@@ -22,6 +22,7 @@ final class FencedSagas {
     private static final DataSource DATABASE = Databases.pool("orders");
     private static final JdbcTemplate JDBC = new JdbcTemplate(DATABASE);
     private static final SagaFence FENCE = new SagaFence(DATABASE, new DataSourceTransactionManager(DATABASE));
+    private static final String STEP = "Debit";
     private static final int CALLERS = 8;
 
     static final Accounts ACCOUNTS = new Accounts(JDBC, FENCE);
@@ -34,11 +35,11 @@ final class FencedSagas {
     }
 
     static Object debit(ApplicationContext beans, String... arguments) {
-        return ACCOUNTS.debit(arguments[0], arguments[1], Integer.parseInt(arguments[2]));
+        return ACCOUNTS.debit(arguments[0], STEP, arguments[1], Integer.parseInt(arguments[2]));
     }
 
     static Object refund(ApplicationContext beans, String... arguments) {
-        return ACCOUNTS.refund(arguments[0], arguments[1], Integer.parseInt(arguments[2]));
+        return ACCOUNTS.refund(arguments[0], STEP, arguments[1], Integer.parseInt(arguments[2]));
     }
 
     /** Also takes how many of the concurrent calls are refunds. Returns the distinct outcomes of the debits. */
@@ -69,7 +70,7 @@ final class FencedSagas {
 
     /** Takes the id of the Saga, the result of the work, and its statements. */
     static Object run(ApplicationContext beans, String... arguments) {
-        return FENCE.run(arguments[0], "Debit", () -> {
+        return FENCE.run(arguments[0], STEP, () -> {
             List.of(arguments).subList(2, arguments.length).forEach(JDBC::execute);
             return Boolean.parseBoolean(arguments[1]);
         });
@@ -82,6 +83,6 @@ final class FencedSagas {
 
     static Object debitWithAnotherManager(ApplicationContext beans, String... arguments) {
         return new Accounts(JDBC, new SagaFence(DATABASE, new DataSourceTransactionManager(Databases.pool("billing"))))
-                .debit(arguments[0], arguments[1], Integer.parseInt(arguments[2]));
+                .debit(arguments[0], STEP, arguments[1], Integer.parseInt(arguments[2]));
     }
 }

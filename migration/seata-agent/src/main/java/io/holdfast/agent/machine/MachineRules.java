@@ -157,6 +157,7 @@ public final class MachineRules {
                 "list Exceptions in each Catch, or it never applies");
         checkEffects(task);
         checkVariables(task);
+        checkFenceKey(task);
     }
 
     private void checkRetry(MachineState task, JsonNode rule) {
@@ -189,6 +190,22 @@ public final class MachineRules {
                 && machine.after(task).stream().noneMatch(next -> machine.hasType(next, Type.COMPENSATION_TRIGGER)),
                 task,
                 "a compensation would leave its writes. Add a CompensateState, or use the RecoverStrategy Forward and no later CompensationTrigger");
+    }
+
+    /** A state passes its own name as the key of a fence, which skips a call with the key of another state. */
+    private void checkFenceKey(MachineState task) {
+        if (!task.passesConstant(task.name())) {
+            return;
+        }
+        for (MachineState other : machine.states().values()) {
+            if (other.name().equals(task.compensation())) {
+                require(other.passesConstant(task.name()), other,
+                        "pass '" + task.name() + "' as its state does, or a fence finds nothing to undo");
+            } else {
+                require(other.equals(task) || !other.passesConstant(task.name()), other, "replace its Input '"
+                        + task.name() + "', or a fence takes it for a call of that state");
+            }
+        }
     }
 
     /** A compensation reads the latest variables, and a null result or an exception assigns none. */

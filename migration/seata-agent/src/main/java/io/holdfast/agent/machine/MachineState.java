@@ -97,6 +97,10 @@ final class MachineState {
                 .map(text -> text.replace("'", "")).collect(Collectors.toList());
     }
 
+    boolean passesConstant(String text) {
+        return json.path("Input").valueStream().anyMatch(input -> input.asText().equals(text));
+    }
+
     List<String> outputs() {
         return json.path("Output").properties().stream().map(Map.Entry::getKey).collect(Collectors.toList());
     }

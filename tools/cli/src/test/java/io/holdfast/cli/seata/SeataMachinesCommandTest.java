@@ -84,6 +84,8 @@ class SeataMachinesCommandTest {
             /States/Refund | {"Status": {"#root instanceof T(String)": "SU", "#root == 'NO'": "UN"}} | move instanceof
             /States/Refund | {"Input": null}                                 | a missing one is null
             /States/Refund | {"Input": ["$.[order]", "$.[other]"]}           | a missing one is null
+            /States/Refund | {"Input": ["$.[sagaId]", "debit"]}              | pass 'Debit'
+            /States/Done   | {"Type": "ServiceTask", "Input": ["Debit"]}     | replace its Input 'Debit'
             /States/Failed | {"ErrorCode": null}                             | and an ErrorCode
             /States/Failed | {"Message": ""}                                 | add a Message
             /States/Done   | {"Type": "ServiceTask", "Output": {"paid": ""}} | rename its Output 'paid'
