@@ -43,7 +43,9 @@ public interface Cluster {
         /** An invocation that has failed with an unknown outcome, for the leader to review. */
         ABANDONED,
         /** Record the hazard of a client as the leader. */
-        HAZARD
+        HAZARD,
+        /** Review a rollback response that no call has awaited, as the leader. */
+        LATE_ROLLBACK
     }
 
     /** The other node has certainly not acted on a message. */

@@ -1,5 +1,6 @@
 package io.holdfast.seata;
 
+import io.holdfast.seata.codec.Message;
 import io.holdfast.seata.session.Hazard;
 import io.holdfast.seata.session.Invocation;
 import io.holdfast.seata.translation.AbandonedRequests;
@@ -82,6 +83,15 @@ final class RequestRouter {
                     () -> atLeader(Cluster.Relay.ABANDONED, invocation::encode, () -> translator.abandon(invocation)));
         });
         return Failures.of(invocation, why);
+    }
+
+    /** @param encoded the body of the response */
+    void reportLateRollback(Message.BranchResponse response, byte[] encoded) {
+        if (!outbox.offer(2 * encoded.length, () -> atLeader(Cluster.Relay.LATE_ROLLBACK, () -> encoded,
+                () -> translator.reviewRollback(response.xid(), response.branchId())))) {
+            LOG.atError().addKeyValue("gid", response.xid())
+                    .log("cannot review a late rollback: if its transaction was settled, check the business data");
+        }
     }
 
     /** Connections repeat their hazards, which must not fill the outbox during an outage. */

@@ -1,6 +1,8 @@
 package io.holdfast.seata;
 
 import io.holdfast.core.ResourceType;
+import io.holdfast.seata.codec.BranchStatus;
+import io.holdfast.seata.codec.BranchType;
 import io.holdfast.seata.codec.Message;
 import io.holdfast.seata.codec.MessageReader;
 import io.holdfast.seata.codec.MessageType;
@@ -83,7 +85,13 @@ public final class SeataService implements RequestHandler {
 
     /** Makes a phase 2 call through any node. */
     public CompletableFuture<Delivery> deliver(BranchCall call) {
-        return calls.deliver(call);
+        CompletableFuture<Delivery> delivered = calls.deliver(call);
+        // An incident that cannot be stored is logged.
+        return call.isCommit() || call.type() != BranchType.AT
+                ? delivered
+                : delivered.thenCompose(delivery -> delivery.status() == BranchStatus.ROLLBACKED
+                        ? translator.reviewRollback(call.xid(), call.branchId()).handle((reviewed, failure) -> delivery)
+                        : CompletableFuture.completedFuture(delivery));
     }
 
     @Override
@@ -124,13 +132,16 @@ public final class SeataService implements RequestHandler {
         requests.report(hazard);
     }
 
-    /** The Go client responds on any of its connections. */
     @Override
-    public void unmatched(Client client, byte[] response) {
+    public void unmatched(Client client, Message.BranchResponse response, byte[] encoded) {
+        // The Go client responds on any of its connections.
         if (!client.isJava()) {
             cluster.others().forEach(node -> {
-                var unused = cluster.send(node, Cluster.Relay.RESPONSE, response);
+                var unused = cluster.send(node, Cluster.Relay.RESPONSE, encoded);
             });
+        }
+        if (response.status() == BranchStatus.ROLLBACKED) {
+            requests.reportLateRollback(response, encoded);
         }
     }
 
@@ -140,6 +151,9 @@ public final class SeataService implements RequestHandler {
             case REQUEST -> translator.execute(Invocation.decode(body));
             case ABANDONED -> translator.abandon(Invocation.decode(body));
             case HAZARD -> translator.review(Hazard.decode(body));
+            case LATE_ROLLBACK -> MessageReader.read(body) instanceof Message.BranchResponse response
+                    ? translator.reviewRollback(response.xid(), response.branchId())
+                    : CompletableFuture.completedFuture(ACKNOWLEDGED);
             case CALL -> connections.deliver(BranchCall.decode(body)).thenApply(Delivery::encode);
             case OPENED -> CompletableFuture.completedFuture(availability.opened(body));
             case RESPONSE -> {

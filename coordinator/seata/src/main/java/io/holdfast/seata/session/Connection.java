@@ -166,7 +166,7 @@ public final class Connection extends SimpleChannelInboundHandler<Frame> {
             case Message.Merged merged -> receive(frame.id(), merged);
             case Message.BranchResponse response -> {
                 if (!connections.calls().complete(response, this)) {
-                    handler.unmatched(client, frame.body());
+                    handler.unmatched(client, response, frame.body());
                 }
             }
             case Message.Unknown unknown ->

@@ -26,5 +26,5 @@ public interface RequestHandler {
     void hazardDetected(Hazard hazard);
 
     /** A response has arrived that no call of this node awaits. */
-    void unmatched(Client client, byte[] response);
+    void unmatched(Client client, Message.BranchResponse response, byte[] encoded);
 }

@@ -175,6 +175,9 @@ public enum Incident {
     MISSED_AT_TABLE(
             "while an application could not reach Holdfast, it used a table outside AT mode that another one may have begun to"
                     + " write in AT mode. The payload names the application and the table. Check its results of that time for undecided data, then settle this transaction"),
+    SETTLED_ROLLBACK(
+            "an AT rollback has completed after its transaction was settled. Unless its undo log had been deleted, it may have"
+                    + " undone a later write to its rows. Check the business data, then settle this transaction"),
     FAILED_STATE("a state has failed, and a compensation can omit its earlier attempts or later states. Once the state"
             + " machine has ended, check seata_state_inst against the business data, then settle this transaction"),
     LATE_STATE_MACHINE("a state machine has reported a result that its transaction can no longer handle. Check"

@@ -31,6 +31,7 @@ public final class Translator {
     private final MachineRequests machines;
     private final AbandonedRequests abandoned;
     private final AtTableRegistry atTables;
+    private final SettledRollbacks settledRollbacks;
 
     /**
      * @param coordinators     the coordinator for an application, with its flow rules
@@ -55,6 +56,7 @@ public final class Translator {
         this.abandoned = new AbandonedRequests(options, incidents);
         this.atTables = new AtTableRegistry(engine, options, incidents,
                 new AtTableLeases(System::nanoTime, leaderSinceNanos, clock));
+        this.settledRollbacks = new SettledRollbacks(engine, incidents);
         this.reports = new BranchReports(options, incidents, clock);
         this.branches = new BranchRequests(options, incidents, otherCoordinator, registry);
     }
@@ -72,14 +74,18 @@ public final class Translator {
 
     /** See {@link AbandonedRequests}. Fails if it should be tried again. */
     public CompletableFuture<byte[]> abandon(Invocation invocation) {
-        return CompletableFuture.completedFuture(invocation)
-                .thenCompose(each -> abandoned.review(coordinators.apply(each.client().application()), each))
-                .handle((reviewed, failure) -> {
-                    if (failure != null && !Failures.isRefusal(failure)) {
-                        throw new CompletionException(failure);
-                    }
-                    return new byte[0];
-                });
+        return acknowledge(CompletableFuture.completedFuture(invocation)
+                .thenCompose(each -> abandoned.review(coordinators.apply(each.client().application()), each)));
+    }
+
+    /** A refusal would only be repeated. */
+    private static CompletableFuture<byte[]> acknowledge(CompletableFuture<?> review) {
+        return review.handle((reviewed, failure) -> {
+            if (failure != null && !Failures.isRefusal(failure)) {
+                throw new CompletionException(failure);
+            }
+            return new byte[0];
+        });
     }
 
     /** Fails if it should be tried again. */
@@ -92,6 +98,12 @@ public final class Translator {
             case LOOP_STATE -> guard(hazard, Risk.LOOP_STATES, Incident.LOOP_STATE);
             case STATE_MACHINE_ENGINE -> guard(hazard, Risk.STATE_MACHINES, Incident.STATE_MACHINE_ENGINE);
         };
+    }
+
+    /** See {@link SettledRollbacks}. Fails if it should be tried again. */
+    public CompletableFuture<byte[]> reviewRollback(String xid, long branchId) {
+        return acknowledge(CompletableFuture.completedFuture(xid)
+                .thenCompose(gid -> settledRollbacks.review(gid, Long.toString(branchId))));
     }
 
     private CompletableFuture<byte[]> guard(Hazard hazard, Risk risk, Incident incident) {

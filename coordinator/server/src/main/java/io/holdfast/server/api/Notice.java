@@ -179,7 +179,8 @@ public record Notice(Type type, List<String> subjects) {
                         + "transactions cannot write the locked rows"),
         RELEASES_LOCKS(Severity.WARNING,
                 "Settling releases the row locks without restoring the rows, so other transactions can change "
-                        + "them. Repair the rows first"),
+                        + "them. Repair the rows first, and delete their records in undo_log in the same database "
+                        + "transaction, or a rollback in progress can undo a later write"),
         NEVER_RECOVERED(Severity.WARNING,
                 "The coordinator never recovers the state machine, which may still be running. Check its states "
                         + "in seata_state_inst, and complete or compensate them yourself"),
@@ -191,7 +192,8 @@ public record Notice(Type type, List<String> subjects) {
                         + "those records"),
         NOT_UNDONE(Severity.WARNING,
                 "The writes of these AT branches are in effect if undo_log has their images, which are deleted "
-                        + "after seven days. To reverse them, restore the before images, newest branch first"),
+                        + "after seven days. To reverse them, restore the before images, newest branch first, and delete "
+                        + "those records. Do not repeat an earlier repair"),
         WRITES_LOST(Severity.WARNING,
                 "The database did not show these prepared XA branches. If it still lists them, retry instead. "
                         + "Otherwise check their writes, and apply those that are missing"),

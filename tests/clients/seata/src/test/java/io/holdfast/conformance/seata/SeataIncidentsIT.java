@@ -10,6 +10,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The capacity for incidents, and those that concern an application instead of one transaction. */
 @Tag("nightly")
@@ -185,6 +187,30 @@ class SeataIncidentsIT {
             client.send(Requests.branch(xid, Requests.AT, url, "slot:1"));
             client.call(Requests.branch(xid, Requests.AT, url, "slot:2"));
             awaitIncidents("usage-queue-jdbc-mysql-db-invalid-bank", "RETRIED_WRITE");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @SuppressWarnings("try")
+    void rollbackAfterTheSettlementIsAnIncident(boolean isAwaited) throws Exception {
+        String url = "jdbc:mysql://db.invalid/settled";
+        try (RawClient client = RawClient.java(server, "slow");
+                RawClient reconnected = RawClient.java(server, "other")) {
+            String xid = client.begin(Requests.AT, url, "slot:" + Database.newId());
+            client.send(Requests.rollback(xid));
+            Received.Call rollback = client.nextCall();
+            if (!isAwaited) {
+                client.close();
+                eventually(() -> assertThat(server.get("transactions/" + xid).toString())
+                        .containsPattern("has disconnected|no Seata client"));
+            }
+            assertThat(server.post("transactions/" + xid + "/operator/settle",
+                    Map.of("reason", "repaired", "confirmGid", xid))).isEqualTo(200);
+
+            (isAwaited ? client : reconnected).complete(rollback);
+
+            awaitIncidents(xid, "SETTLED_ROLLBACK");
         }
     }
 
