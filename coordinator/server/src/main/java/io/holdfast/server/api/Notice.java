@@ -192,8 +192,12 @@ public record Notice(Type type, List<String> subjects) {
                         + "those records"),
         NOT_UNDONE(Severity.WARNING,
                 "The writes of these AT branches are in effect if undo_log has their images, which are deleted "
-                        + "after seven days. To reverse them, restore the before images, newest branch first, and delete "
-                        + "those records. Do not repeat an earlier repair"),
+                        + "after seven days. Nothing has checked their rows for other writes. To reverse them, newest "
+                        + "branch first, restore a before image only where the row equals its after image, and "
+                        + "otherwise keep the other write. Delete those records with the repair, and do not repeat it"),
+        INSTANCES_CONTINUE(Severity.WARNING,
+                "An instance that is only frozen or disconnected can still write, prepare or complete these branches "
+                        + "after the settlement. Kill it and end its database sessions before you check the data"),
         WRITES_LOST(Severity.WARNING,
                 "The database did not show these prepared XA branches. If it still lists them, retry instead. "
                         + "Otherwise check their writes, and apply those that are missing"),

@@ -50,6 +50,9 @@ final class ResourceRepair {
             work = decision == Decision.CONFIRM ? committing(type, progress) : rollingBack(type, progress);
         }
         notices.add(work, branch.branchId());
+        if (progress != Progress.DONE && work != Type.UNDO_LOG_REMAINS && work != Type.APPLIED) {
+            notices.add(Type.INSTANCES_CONTINUE, branch.branchId());
+        }
         notices.addIf(type == ResourceType.XA && progress != Progress.DONE,
                 Type.XA_LOCKS);
     }

@@ -61,7 +61,10 @@ class ResourceViewsTest {
         assertThat(types(json, "/consequences/retry")).containsExactly("retries_blocked_rollback");
         assertThat(types(json, "/consequences/cancel")).containsExactly("not_cancellable");
         assertThat(types(json, "/consequences/pause")).contains("keeps_locks");
-        assertThat(types(json, "/consequences/settle")).contains("releases_locks", "changed_rows", "not_undone");
+        assertThat(types(json, "/consequences/settle")).contains("releases_locks", "changed_rows", "not_undone",
+                "instances_continue");
+        assertThat(json.at("/consequences/settle").toString()).contains("only where the row equals its after image",
+                "delete their records in undo_log");
 
         apply(new Command.Operate("g", OperatorAction.PAUSE, "ann", "repairing"));
         assertThat(types(show(), "/consequences/resume")).containsExactly("stays_blocked");
@@ -76,7 +79,8 @@ class ResourceViewsTest {
         assertThat(core.locks(0).lockedRows()).isZero();
         assertThat(json.path("held")).isEmpty();
         assertThat(json.has("blocked")).isFalse();
-        assertThat(types(json, "/remainingWork")).containsExactly("not_undone", "changed_rows");
+        assertThat(types(json, "/remainingWork")).containsExactlyInAnyOrder("not_undone", "changed_rows",
+                "instances_continue");
     }
 
     @Test

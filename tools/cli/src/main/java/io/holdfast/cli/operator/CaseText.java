@@ -298,7 +298,7 @@ final class CaseText {
         }
         command("show", " --text case.txt", "save this report to a file");
         command("settle", " --reason TEXT --dry-run", isBlocked()
-                ? "or repair the data yourself and settle: preview the work that would remain"
+                ? "last resort, which skips all pending branches: preview the work that would remain"
                 : "last resort: preview the reservations that would remain");
     }
 
