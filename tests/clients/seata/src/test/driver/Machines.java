@@ -1,6 +1,7 @@
 package driver;
 
 import io.holdfast.example.saga.Accounts;
+import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import javax.persistence.EntityManager;
 import javax.sql.DataSource;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.core.model.BranchType;
@@ -33,6 +35,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -178,6 +181,23 @@ public final class Machines {
     /** Takes the xid, and optionally a replacement for the order. */
     static Object compensate(ApplicationContext beans, String... arguments) {
         return outcome(engine().compensate(arguments[0], arguments.length > 1 ? Map.of("order", arguments[1]) : null));
+    }
+
+    /** Like {@link #compensate}, in the scope of open-in-view. */
+    static Object compensateInView(ApplicationContext beans, String... xid) {
+        TransactionSynchronizationManager.bindResource(Machines.class,
+                new EntityManagerHolder((EntityManager) Proxy.newProxyInstance(Machines.class.getClassLoader(),
+                        new Class<?>[]{EntityManager.class}, (proxy, method, arguments) -> null)));
+        try {
+            return compensate(beans, xid);
+        } finally {
+            TransactionSynchronizationManager.unbindResource(Machines.class);
+        }
+    }
+
+    /** Takes the id of the Saga, the account and the amount, and returns a decline as a string. */
+    public String debit(String sagaId, String account, int amount) {
+        return FencedSagas.ACCOUNTS.debit(sagaId, "Debit", account, amount) ? "OK" : "DECLINED";
     }
 
     private static String outcome(Object instance) {

@@ -30,6 +30,9 @@ public final class SagaFence {
         COMPENSATED
     }
 
+    /** Rolls the work back. After {@code setRollbackOnly()}, the agent would refuse any result but false. */
+    private static final class Decline extends RuntimeException {}
+
     private final DataSource dataSource;
     private final JdbcTemplate jdbc;
     private final TransactionTemplate transactions;
@@ -57,19 +60,20 @@ public final class SagaFence {
      */
     public boolean run(String sagaId, String step, BooleanSupplier work) {
         Row row = insert(sagaId, step);
-        State state = transactions.execute(transaction -> {
-            State found = row.lock();
-            if (found != State.NEW) {
-                return found;
-            }
-            row.change(State.NEW, State.RUNNING);
-            if (work.getAsBoolean()) {
+        State state;
+        try {
+            state = transactions.execute(transaction -> {
+                State found = row.lock();
+                if (found != State.NEW) {
+                    return found;
+                }
+                row.change(State.NEW, State.RUNNING);
+                if (!work.getAsBoolean()) {
+                    throw new Decline();
+                }
                 return row.change(State.RUNNING, State.DONE);
-            }
-            transaction.setRollbackOnly();
-            return State.NEW;
-        });
-        if (state == State.NEW) {
+            });
+        } catch (Decline e) {
             // A concurrent attempt can have succeeded since the rollback. A later one must not.
             state = transactions.execute(transaction -> {
                 State found = row.lock();

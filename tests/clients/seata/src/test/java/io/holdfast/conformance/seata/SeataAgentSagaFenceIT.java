@@ -48,10 +48,6 @@ class SeataAgentSagaFenceIT {
         shop = new Application(ClientVersion.SELECTED, "shop", dialect, List.of(server), Application.WITH_AGENT,
                 "driver.actions=" + (HAS_SAGA_ACTIONS ? "Debit" : ""));
         shop.scenario("", "FencedSagas.createTable");
-        String example = Files.readString(Workspace.MANUAL.resolve("seata-saga.md")).split("```json", -1)[1]
-                .split("```", -1)[0];
-        shop.scenario("", "Machines.deploy", "database",
-                Files.writeString(Workspace.BUILD.resolve("pay.json"), example).toUri().toString());
     }
 
     @AfterParameterizedClassInvocation
@@ -69,12 +65,27 @@ class SeataAgentSagaFenceIT {
 
     @Test
     void stateMachinePaysUntilItIsDeclined() throws Exception {
+        deploy(Files.readString(Workspace.MANUAL.resolve("seata-saga.md")).split("```json", -1)[1].split("```", -1)[0]);
+
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("SU/null");
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("SU/null");
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("UN/SU");
 
         assertThat(account.balance()).isEqualTo(20);
         assertThat(server.output()).doesNotContain(":late:");
+    }
+
+    @Test
+    void stateCanReturnItsDeclineAsAString() throws Exception {
+        deploy("""
+                {"Name": "pay", "Version": "2", "RecoverStrategy": "Forward", "StartState": "Debit", "States": {
+                  "Debit": {"Type": "ServiceTask", "ServiceName": "shop", "ServiceMethod": "debit", "IsForUpdate": true,
+                    "Input": ["$.[sagaId]", "$.[account]", "$.[amount]"], "Next": "Done",
+                    "Status": {"$Exception{java.lang.Throwable}": "UN", "#root == 'DECLINED'": "SU"}},
+                  "Done": {"Type": "Succeed"}}}""");
+
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "160")).startsWith("SU/null");
+        assertThat(account.balance()).isEqualTo(100);
     }
 
     @Test
@@ -160,6 +171,11 @@ class SeataAgentSagaFenceIT {
         sagaId = sagaId.toUpperCase(Locale.ROOT);
 
         assertThatThrownBy(() -> call("debit", 10)).hasMessageContaining("collation");
+    }
+
+    private static void deploy(String definition) throws Exception {
+        shop.scenario("", "Machines.deploy", "database",
+                Files.writeString(Workspace.BUILD.resolve("pay.json"), definition).toUri().toString());
     }
 
     private String call(String scenario, int amount) {
