@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import java.util.Date;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,8 @@ final class EngineSettings {
     }
 
     private boolean hasPassed(String timeout, @Nullable Object since) {
-        return (Boolean) Members.get(Seata.type("saga.engine.pcext.utils.EngineUtils"), "isTimeout", since,
+        return (Boolean) Members.get(Seata.type("saga.engine.pcext.utils.EngineUtils"), "isTimeout",
+                since == null ? null : LogClock.latestMeaningOf((Date) since),
                 Members.get(config, timeout));
     }
 

@@ -7,17 +7,17 @@ import java.util.concurrent.locks.LockSupport;
 /** The engine claims an instance by replacing its {@code gmt_updated} with the current time. That excludes other callers only if the value changes. */
 final class InstanceClaim {
 
-    private static final long SECOND_MILLIS = 1_000;
+    private static final long MAX_WAIT_MILLIS = 2_000;
 
     private InstanceClaim() {
     }
 
-    /** Waits up to two seconds. MySQL's driver drops the milliseconds on MariaDB, and another clock can be ahead. */
+    /** It need not wait for a clock that is further ahead, because the values then differ anyway. */
     static void awaitDistinctTime(Instance instance) {
-        long storedMillis = ((Date) Members.get(instance.target, "getGmtUpdated")).getTime();
-        long distinctMillis = storedMillis + (storedMillis % SECOND_MILLIS == 0 ? SECOND_MILLIS : 1);
+        long distinctMillis = LogClock.latestMeaningOf((Date) Members.get(instance.target, "getGmtUpdated")).getTime()
+                + 1;
         for (long remaining; (remaining = distinctMillis - System.currentTimeMillis()) > 0
-                && remaining <= 2 * SECOND_MILLIS;) {
+                && remaining <= MAX_WAIT_MILLIS;) {
             LockSupport.parkUntil(distinctMillis);
         }
     }

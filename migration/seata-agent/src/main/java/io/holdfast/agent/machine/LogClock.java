@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 final class LogClock {
 
     /** The layout of the server's {@code IdGenerator}. */
+    private static final long SECOND_MILLIS = 1_000;
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
     private static final int OFFSET_BITS = 22;
     private static final Pattern XID = Pattern.compile(".+:(\\d{1,19})");
@@ -30,5 +31,10 @@ final class LogClock {
         Duration shift = Duration.between(EPOCH.plusMillis(Long.parseUnsignedLong(xid.group(1)) >>> OFFSET_BITS),
                 ((Date) Members.get(instance.target, "getGmtStarted")).toInstant()).abs();
         return shift.toMinutes() >= MIN_SHIFT_MINUTES && shift.toHours() <= MAX_SHIFT_HOURS;
+    }
+
+    /** The latest time that a stored one can stand for. MySQL's driver drops the milliseconds on MariaDB. */
+    static Date latestMeaningOf(Date stored) {
+        return stored.getTime() % SECOND_MILLIS == 0 ? new Date(stored.getTime() + SECOND_MILLIS - 1) : stored;
     }
 }

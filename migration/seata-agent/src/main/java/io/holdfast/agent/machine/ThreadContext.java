@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.hook.Spring;
+import io.holdfast.agent.persistence.BoundSessions;
 import io.holdfast.agent.protocol.Veto;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,10 @@ final class ThreadContext {
         if (Spring.isInTransaction()) {
             throw new IllegalStateException(Veto.refuse("the state machine " + machine
                     + " cannot run inside a local transaction, whose rollback it would miss. Call the engine outside it, and in a listener with Spring's propagation NOT_SUPPORTED"));
+        }
+        if (BoundSessions.havePersistenceContext()) {
+            throw new IllegalStateException(Veto.refuse("the state machine " + machine
+                    + " cannot run while an EntityManager is bound to the thread, because its states would read stale entities. Set spring.jpa.open-in-view=false"));
         }
     }
 }

@@ -38,7 +38,7 @@ public final class BoundSessions {
     }
 
     private static @Nullable Completion begin() {
-        if (!persistenceContexts().isEmpty()) {
+        if (havePersistenceContext()) {
             throw new IllegalStateException(Veto.refuse("a global transaction cannot begin while an EntityManager or"
                     + " Hibernate Session is bound to the thread, because its entities would outlive a rollback."
                     + " Set spring.jpa.open-in-view=false, and begin outside SUPPORTS and NOT_SUPPORTED scopes that have used one"));
@@ -46,8 +46,13 @@ public final class BoundSessions {
         return null;
     }
 
+    /** Whether an {@code EntityManager} or Hibernate session is bound to this thread. */
+    public static boolean havePersistenceContext() {
+        return !persistenceContexts().isEmpty();
+    }
+
     private static @Nullable Completion beginGlobalLock() {
-        if (!CacheRules.locksAreGlobal() && (Spring.isInWritingTransaction() || !persistenceContexts().isEmpty())) {
+        if (!CacheRules.locksAreGlobal() && (Spring.isInWritingTransaction() || havePersistenceContext())) {
             throw new IllegalStateException(Veto
                     .refuse("@GlobalLock cannot begin inside a Spring transaction or while an EntityManager is bound,"
                             + " because deferred writes would run without it. Put it on the outermost method, and set spring.jpa.open-in-view=false"));

@@ -419,6 +419,14 @@ class SeataAgentMachineIT {
     }
 
     @Test
+    void recoveryIsRefusedUnderOpenInView() throws Exception {
+        start("sale");
+
+        assertThatThrownBy(() -> call("compensateInView", xid())).hasMessageContaining("open-in-view=false");
+        assertThat(order.effects()).containsExactly("reserve", "pay");
+    }
+
+    @Test
     void instanceThatRunsHereIsNotCompensatedAfterItsTimeouts() throws Exception {
         deploy("database", SALE.replace("pay", "slow"));
 
