@@ -226,8 +226,14 @@ public final class Consequences {
         notices.add(decision == null
                 ? Type.STAYS_UNDECIDED
                 : decision == Decision.CONFIRM ? Type.STAYS_CONFIRMED : Type.STAYS_CANCELLED);
-        notices.addIf(holdsLocks(transaction), Type.RELEASES_LOCKS);
-        ManualRepair.describe(transaction, notices);
+        // After a restore, no launcher is connected, and a cancel could contradict a lost commit.
+        if (ResourceRepair.awaitsLauncher(transaction) && !mayPredateRestore.test(transaction)) {
+            notices.add(Type.CANCEL_FIRST);
+        } else {
+            notices.addIf(ResourceRepair.needsPause(transaction), Type.PAUSE_FIRST);
+            notices.addIf(holdsLocks(transaction), Type.RELEASES_LOCKS);
+            ManualRepair.describe(transaction, notices);
+        }
         unreversed(transaction, notices);
         boolean keepsPayloads = PayloadsAtEnd.areKept(transaction);
         for (Branch branch : transaction.branches()) {

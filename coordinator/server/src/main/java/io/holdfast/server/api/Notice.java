@@ -194,7 +194,16 @@ public record Notice(Type type, List<String> subjects) {
                 "The writes of these AT branches are in effect if undo_log has their images, which are deleted "
                         + "after seven days. Nothing has checked their rows for other writes. To reverse them, newest "
                         + "branch first, restore a before image only where the row equals its after image, and "
-                        + "otherwise keep the other write. Delete those records with the repair, and do not repeat it"),
+                        + "otherwise reverse only its own change. Delete those records with the repair, and do not repeat it"),
+        CANCEL_FIRST(Severity.WARNING,
+                "Do not change its data yet: its launcher can still commit it, and its timeout can roll it back, even "
+                        + "while it is paused. Cancel it, and settle only if that rollback does not finish"),
+        PAUSE_FIRST(Severity.WARNING,
+                "Pause it before you change its data, and repeat the dry run. Otherwise a retry can apply your "
+                        + "repair again, also through another instance"),
+        UPDATE_FENCES(Severity.WARNING,
+                "Record each repair of an action or state in its fence row, in the same database transaction: in "
+                        + "tcc_fence_log as status 2 (confirmed) or 3 (cancelled), in saga_fence as DONE or COMPENSATED"),
         INSTANCES_CONTINUE(Severity.WARNING,
                 "An instance that is only frozen or disconnected can still write, prepare or complete these branches "
                         + "after the settlement. Kill it and end its database sessions before you check the data"),

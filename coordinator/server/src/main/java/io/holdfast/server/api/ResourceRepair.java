@@ -18,6 +18,21 @@ final class ResourceRepair {
     private ResourceRepair() {
     }
 
+    /** Whether a decision can still contradict a repair. */
+    static boolean awaitsLauncher(Transaction transaction) {
+        return hasClientData(transaction) && Decisions.of(transaction) == null
+                && !(transaction.terms().kindTerms() instanceof KindTerms.StateMachine);
+    }
+
+    /** Whether a call can still repeat a repair. */
+    static boolean needsPause(Transaction transaction) {
+        return hasClientData(transaction) && !transaction.isPaused();
+    }
+
+    private static boolean hasClientData(Transaction transaction) {
+        return transaction.hasResources() && Incident.of(transaction).isEmpty();
+    }
+
     static void describe(Transaction transaction, Notices notices) {
         if (Incident.of(transaction).isPresent()) {
             notices.add(Type.INCIDENT_NOT_REPAIRED);
@@ -26,6 +41,7 @@ final class ResourceRepair {
         Decision decision = Decisions.of(transaction);
         if (transaction.terms().kindTerms() instanceof KindTerms.StateMachine) {
             notices.addIf(decision == null, Type.NEVER_RECOVERED);
+            notices.addIf(decision == null, Type.UPDATE_FENCES);
             // It compensates the writes of its AT branches itself.
             transaction.branches().stream()
                     .filter(branch -> branch.forward() != Progress.DONE && branch.backward() != Progress.DONE)
@@ -52,6 +68,9 @@ final class ResourceRepair {
         notices.add(work, branch.branchId());
         if (progress != Progress.DONE && work != Type.UNDO_LOG_REMAINS && work != Type.APPLIED) {
             notices.add(Type.INSTANCES_CONTINUE, branch.branchId());
+            if (type == ResourceType.TCC || type == ResourceType.SAGA) {
+                notices.add(Type.UPDATE_FENCES, branch.branchId());
+            }
         }
         notices.addIf(type == ResourceType.XA && progress != Progress.DONE,
                 Type.XA_LOCKS);

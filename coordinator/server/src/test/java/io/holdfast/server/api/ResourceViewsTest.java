@@ -84,6 +84,20 @@ class ResourceViewsTest {
     }
 
     @Test
+    void repairIsDescribedOnlyAfterTheDecisionAndNeedsAPause() {
+        apply(begin("g"), at("g", "1", "stock:1"));
+        assertThat(types(show(), "/consequences/settle")).contains("cancel_first").doesNotContain("not_undone",
+                "all_or_nothing");
+
+        apply(ROLL_BACK);
+        assertThat(types(show(), "/consequences/settle")).contains("pause_first", "not_undone")
+                .doesNotContain("cancel_first");
+
+        apply(new Command.Operate("g", OperatorAction.PAUSE, "ann", "repairing"));
+        assertThat(types(show(), "/consequences/settle")).contains("not_undone").doesNotContain("pause_first");
+    }
+
+    @Test
     void blockedXaCommitReportsLostWrites() {
         apply(begin("g"), xa("g", "1"), xa("g", "2"),
                 new Command.Report("g", "2", Command.PhaseOne.READ_ONLY, Payload.EMPTY),
@@ -141,7 +155,8 @@ class ResourceViewsTest {
         apply(beginMachine("g"), at("g", "1", "stock:1"));
         assertThat(show().path("whyStuck").asText()).contains("end of its state machine");
         assertThat(types(show(), "/consequences/retry")).containsExactly("early_recovery");
-        assertThat(types(show(), "/consequences/settle")).contains("never_recovered").doesNotContain("ask_owner");
+        assertThat(types(show(), "/consequences/settle")).contains("never_recovered", "update_fences")
+                .doesNotContain("ask_owner");
 
         apply(new Command.Recover("g", RecoveryDirection.BACKWARD));
         assertThat(show().path("ifNothingIsDone").asText()).contains("to compensate the state machine");

@@ -289,6 +289,9 @@ final class CaseText {
                             ? Integer.toString(alike)
                             : "of them") + " (the dry run only lists them)");
         }
+        if (transaction.at("/consequences/settle").findValuesAsText("type").contains("cancel_first")) {
+            command("cancel", " --reason TEXT", "roll it back now, instead of waiting for its launcher or timeout");
+        }
         if (!transaction.path("paused").asBoolean() && alike >= 0) {
             command("pause", " --reason TEXT", "suspend calls to participants");
         }
@@ -316,7 +319,7 @@ final class CaseText {
         }
         if (text("wire").equals("seata")) {
             return isPrepared() || !Notices.warnings(transaction, "retry").isEmpty() && hasNestedMachine()
-                    ? "recover the state machine now, after checking its tables; a warning below requires --force"
+                    ? "recover the state machine now, after checking its tables; any warning below requires --force"
                     : "retry now, once a Seata client with the resource is connected and working";
         }
         return isPrepared()
