@@ -5,8 +5,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.seata.core.context.RootContext;
+import org.apache.seata.core.exception.TransactionException;
 import org.apache.seata.spring.annotation.GlobalLock;
 import org.apache.seata.spring.annotation.GlobalTransactional;
+import org.apache.seata.tm.api.GlobalTransaction;
+import org.apache.seata.tm.api.GlobalTransactionContext;
 import org.apache.seata.tm.api.transaction.Propagation;
 import org.apache.seata.tm.api.transaction.TransactionHookAdapter;
 import org.apache.seata.tm.api.transaction.TransactionHookManager;
@@ -18,6 +21,28 @@ import org.springframework.jdbc.core.JdbcTemplate;
 public final class Declarations {
 
     private Declarations() {
+    }
+
+    static void rollBackThroughReload() {
+        try {
+            GlobalTransactionContext.reload(RootContext.getXID()).rollback();
+        } catch (TransactionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Takes whether the launcher then uses its own object too. Returns the xid. */
+    static Object endThroughReload(ApplicationContext beans, String... continues) throws TransactionException {
+        GlobalTransaction transaction = GlobalTransactionContext.createNew();
+        transaction.begin();
+        rollBackThroughReload();
+        if (RootContext.inGlobalTransaction()) {
+            throw new IllegalStateException("the thread has kept its xid");
+        }
+        if (Boolean.parseBoolean(continues[0])) {
+            transaction.rollback();
+        }
+        return transaction.getXid();
     }
 
     static Object run(ApplicationContext beans, String... arguments) {
@@ -70,6 +95,13 @@ public final class Declarations {
             case "dropped" -> bean.required(() -> {
                 write.run();
                 RootContext.unbind();
+            });
+            case "reloaded" -> bean.required(() -> {
+                write.run();
+                rollBackThroughReload();
+                rollBackThroughReload();
+                discard(() -> bean.required(write));
+                write.run();
             });
             case "hookWithoutLauncher" -> afterCommit(write);
             case "failedLateHook" -> bean.required(() -> afterCommit(failing));

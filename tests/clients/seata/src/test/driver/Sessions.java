@@ -196,6 +196,7 @@ final class Sessions {
             case "resume" -> GlobalTransactionContext.getCurrentOrCreate().resume(new SuspendedResourcesHolder(xid));
             case "globalBegin" -> GlobalTransactionContext.createNew().begin();
             case "globalCommit" -> GlobalTransactionContext.reload(xid).commit();
+            case "reloadRollback" -> Declarations.rollBackThroughReload();
             case "current" -> {
                 Object transaction = GlobalTransactionContext.getCurrentOrCreate();
                 for (String method : argument.split(" ")) {

@@ -41,7 +41,8 @@ public final class GlobalBoundaries {
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", GlobalBoundaries::begin),
                 Hook.onSeata("tm.api.TransactionalTemplate", "beginTransaction", call -> Scope.TEMPLATE_BEGIN.enter()),
                 Hook.onSeata(TRANSACTION, namedOneOf("commit", "rollback"), GlobalBoundaries::decide),
-                Hook.onSeata(TRANSACTION, "suspend", call -> Scope.SUSPENSION.enter()),
+                Hook.onSeata(TRANSACTION, "suspend", GlobalBoundaries::suspend),
+                ReloadedDecisions.hook(),
                 Hook.onSeata("core.context.RootContext", "unbind", call -> {
                     SuspendedSessions.beforeUnbind();
                     return () -> unbound((String) call.result());
@@ -92,18 +93,31 @@ public final class GlobalBoundaries {
 
     private static @Nullable Completion decide(Call call) {
         String xid = (String) Members.call(call.target(), "getXid");
-        if (xid != null && isLauncher(call.target())) {
-            if (call.name().equals("commit")) {
-                DECIDED_HERE.getOrDefault(xid, Optional.empty()).ifPresent(reason -> Veto.cast(xid, reason));
-            }
+        if (xid == null || !isLauncher(call.target())) {
+            return null;
+        }
+        if (call.name().equals("commit")) {
+            DECIDED_HERE.getOrDefault(xid, Optional.empty()).ifPresent(reason -> Veto.cast(xid, reason));
+        }
+        boolean isOfTemplate = DECIDED_HERE.containsKey(xid);
+        // A method can decide through reload(xid) several times before its template does.
+        if (!isOfTemplate || ReloadedDecisions.hasBegun(call.target())) {
             LAUNCHED.remove(xid);
             DECIDED_HERE.remove(xid);
-            if (LocalTransaction.abandon(xid, writer -> true) && call.name().equals("commit")) {
-                Veto.cast(xid, "a local transaction with AT writes is still open at the global commit."
-                        + " Begin the global transaction outside local ones");
-            }
         }
-        return null;
+        if (LocalTransaction.abandon(xid, writer -> true) && call.name().equals("commit")) {
+            Veto.cast(xid, "a local transaction with AT writes is still open at the global commit."
+                    + " Begin the global transaction outside local ones");
+        }
+        return ReloadedDecisions.enter(call, xid, isOfTemplate);
+    }
+
+    private static @Nullable Completion suspend(Call call) {
+        if (Scope.KEPT_XID.isEntered()) {
+            call.returnInstead(null);
+            return null;
+        }
+        return Scope.SUSPENSION.enter();
     }
 
     static boolean isLauncher(Object transaction) {
@@ -117,7 +131,7 @@ public final class GlobalBoundaries {
 
     /** For the end of a transactional method. It is too late to refuse the work that it has done without its xid. */
     public static void reportIfDropped(String xid, String method) {
-        if (Seata.xid() == null && xid.equals(DROPPED.get())) {
+        if (Seata.xid() == null && (xid.equals(DROPPED.get()) || ReloadedDecisions.hasUnbound(xid))) {
             DROPPED.remove();
             Veto.raiseIncident(xid, method
                     + " has ended without its xid, so no rollback undoes its later writes. Bind the xid again after an unbind");

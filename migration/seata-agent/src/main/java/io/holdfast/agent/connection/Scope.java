@@ -19,6 +19,8 @@ enum Scope {
     SPRING_ROLLBACK,
     /** The template of {@code @GlobalTransactional} begins a transaction. */
     TEMPLATE_BEGIN,
+    /** A decision through {@code reload(xid)} must leave the xid bound. */
+    KEPT_XID,
     /** Seata unbinds the xid to resume it later, or because the transaction has ended. */
     SUSPENSION;
 

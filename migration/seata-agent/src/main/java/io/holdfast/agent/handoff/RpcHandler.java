@@ -78,6 +78,11 @@ public final class RpcHandler {
                 && Seata.mode() == Seata.Mode.TCC;
     }
 
+    /** Whether the request of this thread has that xid. */
+    public static boolean hasReceived(String xid) {
+        return current().filter(handler -> xid.equals(handler.boundXid)).isPresent();
+    }
+
     /** The xid of the request, if this thread has since suspended or replaced it. */
     static Optional<String> suspendedXid() {
         return current().map(handler -> handler.xid).filter(received -> !received.equals(Seata.xid()));

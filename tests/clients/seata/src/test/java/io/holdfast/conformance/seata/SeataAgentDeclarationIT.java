@@ -118,6 +118,33 @@ class SeataAgentDeclarationIT {
     }
 
     @Test
+    void methodCannotWriteAfterItsRollbackThroughReload() throws Exception {
+        assertThatThrownBy(() -> shop.scenario("", "Declarations.run", "reloaded", account.update(5)))
+                .isInstanceOf(ClientException.class);
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void requestCannotWriteAfterItsRollbackThroughReload() throws Exception {
+        String xid = shop.begin();
+
+        assertThat(shop.scenario("", "Provider.call", xid,
+                String.join("\n", "bind: " + xid, "reloadRollback", account.update(5)))).isNotEmpty();
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void launcherThatContinuesAfterReloadIsAnIncident() throws Exception {
+        String ended = shop.scenario("", "Declarations.endThroughReload", "false");
+        String continued = shop.scenario("", "Declarations.endThroughReload", "true");
+
+        eventually(() -> assertThat(server.output()).contains(continued + ":late:", "has continued after reload"));
+        assertThat(server.output()).doesNotContain(ended + ":late:");
+    }
+
+    @Test
     void failedParticipantStopsARemoteLauncher() throws Exception {
         try (RawClient launcher = RawClient.java(server, "launcher")) {
             String xid = launcher.begin();
