@@ -197,6 +197,7 @@ final class Sessions {
             case "globalBegin" -> GlobalTransactionContext.createNew().begin();
             case "globalCommit" -> GlobalTransactionContext.reload(xid).commit();
             case "reloadRollback" -> Declarations.rollBackThroughReload();
+            case "reloadCommit" -> GlobalTransactionContext.reload(RootContext.getXID()).commit();
             case "current" -> {
                 Object transaction = GlobalTransactionContext.getCurrentOrCreate();
                 for (String method : argument.split(" ")) {

@@ -24,7 +24,7 @@ public final class ConnectionChecks {
                         KeyGenerators.hooks(), XaParameters.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), XaListeners.hooks(), ForwardedXid.hooks(),
                         HandledExceptions.hooks(), HiddenRpcFailures.hooks(), SubstitutedRpcResults.hooks(),
-                        SubstitutedRpcResponses.hooks(), UndeliveredVetoes.hooks(), RpcHandler.hooks())
+                        SubstitutedRpcResponses.hooks(), ServletRequests.hooks(), RpcHandler.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());
     }

@@ -3,6 +3,7 @@ package io.holdfast.agent.connection;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
 import io.holdfast.agent.cache.Recent;
+import io.holdfast.agent.handoff.LeakedXids;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class GlobalBoundaries {
 
     static final String TRANSACTION = "tm.api.DefaultGlobalTransaction";
+    /** Of the name with which the Saga engine begins its transactions. */
+    private static final String STATE_MACHINE_PREFIX = "$Saga_";
     /** The xids that this process has begun and not decided. The launcher's transaction object keeps each alive. */
     private static final Set<String> LAUNCHED = Collections
             .synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
@@ -86,6 +89,8 @@ public final class GlobalBoundaries {
                 LAUNCHED.add(xid);
                 if (Scope.TEMPLATE_BEGIN.isInnermost()) {
                     DECIDED_HERE.put(xid, Optional.empty());
+                } else if (!String.valueOf(call.arguments()[2]).startsWith(STATE_MACHINE_PREFIX)) {
+                    LeakedXids.watch(xid, (Integer) call.argument(3));
                 }
             }
         };
@@ -96,20 +101,21 @@ public final class GlobalBoundaries {
         if (xid == null || !isLauncher(call.target())) {
             return null;
         }
+        if (ReloadedDecisions.isByParticipant(call, xid, DECIDED_HERE.containsKey(xid))) {
+            LocalTransaction.abandon(xid, writer -> true);
+            return ReloadedDecisions.ofParticipant(call, xid);
+        }
         if (call.name().equals("commit")) {
             DECIDED_HERE.getOrDefault(xid, Optional.empty()).ifPresent(reason -> Veto.cast(xid, reason));
         }
-        boolean isOfTemplate = DECIDED_HERE.containsKey(xid);
-        // A method can decide through reload(xid) several times before its template does.
-        if (!isOfTemplate || ReloadedDecisions.hasBegun(call.target())) {
-            LAUNCHED.remove(xid);
-            DECIDED_HERE.remove(xid);
-        }
+        LAUNCHED.remove(xid);
+        DECIDED_HERE.remove(xid);
         if (LocalTransaction.abandon(xid, writer -> true) && call.name().equals("commit")) {
             Veto.cast(xid, "a local transaction with AT writes is still open at the global commit."
                     + " Begin the global transaction outside local ones");
         }
-        return ReloadedDecisions.enter(call, xid, isOfTemplate);
+        ReloadedDecisions.ofLauncher(call, xid);
+        return null;
     }
 
     private static @Nullable Completion suspend(Call call) {

@@ -2,6 +2,7 @@ package io.holdfast.agent.connection;
 
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
+import io.holdfast.agent.cache.Recent;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -10,7 +11,9 @@ import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Checks {@code commit()} and {@code rollback()} on a result of {@code getCurrent()}, which the client ignores. Thread-safe. */
@@ -22,6 +25,8 @@ final class ParticipantDecisions {
     }
 
     private static final Map<Object, Caller> JOINED = Collections.synchronizedMap(new WeakHashMap<>());
+    /** By xid, the calls of {@code begin()} with which the application has joined, and that no decision has followed. */
+    private static final Recent<AtomicInteger> OPEN_JOINS = new Recent<>();
 
     private ParticipantDecisions() {
     }
@@ -39,13 +44,38 @@ final class ParticipantDecisions {
         String xid = (String) Members.get(call.target(), "getXid");
         boolean isCommit = call.name().equals("commit");
         if (call.name().equals("begin")) {
-            JOINED.put(call.target(), Scope.TEMPLATE_BEGIN.isInnermost() ? Caller.TEMPLATE : Caller.APPLICATION);
-        } else if (caller == null && (isCommit || GlobalBoundaries.isLaunchedByApplication(xid))) {
+            join(call.target(), xid);
+            return null;
+        }
+        if (caller == Caller.APPLICATION) {
+            endJoin(xid);
+        }
+        if (caller == null && (isCommit || GlobalBoundaries.isLaunchedByApplication(xid))) {
             throw refuse(call.name(), xid);
         } else if (!isCommit && caller != Caller.TEMPLATE) {
             GlobalBoundaries.preventCommit(xid, "a participant has called rollback()");
         }
         return null;
+    }
+
+    private static void join(Object transaction, String xid) {
+        boolean isByTemplate = Scope.TEMPLATE_BEGIN.isInnermost();
+        JOINED.put(transaction, isByTemplate ? Caller.TEMPLATE : Caller.APPLICATION);
+        if (!isByTemplate) {
+            OPEN_JOINS.add(xid, new AtomicInteger());
+            Optional.ofNullable(OPEN_JOINS.get(xid)).ifPresent(AtomicInteger::incrementAndGet);
+        }
+    }
+
+    /** Whether the latest undecided {@code begin()} of the application has only joined. */
+    static boolean hasOpenJoin(String xid) {
+        AtomicInteger joins = OPEN_JOINS.get(xid);
+        return joins != null && joins.get() > 0;
+    }
+
+    static void endJoin(String xid) {
+        Optional.ofNullable(OPEN_JOINS.get(xid))
+                .ifPresent(joins -> joins.updateAndGet(count -> Math.max(0, count - 1)));
     }
 
     private static IllegalStateException refuse(String method, String xid) {

@@ -11,10 +11,9 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A decision through {@code reload(xid)}, as in a fallback. The client unbinds the xid, so the rest of the method would commit outside the
+ * A decision through {@code reload(xid)}, as in a fallback or an aspect. The client unbinds the xid, so the rest of the method would commit outside the
  * transaction. Thread-safe.
  */
 final class ReloadedDecisions {
@@ -35,28 +34,38 @@ final class ReloadedDecisions {
         });
     }
 
-    /** @param isOfTemplate whether an annotated method of this process has begun the transaction, and will unbind it */
-    static @Nullable Completion enter(Call decision, String xid, boolean isOfTemplate) {
-        if (hasBegun(decision.target())) {
-            if (hasUnbound(xid) && !xid.equals(Seata.xid())) {
-                Veto.raiseIncident(xid, "a launcher has continued after reload(xid) had ended its transaction,"
-                        + " so no rollback undoes its later writes. Throw an exception instead");
-            }
-            return null;
-        }
-        if (!xid.equals(Seata.xid())) {
-            return null;
-        }
-        if (isOfTemplate || ForwardedXid.received().equals(Optional.of(xid)) || RpcHandler.hasReceived(xid)) {
-            // The server then refuses the later branches.
-            return Scope.KEPT_XID.enter();
-        }
-        UNBOUND.add(xid, true);
-        return null;
+    /**
+     * Whether the thread continues to work for the transaction, and something else will unbind its xid.
+     *
+     * @param isOfTemplate whether an annotated method of this process has begun the transaction
+     */
+    static boolean isByParticipant(Call decision, String xid, boolean isOfTemplate) {
+        return !BEGUN.contains(decision.target()) && xid.equals(Seata.xid())
+                && (ParticipantDecisions.hasOpenJoin(xid) || isOfTemplate
+                        || ForwardedXid.received().equals(Optional.of(xid))
+                        || RpcHandler.hasReceived(xid));
     }
 
-    static boolean hasBegun(Object transaction) {
-        return BEGUN.contains(transaction);
+    /** After a rollback, the server refuses the later branches. */
+    static Completion ofParticipant(Call decision, String xid) {
+        if (decision.name().equals("commit")) {
+            throw new IllegalStateException(Veto.refuse("reload(xid).commit() would commit a transaction whose launcher"
+                    + " can still fail. Commit on the object that has received begin(), or unbind a handed-over xid first"));
+        }
+        ParticipantDecisions.endJoin(xid);
+        return Scope.KEPT_XID.enter();
+    }
+
+    static void ofLauncher(Call decision, String xid) {
+        boolean isBound = xid.equals(Seata.xid());
+        if (!BEGUN.contains(decision.target())) {
+            if (isBound) {
+                UNBOUND.add(xid, true);
+            }
+        } else if (!isBound && hasUnbound(xid)) {
+            Veto.raiseIncident(xid, "a launcher has continued after reload(xid) had ended its transaction,"
+                    + " so no rollback undoes its later writes. Throw an exception instead");
+        }
     }
 
     static boolean hasUnbound(String xid) {

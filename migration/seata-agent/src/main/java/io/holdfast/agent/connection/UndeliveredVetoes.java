@@ -1,7 +1,6 @@
 package io.holdfast.agent.connection;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
-import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
 import io.holdfast.agent.handoff.RequestMarker;
 import io.holdfast.agent.hook.Call;
@@ -10,8 +9,6 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.PendingResponses;
 import io.holdfast.agent.protocol.Veto;
-import java.util.Arrays;
-import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -20,33 +17,23 @@ import org.jspecify.annotations.Nullable;
 final class UndeliveredVetoes {
 
     private static final int INTERNAL_SERVER_ERROR = 500;
-    private static final ThreadLocal<Boolean> IS_SERVING = ThreadLocal.withInitial(() -> false);
 
     private UndeliveredVetoes() {
     }
 
-    static List<Hook> hooks() {
-        return Arrays.asList(
-                Hook.on(named("org.springframework.web.method.support.InvocableHandlerMethod"), named("doInvoke"),
-                        call -> ForwardedXid.received().<Completion>map(xid -> () -> requireDelivered(call, xid))
-                                .orElse(null)),
-                Hook.on(ForwardedXid.FILTERS, named("doFilter"), UndeliveredVetoes::serve),
-                Hook.on(namedOneOf("javax.servlet.http.HttpServlet", "jakarta.servlet.http.HttpServlet"),
-                        named("service"), UndeliveredVetoes::serve));
+    static Hook hookOnControllers() {
+        return Hook.on(named("org.springframework.web.method.support.InvocableHandlerMethod"), named("doInvoke"),
+                call -> ForwardedXid.received().<Completion>map(xid -> () -> requireDelivered(call, xid)).orElse(null));
     }
 
-    private static @Nullable Completion serve(Call call) {
-        if (IS_SERVING.get()) {
-            return null;
-        }
+    /** @param call has the request and the response as its first arguments */
+    static @Nullable Completion serve(Call call) {
         String xid = xidOf(call.argument(0));
-        IS_SERVING.set(true);
         if (xid == null) {
-            return () -> IS_SERVING.set(false);
+            return null;
         }
         Runnable end = PendingResponses.register(xid, () -> sendError(call.argument(1)));
         return () -> {
-            IS_SERVING.set(false);
             end.run();
             requireDelivered(call, xid);
         };

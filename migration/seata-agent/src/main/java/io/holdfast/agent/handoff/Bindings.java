@@ -29,6 +29,7 @@ final class Bindings {
                 }),
                 Hook.onSeata("tm.DefaultTransactionManager", namedOneOf("commit", "rollback", "globalReport"), call -> {
                     ThreadOrigins.current().liftRestriction((String) call.argument(0));
+                    LeakedXids.noteDecision((String) call.argument(0));
                     Origin.decide((String) call.argument(0), call.name().equals("rollback"));
                     return null;
                 }),

@@ -47,6 +47,6 @@ final class ForkJoinTasks {
     }
 
     private static Runnable enter(Object task) {
-        return ThreadOrigins.current().enter(ORIGINS.get(task));
+        return ThreadOrigins.current().enterForked(ORIGINS.get(task));
     }
 }

@@ -1,6 +1,7 @@
 package io.holdfast.agent.handoff;
 
 import io.holdfast.agent.hook.Seata;
+import java.util.concurrent.ForkJoinWorkerThread;
 import org.jspecify.annotations.Nullable;
 
 /** The transaction that a thread has bound, and the one that submitted its current task. Confined to that thread. */
@@ -19,6 +20,11 @@ final class ThreadOrigins {
     private int withholdings;
     private final Runnable stopWithholding = () -> withholdings--;
     private final Runnable forget = () -> inherited = null;
+    private boolean isInForkedTask;
+    private final Runnable leaveForkedTask = () -> {
+        isInForkedTask = false;
+        inherited = null;
+    };
 
     private ThreadOrigins() {
     }
@@ -40,9 +46,13 @@ final class ThreadOrigins {
         Origin previous = bound;
         bound = xid == null ? null : Origin.hold(xid);
         if (previous != null) {
+            LeakedXids.noteBinding(previous.xid, false);
             inherited = isUnbindUnintended && xid == null ? previous : null;
             isUnbindUnintended &= previous.equals(bound);
             previous.release();
+        }
+        if (xid != null) {
+            LeakedXids.noteBinding(xid, true);
         }
     }
 
@@ -123,7 +133,20 @@ final class ThreadOrigins {
 
     /** For a worker that has finished its previous task. */
     void switchTo(@Nullable Origin origin) {
+        if (bound != null) {
+            LeakedXids.dropBeforeTask();
+        }
         inherited = origin;
+    }
+
+    /** Like {@link #enter}, but the outermost task of a fork/join worker follows an unrelated one. */
+    Runnable enterForked(@Nullable Origin origin) {
+        if (isInForkedTask || !(Thread.currentThread() instanceof ForkJoinWorkerThread)) {
+            return enter(origin);
+        }
+        isInForkedTask = true;
+        switchTo(origin);
+        return leaveForkedTask;
     }
 
     void noteCreation(Object queue) {

@@ -1,0 +1,86 @@
+package driver;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import javax.servlet.http.HttpServlet;
+import javax.servlet.http.HttpServletRequest;
+import javax.servlet.http.HttpServletResponse;
+import org.apache.seata.core.context.RootContext;
+import org.apache.seata.core.exception.TransactionException;
+import org.apache.seata.tm.api.GlobalTransactionContext;
+import org.springframework.context.ApplicationContext;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
+
+/** Uses the client's API without ending what it has begun. */
+final class Leaks {
+
+    private static final int LONG_TIMEOUT_MILLIS = 300_000;
+
+    private Leaks() {
+    }
+
+    /** Returns the xid that a request has begun, and that of its thread afterwards. */
+    static Object request(ApplicationContext beans, String... none) throws Exception {
+        StringBuilder begun = new StringBuilder();
+        new HttpServlet() {
+            @Override
+            protected void doGet(HttpServletRequest request, HttpServletResponse response) {
+                begun.append(begin(LONG_TIMEOUT_MILLIS));
+            }
+        }.service(new MockHttpServletRequest("GET", "/"), new MockHttpServletResponse());
+        return begun + " " + RootContext.getXID();
+    }
+
+    /** Takes the kind of pool, and the xid that its first task binds. Returns that of the next task. */
+    static Object task(ApplicationContext beans, String... arguments) throws Exception {
+        ExecutorService pool = arguments[0].equals("forkJoin") ? new ForkJoinPool(1) : Executors.newFixedThreadPool(1);
+        try {
+            CompletableFuture.runAsync(() -> RootContext.bind(arguments[1]), pool).get();
+            return CompletableFuture.supplyAsync(RootContext::getXID, pool).get();
+        } finally {
+            pool.shutdown();
+        }
+    }
+
+    /** Takes whether a thread of its own unbinds the transaction that it has begun with a short timeout. Returns the xid. */
+    static Object thread(ApplicationContext beans, String... unbinds) throws Exception {
+        CompletableFuture<String> xid = new CompletableFuture<>();
+        new Thread(() -> {
+            String begun = begin(2_000);
+            if (Boolean.parseBoolean(unbinds[0])) {
+                RootContext.unbind();
+            }
+            xid.complete(begun);
+        }).start();
+        return xid.get();
+    }
+
+    /** Takes a depth, and steps of {@link Sessions}. Each level begins and commits as a hand-written aspect does. */
+    static Object aspects(ApplicationContext beans, String... arguments) throws Exception {
+        int depth = Integer.parseInt(arguments[0]);
+        if (depth == 0) {
+            return Sessions.proxied(beans, arguments[1]);
+        }
+        begin(LONG_TIMEOUT_MILLIS);
+        try {
+            Object errors = aspects(beans, String.valueOf(depth - 1), arguments[1]);
+            GlobalTransactionContext.reload(RootContext.getXID()).commit();
+            return errors;
+        } catch (IllegalStateException e) {
+            Declarations.rollBackThroughReload();
+            throw e;
+        }
+    }
+
+    private static String begin(int timeoutMillis) {
+        try {
+            GlobalTransactionContext.getCurrentOrCreate().begin(timeoutMillis, "leak");
+            return RootContext.getXID();
+        } catch (TransactionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

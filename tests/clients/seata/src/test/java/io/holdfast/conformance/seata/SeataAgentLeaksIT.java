@@ -1,0 +1,85 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transactions that an application begins, binds and decides through the client's API, under the agent. */
+@Tag("nightly")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SeataAgentLeaksIT {
+
+    private final Database database = Dialect.MARIADB.database("orders");
+    private final Server server = Server.launch("seata.acceptedRisks: []");
+    private final Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB, List.of(server),
+            Application.WITH_AGENT, "driver.mode=at");
+
+    SeataAgentLeaksIT() throws Exception {
+    }
+
+    @AfterAll
+    void stop() {
+        shop.close();
+        server.close();
+    }
+
+    @Test
+    void undecidedTransactionOfARequestIsUnboundAndAnIncident() {
+        String[] xids = shop.scenario("", "Leaks.request").split(" ", -1);
+
+        assertThat(xids[1]).isEqualTo("null");
+        eventually(() -> assertThat(server.output()).contains(xids[0] + ":late:"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fixed", "forkJoin"})
+    void nextTaskDoesNotJoinALeakedXid(String pool) throws Exception {
+        String committed = shop.begin();
+        shop.commit(committed);
+        String undecided = shop.begin();
+
+        assertThat(shop.scenario("", "Leaks.task", pool, committed)).isEqualTo("null");
+        assertThat(shop.scenario("", "Leaks.task", pool, undecided)).isEqualTo("null");
+
+        eventually(() -> assertThat(server.output()).contains(undecided + ":late:"));
+        assertThat(server.output()).doesNotContain(committed + ":late:");
+    }
+
+    @Test
+    void xidThatIsStillBoundAtItsTimeoutIsAnIncident() throws Exception {
+        String handedOver = shop.scenario("", "Leaks.thread", "true");
+        String leaked = shop.scenario("", "Leaks.thread", "false");
+
+        eventually(() -> assertThat(server.output()).contains(leaked + ":late:"));
+        assertThat(server.output()).doesNotContain(handedOver + ":late:");
+    }
+
+    @Test
+    void onlyTheOutermostAspectCanCommit() throws Exception {
+        Account account = database.newAccount();
+
+        assertThat(shop.scenario("", "Leaks.aspects", "1", account.update(5))).isEmpty();
+        assertThatThrownBy(() -> shop.scenario("", "Leaks.aspects", "2", account.update(7)))
+                .hasMessageContaining("whose launcher can still fail");
+
+        eventually(() -> assertThat(account.balance()).isEqualTo(105));
+    }
+
+    @Test
+    void serviceCannotCommitTheTransactionOfItsCaller() {
+        String xid = shop.begin();
+
+        assertThatThrownBy(() -> shop.scenario("", "Provider.call", xid, "bind: " + xid + "\nreloadCommit"))
+                .hasMessageContaining("whose launcher can still fail");
+
+        assertThatThrownBy(() -> shop.commit(xid)).isInstanceOf(ClientException.class);
+    }
+}
