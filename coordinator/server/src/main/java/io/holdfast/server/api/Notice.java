@@ -161,7 +161,8 @@ public record Notice(Type type, List<String> subjects) {
 
         // Transactions of Seata's clients
         RETRIES_BLOCKED_ROLLBACK(Severity.WARNING,
-                "First restore the rows to their after image in undo_log. Otherwise the rollback is blocked again, "
+                "First reverse the change from the before image to the after image in undo_log, keep the other write, "
+                        + "and delete that undo log in the same database transaction. Otherwise the rollback is blocked again, "
                         + "or without the agent skipped if the rows happen to equal their before image. Blocked branches"),
         RETRIES_BLOCKED_COMMIT(Severity.WARNING,
                 "A retry does not restore lost writes. It helps only if the database has the prepared "
@@ -194,7 +195,7 @@ public record Notice(Type type, List<String> subjects) {
                 "The writes of these AT branches are in effect if undo_log has their images, which are deleted "
                         + "after seven days. Nothing has checked their rows for other writes. To reverse them, newest "
                         + "branch first, restore a before image only where the row equals its after image, and "
-                        + "otherwise reverse only its own change. Delete those records with the repair, and do not repeat it"),
+                        + "otherwise reverse only its own change. Begin the database transaction of a repair by deleting its record, and continue only if that has deleted one"),
         CANCEL_FIRST(Severity.WARNING,
                 "Do not change its data yet: its launcher can still commit it, and its timeout can roll it back, even "
                         + "while it is paused. Cancel it, and settle only if that rollback does not finish"),
@@ -202,8 +203,9 @@ public record Notice(Type type, List<String> subjects) {
                 "Pause it before you change its data, and repeat the dry run. Otherwise a retry can apply your "
                         + "repair again, also through another instance"),
         UPDATE_FENCES(Severity.WARNING,
-                "Record each repair of an action or state in its fence row, in the same database transaction: in "
-                        + "tcc_fence_log as status 2 (confirmed) or 3 (cancelled), in saga_fence as DONE or COMPENSATED"),
+                "A call can still be running. Begin each repair by changing its fence row in the same database "
+                        + "transaction, and continue only if that has changed a row: in tcc_fence_log from status 1 to 2 "
+                        + "(confirmed) or 3 (cancelled), in saga_fence from DONE to COMPENSATED"),
         INSTANCES_CONTINUE(Severity.WARNING,
                 "An instance that is only frozen or disconnected can still write, prepare or complete these branches "
                         + "after the settlement. Kill it and end its database sessions before you check the data"),

@@ -113,7 +113,7 @@ final class ResourceDiagnosis {
         return transaction.state() == State.CONFIRMING
                 ? "an operator must retry if the database still lists the prepared branch, and otherwise apply any lost"
                         + " writes and settle the transaction"
-                : "an operator must restore the rows and retry, or repair them, delete the undo log and retry";
+                : "an operator must repair the rows, delete the undo log and retry";
     }
 
     String blockedOutlook() {

@@ -46,8 +46,8 @@ final class LockChecks {
 
     private static String advice(Transaction holder) {
         if (holder.isBlocked()) {
-            return "Restore the rows to their after image in undo_log and retry, or repair them, delete the undo log and retry."
-                    + " With a binary primary key, a client also reports unchanged rows, and only the repair works.";
+            return "Repair the rows by the images in undo_log, delete the undo log and retry."
+                    + " With a binary primary key, a client also reports unchanged rows.";
         }
         if (holder.isPaused()) {
             return "It is paused. Resume it when the reason no longer applies.";

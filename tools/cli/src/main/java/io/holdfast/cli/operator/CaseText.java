@@ -315,7 +315,7 @@ final class CaseText {
 
     private String whenToRetry() {
         if (isBlocked()) {
-            return "retry the blocked branches, once their data is restored";
+            return "retry the blocked branches, once their data is repaired";
         }
         if (text("wire").equals("seata")) {
             return isPrepared() || !Notices.warnings(transaction, "retry").isEmpty() && hasNestedMachine()

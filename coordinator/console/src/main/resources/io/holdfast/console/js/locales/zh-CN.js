@@ -516,8 +516,8 @@ export const CHINESE = {
   'blocked': '受阻',
   '{0} is blocked, because its writes may be lost. Retry if it is still prepared; otherwise apply them and settle.':
     '{0}受阻，其写入可能已丢失。若分支仍处于预备状态，请重试；否则补上丢失的写入，然后人工结束事务。',
-  '{0} is blocked by a write outside the transaction. Restore the rows and retry, or repair them, delete the undo log and retry.':
-    '{0}因事务之外的写入而受阻。请恢复这些行后重试，或修复数据并删除 undo log 后重试。',
+  '{0} is blocked by a write outside the transaction. Repair the rows, delete the undo log and retry.':
+    '{0} 因事务之外的写入而受阻。请修复这些行，删除 undo 日志后重试。',
   '{0} is repeated, because the database does not show the XA branch to this client yet.':
     '{0}将重试，因为该客户端在数据库中还看不到此 XA 分支。',
   'The application has not reported the end of its state machine.':

@@ -30,7 +30,7 @@ function resourceCause(transaction, branch, { type, id }) {
   if (transaction.blocked) {
     return transaction.state === 'CONFIRMING'
       ? rich('{0} is blocked, because its writes may be lost. Retry if it is still prepared; otherwise apply them and settle.', subject)
-      : rich('{0} is blocked by a write outside the transaction. Restore the rows and retry, or repair them, delete the undo log and retry.', subject);
+      : rich('{0} is blocked by a write outside the transaction. Repair the rows, delete the undo log and retry.', subject);
   }
   return branch.callStatus === 'ongoing'
     ? rich('{0} is repeated, because the database does not show the XA branch to this client yet.', subject)
