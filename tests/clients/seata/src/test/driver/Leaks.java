@@ -4,11 +4,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import javax.servlet.http.HttpServlet;
 import javax.servlet.http.HttpServletRequest;
 import javax.servlet.http.HttpServletResponse;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.core.exception.TransactionException;
+import org.apache.seata.tm.api.GlobalTransaction;
 import org.apache.seata.tm.api.GlobalTransactionContext;
 import org.springframework.context.ApplicationContext;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -72,6 +74,42 @@ final class Leaks {
         } catch (IllegalStateException e) {
             Declarations.rollBackThroughReload();
             throw e;
+        }
+    }
+
+    /** Takes another xid, whose thread completes a future, and the steps of its stage. Returns their errors. */
+    static Object sharedStage(ApplicationContext beans, String... arguments) throws Exception {
+        CompletableFuture<String> shared = new CompletableFuture<>();
+        CompletableFuture<Object> stage = shared.thenApply(steps -> run(beans, steps));
+        // A delayed task has no origin.
+        CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, Runnable::run).execute(() -> {
+            RootContext.bind(arguments[0]);
+            shared.complete(arguments[1]);
+            RootContext.unbind();
+        });
+        return stage.get();
+    }
+
+    /** Takes steps, which a task runs within a transaction of its own and again after that. Returns both errors. */
+    static Object afterOwnTransaction(ApplicationContext beans, String... steps) throws Exception {
+        return CompletableFuture.supplyAsync(() -> {
+            try {
+                GlobalTransaction own = GlobalTransactionContext.createNew();
+                own.begin();
+                Object within = run(beans, steps[0]);
+                own.commit();
+                return within + "|" + run(beans, steps[0]);
+            } catch (TransactionException e) {
+                throw new IllegalStateException(e);
+            }
+        }).get();
+    }
+
+    private static Object run(ApplicationContext beans, String steps) {
+        try {
+            return Sessions.proxied(beans, steps);
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
         }
     }
 

@@ -215,6 +215,9 @@ final class DriverStatements {
             LostXid.refuse("a write" + Tables.of(sql).stream().findFirst().map(table -> " of " + table).orElse(""),
                     SQLException::new);
         }
+        if (LostXid.isDisplaced() && !Tables.areUnmanaged(sql)) {
+            LostXid.refuseDisplaced("a write or lock", SQLException::new);
+        }
         boolean isAt = participation == Participation.AT;
         if (isAt && !Scope.AT_TEMPLATE.isEntered()
                 || participation == Participation.XA && !Scope.XA_TEMPLATE.isEntered()) {

@@ -24,13 +24,17 @@ final class Bindings {
                 Hook.onSeata("core.context.RootContext", "bind", Bindings::refuseSecondBind),
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", call -> () -> {
                     if (call.result() != null) {
-                        Origin.launch((String) call.result());
+                        ThreadOrigins.current().noteLaunch((String) call.result());
                     }
                 }),
                 Hook.onSeata("tm.DefaultTransactionManager", namedOneOf("commit", "rollback", "globalReport"), call -> {
                     ThreadOrigins.current().liftRestriction((String) call.argument(0));
                     LeakedXids.noteDecision((String) call.argument(0));
                     Origin.decide((String) call.argument(0), call.name().equals("rollback"));
+                    return null;
+                }),
+                Hook.onSeata("rm.AbstractResourceManager", "branchRegister", call -> {
+                    LostXid.refuseDisplaced("a branch", IllegalStateException::new);
                     return null;
                 }),
                 Hook.onSeata("tm.api.GlobalTransactionContext", "getCurrentOrCreate", call -> refuseBegin()),
@@ -63,13 +67,21 @@ final class Bindings {
 
     private static @Nullable Completion propagate(Call call) {
         String xid = Seata.xid();
-        if (xid != null) {
-            // Earlier tasks still belong to the transaction while the template suspends it.
-            return Origin.hold(xid)::release;
+        Completion leave = LostXid.isPresent() || LostXid.isDisplaced() ? enterInTask(call) : null;
+        if (xid == null) {
+            return leave;
         }
-        if (!LostXid.isPresent()) {
-            return null;
-        }
+        // Earlier tasks still belong to the transaction while the template suspends it.
+        Origin held = Origin.hold(xid);
+        return () -> {
+            held.release();
+            if (leave != null) {
+                leave.run();
+            }
+        };
+    }
+
+    private static @Nullable Completion enterInTask(Call call) {
         switch (Members.get(Members.get(call.argument(0), "getTransactionInfo"), "getPropagation").toString()) {
             case "REQUIRED" :
                 return refuseBegin();

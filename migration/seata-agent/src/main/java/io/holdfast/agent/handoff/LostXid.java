@@ -15,6 +15,11 @@ public final class LostXid {
         return ThreadOrigins.current().lost() != null;
     }
 
+    /** Whether this task has the xid of another transaction instead. */
+    public static boolean isDisplaced() {
+        return ThreadOrigins.current().displaced() != null;
+    }
+
     /**
      * Vetoes the AT or XA transaction of this thread, and keeps refusing the work of its tasks after the thread has left it. This is also an
      * incident, because the work may continue on a thread that is not followed.
@@ -56,7 +61,25 @@ public final class LostXid {
         }
     }
 
-    /** Throws only in such a task, after a veto of its transaction. */
+    /** Throws only in a task that runs with the xid of another transaction, after a veto of its own. */
+    public static <E extends Exception> void refuseDisplaced(String work, Function<String, E> refusal) throws E {
+        Origin origin = ThreadOrigins.current().displaced();
+        if (origin != null) {
+            refuseDisplaced(origin, work, refusal);
+        }
+    }
+
+    static <E extends Exception> void refuseDisplaced(Origin origin, String work, Function<String, E> refusal)
+            throws E {
+        String reason = work
+                + " would join another transaction than that of its task, as in a stage of a shared future."
+                + " Run it on the thread of its transaction, or in an asynchronous stage that binds the xid captured there";
+        if (origin.veto(reason)) {
+            throw refusal.apply(Veto.refuse(reason));
+        }
+    }
+
+    /** Throws only in a task without the xid, after a veto of its transaction. */
     public static <E extends Exception> void refuse(String work, Function<String, E> refusal) throws E {
         Origin origin = ThreadOrigins.current().lost();
         if (origin == null) {

@@ -10,6 +10,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A global transaction as the origin of tasks. It lasts until it commits, or for a minute after it has left this process or rolled back. A fenced
@@ -34,6 +35,7 @@ final class Origin {
     /** Makes the end, and thus the commit, wait for a veto that is under way. */
     private final Lock vetoing = new ReentrantLock();
     private volatile boolean isLaunchedHere;
+    private volatile @Nullable String launchingTaskXid;
     private volatile boolean hasEnded;
     private volatile boolean isVetoed;
     private volatile long vetoNanos;
@@ -53,8 +55,15 @@ final class Origin {
         }
     }
 
-    static void launch(String xid) {
-        hold(xid).isLaunchedHere = true;
+    /** @param task the origin of the task that has begun it, if any */
+    static void launch(String xid, @Nullable Origin task) {
+        Origin origin = hold(xid);
+        origin.isLaunchedHere = true;
+        origin.launchingTaskXid = task == null ? null : task.xid;
+    }
+
+    boolean isLaunchedByTaskOf(Origin other) {
+        return other.xid.equals(launchingTaskXid);
     }
 
     static void decide(String xid, boolean isRollback) {

@@ -11,6 +11,10 @@ public enum Submitter {
     FENCED_TRY,
     FENCED_PHASE_TWO;
 
+    boolean isRequest() {
+        return this == UNBOUND_REQUEST || this == SUSPENDED_REQUEST;
+    }
+
     boolean isFenced() {
         return this == FENCED_TRY || this == FENCED_PHASE_TWO;
     }

@@ -41,13 +41,17 @@ final class ThreadOrigins {
         }
     }
 
-    /** A task that has bound an xid manages its own context, so it may also unbind it. */
+    /** A task that has bound the xid of its origin manages its own context, so it may also unbind it. */
     void rebind(@Nullable String xid) {
         Origin previous = bound;
         bound = xid == null ? null : Origin.hold(xid);
         if (previous != null) {
             LeakedXids.noteBinding(previous.xid, false);
-            inherited = isUnbindUnintended && xid == null ? previous : null;
+            if (isUnbindUnintended && xid == null) {
+                inherited = previous;
+            } else if (inherited != null && (inherited.isOf(previous.xid) || inherited.submitter.isRequest())) {
+                inherited = null;
+            }
             isUnbindUnintended &= previous.equals(bound);
             previous.release();
         }
@@ -75,6 +79,22 @@ final class ThreadOrigins {
         return bound == null && inherited != null && inherited.restrictsTasks() && !isSuspended(inherited)
                 ? inherited
                 : null;
+    }
+
+    /**
+     * The transaction for which this thread works with the xid of another one, as in a stage of a future that the other one has completed. A
+     * transaction that the task itself has begun does not count.
+     */
+    @Nullable
+    Origin displaced() {
+        return bound != null && inherited != null && inherited.submitter == Submitter.TRANSACTION
+                && !bound.isOf(inherited.xid) && !bound.isLaunchedByTaskOf(inherited) && inherited.restrictsTasks()
+                        ? inherited
+                        : null;
+    }
+
+    void noteLaunch(String xid) {
+        Origin.launch(xid, inherited);
     }
 
     /** The fenced method for which this thread works, with or without an xid, but without a fence of its own. */
@@ -126,6 +146,9 @@ final class ThreadOrigins {
         }
         if (bound == null) {
             return lost();
+        }
+        if (displaced() != null) {
+            return inherited;
         }
         Seata.Mode mode = Seata.mode();
         return mode == Seata.Mode.AT || mode == Seata.Mode.XA || RpcHandler.hasOnlyInheritedTcc() ? bound : null;

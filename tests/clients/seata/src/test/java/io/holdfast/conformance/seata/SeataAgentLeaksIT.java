@@ -74,6 +74,29 @@ class SeataAgentLeaksIT {
     }
 
     @Test
+    void stageCannotWriteForTheTransactionThatCompletesItsFuture() throws Exception {
+        Account account = database.newAccount();
+        String own = shop.begin();
+        String other = shop.begin();
+
+        assertThat(shop.scenario(own, "Leaks.sharedStage", other, account.update(5)))
+                .contains("would join another transaction");
+
+        assertThat(account.balance()).isEqualTo(100);
+        assertThatThrownBy(() -> shop.commit(own)).isInstanceOf(ClientException.class);
+    }
+
+    @Test
+    void taskIsStillCheckedAfterATransactionOfItsOwn() throws Exception {
+        Account account = database.newAccount();
+
+        assertThat(shop.scenario(shop.begin(), "Leaks.afterOwnTransaction", account.update(5))).startsWith("|")
+                .contains("would survive a rollback");
+
+        assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @Test
     void serviceCannotCommitTheTransactionOfItsCaller() {
         String xid = shop.begin();
 
