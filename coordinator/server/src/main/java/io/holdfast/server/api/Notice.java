@@ -161,8 +161,9 @@ public record Notice(Type type, List<String> subjects) {
 
         // Transactions of Seata's clients
         RETRIES_BLOCKED_ROLLBACK(Severity.WARNING,
-                "First reverse the change from the before image to the after image in undo_log, keep the other write, "
-                        + "and delete that undo log in the same database transaction. Otherwise the rollback is blocked again, "
+                "First repair the rows in one database transaction: delete the record in undo_log, and only if that has "
+                        + "deleted one, reverse the change from its before image to its after image, and keep the other write. "
+                        + "Without a repair, the rollback is blocked again, "
                         + "or without the agent skipped if the rows happen to equal their before image. Blocked branches"),
         RETRIES_BLOCKED_COMMIT(Severity.WARNING,
                 "A retry does not restore lost writes. It helps only if the database has the prepared "

@@ -70,7 +70,7 @@ export const CHINESE_NOTICES = {
   whole_values: '业务键、标签、父事务 gid 和租户仅按完整值匹配，且区分大小写',
   only_unfinished: '该筛选条件针对待处理的调用，因此不包含已结束的事务',
   only_dtm_workflows: '此类型仅包含 dtm 工作流。Java 工作流是 Saga 或消息的分支，请按参与者查找',
-  retries_blocked_rollback: '请先撤销 undo_log 中从前镜像到后镜像的修改，保留其他写入，并在同一个数据库事务中删除该 undo 日志。否则回滚会再次受阻；若这些行恰好等于前镜像，回滚会被跳过。受阻的分支',
+  retries_blocked_rollback: '请先在一个数据库事务中修复这些行：删除 undo_log 中的记录，仅在确实删除了记录时，撤销从前镜像到后镜像的修改，并保留其他写入。若不修复，回滚会再次受阻；若这些行恰好等于前镜像，回滚会被跳过。受阻的分支',
   retries_blocked_commit: '重试不会找回丢失的写入，只有数据库中重新出现该预备事务时才有效。受阻的分支',
   stays_blocked: '在运维人员重试或人工结束事务之前，以下分支仍然受阻',
   escaped_writes: '状态机将被补偿，回滚随之完成。状态机之后的写入不属于该事务，请先撤销这些写入',
