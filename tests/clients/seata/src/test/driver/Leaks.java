@@ -90,6 +90,34 @@ final class Leaks {
         return stage.get();
     }
 
+    /** Takes steps, which a task runs with the xid and again after its unbind. Returns both errors. */
+    static Object afterUnbind(ApplicationContext beans, String... steps) throws Exception {
+        String xid = RootContext.getXID();
+        CompletableFuture<String> errors = new CompletableFuture<>();
+        new Thread(() -> {
+            RootContext.bind(xid);
+            Object within = run(beans, steps[0]);
+            RootContext.unbind();
+            errors.complete(within + "|" + run(beans, steps[0]));
+        }).start();
+        return errors.get(1, TimeUnit.MINUTES);
+    }
+
+    /** Takes steps that cause a veto, and those that a task runs after the failed commit. Returns the errors of the latter. */
+    static Object afterFailedCommit(ApplicationContext beans, String... steps) throws Exception {
+        CompletableFuture<Void> decided = new CompletableFuture<>();
+        GlobalTransaction transaction = GlobalTransactionContext.createNew();
+        transaction.begin();
+        CompletableFuture<Object> errors = decided.thenApplyAsync(none -> run(beans, steps[1]));
+        run(beans, steps[0]);
+        try {
+            transaction.commit();
+        } catch (TransactionException expected) {
+            decided.complete(null);
+        }
+        return errors.get(1, TimeUnit.MINUTES);
+    }
+
     /** Takes steps, which a task runs within a transaction of its own and again after that. Returns both errors. */
     static Object afterOwnTransaction(ApplicationContext beans, String... steps) throws Exception {
         return CompletableFuture.supplyAsync(() -> {

@@ -30,8 +30,12 @@ final class Bindings {
                 Hook.onSeata("tm.DefaultTransactionManager", namedOneOf("commit", "rollback", "globalReport"), call -> {
                     ThreadOrigins.current().liftRestriction((String) call.argument(0));
                     LeakedXids.noteDecision((String) call.argument(0));
-                    Origin.decide((String) call.argument(0), call.name().equals("rollback"));
-                    return null;
+                    Origin origin = Origin.decide((String) call.argument(0), call.name().equals("rollback"));
+                    return origin == null || !call.name().equals("commit") ? null : () -> {
+                        if (call.failure() != null) {
+                            origin.reopen();
+                        }
+                    };
                 }),
                 Hook.onSeata("rm.AbstractResourceManager", "branchRegister", call -> {
                     LostXid.refuseDisplaced("a branch", IllegalStateException::new);
@@ -67,7 +71,9 @@ final class Bindings {
 
     private static @Nullable Completion propagate(Call call) {
         String xid = Seata.xid();
-        Completion leave = LostXid.isPresent() || LostXid.isDisplaced() ? enterInTask(call) : null;
+        Completion leave = LostXid.isPresent() || LostXid.isDisplaced() || ThreadOrigins.current().isInTask()
+                ? enterInTask(call)
+                : null;
         if (xid == null) {
             return leave;
         }
@@ -96,6 +102,7 @@ final class Bindings {
 
     private static @Nullable Completion refuseBegin() {
         LostXid.refuse("a second global transaction", IllegalStateException::new);
+        LostXid.refuseDisplaced("a transactional method", IllegalStateException::new);
         return null;
     }
 }

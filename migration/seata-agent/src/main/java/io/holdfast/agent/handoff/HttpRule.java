@@ -1,5 +1,6 @@
 package io.holdfast.agent.handoff;
 
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.net.MalformedURLException;
@@ -38,8 +39,8 @@ final class HttpRule {
             refuseRejoining(origin, url, xid, refusal);
         } else if (isViolated(method, url, xid)) {
             refuse(origin, describe(method, url), "Set the header to the xid", refusal);
-        } else if (namesAnother(origin, xid) && mayWrite(method, url)) {
-            LostXid.refuseDisplaced(origin, describe(method, url), refusal);
+        } else if (joinsAnother(xid) && mayWrite(method, url)) {
+            LostXid.refuseDisplaced(describe(method, url), refusal);
         }
     }
 
@@ -52,15 +53,14 @@ final class HttpRule {
             refuse(origin, "a " + protocol + " call of " + service + " at " + addressOf(url),
                     "Add Seata's " + protocol + " integration to the client, and call it on a thread that has the xid",
                     IllegalStateException::new);
-        } else if (namesAnother(origin, xid) && !Infrastructure.isService(service) && isManaged(url)) {
-            LostXid.refuseDisplaced(origin, "a " + protocol + " call of " + service, IllegalStateException::new);
+        } else if (joinsAnother(xid) && !Infrastructure.isService(service) && isManaged(url)) {
+            LostXid.refuseDisplaced("a " + protocol + " call of " + service, IllegalStateException::new);
         }
     }
 
     /** For a request that is checked on another thread, its receiver compares the xid with the {@link RequestMarker}. */
-    private static boolean namesAnother(Origin origin, @Nullable Object xid) {
-        return origin.equals(ThreadOrigins.current().displaced()) && xid != null
-                && !xid.toString().contains(origin.xid);
+    private static boolean joinsAnother(@Nullable Object xid) {
+        return xid != null && LostXid.isDisplaced() && xid.toString().contains(String.valueOf(Seata.xid()));
     }
 
     /** An interceptor that forwards all headers of the incoming request would tie independent work to its transaction. */

@@ -17,7 +17,8 @@ public final class LostXid {
 
     /** Whether this task has the xid of another transaction instead. */
     public static boolean isDisplaced() {
-        return ThreadOrigins.current().displaced() != null;
+        ThreadOrigins thread = ThreadOrigins.current();
+        return thread.displaced() != null || thread.isHosted();
     }
 
     /**
@@ -61,20 +62,13 @@ public final class LostXid {
         }
     }
 
-    /** Throws only in a task that runs with the xid of another transaction, after a veto of its own. */
+    /** Throws only in a task that runs with the xid of another transaction, after a veto of both. */
     public static <E extends Exception> void refuseDisplaced(String work, Function<String, E> refusal) throws E {
-        Origin origin = ThreadOrigins.current().displaced();
-        if (origin != null) {
-            refuseDisplaced(origin, work, refusal);
-        }
-    }
-
-    static <E extends Exception> void refuseDisplaced(Origin origin, String work, Function<String, E> refusal)
-            throws E {
-        String reason = work
-                + " would join another transaction than that of its task, as in a stage of a shared future."
-                + " Run it on the thread of its transaction, or in an asynchronous stage that binds the xid captured there";
-        if (origin.veto(reason)) {
+        ThreadOrigins thread = ThreadOrigins.current();
+        Origin origin = thread.displaced();
+        String reason = work + " would join another transaction than that of its task, as in a stage of a shared future"
+                + " or a stolen fork/join task. Run it on a thread pool, and bind only an xid captured where the task is created";
+        if (origin != null && origin.veto(reason) || thread.isHosted()) {
             throw refusal.apply(Veto.refuse(reason));
         }
     }

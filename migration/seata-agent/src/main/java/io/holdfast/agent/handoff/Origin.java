@@ -66,13 +66,21 @@ final class Origin {
         return other.xid.equals(launchingTaskXid);
     }
 
-    static void decide(String xid, boolean isRollback) {
+    static @Nullable Origin decide(String xid, boolean isRollback) {
         Origin origin = HELD.remove(xid);
         if (origin != null && isRollback) {
             origin.leave();
         } else if (origin != null) {
             origin.end();
         }
+        return origin;
+    }
+
+    /** After a failed commit, it counts as rolled back unless a retry succeeds. */
+    void reopen() {
+        leave();
+        hasEnded = false;
+        HELD.putIfAbsent(xid, this);
     }
 
     void release() {

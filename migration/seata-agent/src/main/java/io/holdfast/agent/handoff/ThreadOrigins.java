@@ -16,6 +16,7 @@ final class ThreadOrigins {
     private @Nullable Origin fence;
     /** What the current request becomes while this thread lacks its xid. */
     private @Nullable Origin request;
+    private @Nullable String hostXid;
     private boolean isUnbindUnintended;
     private int withholdings;
     private final Runnable stopWithholding = () -> withholdings--;
@@ -41,7 +42,7 @@ final class ThreadOrigins {
         }
     }
 
-    /** A task that has bound the xid of its origin manages its own context, so it may also unbind it. */
+    /** A request may suspend its xid. A task keeps its origin, because its work continues after the unbind. */
     void rebind(@Nullable String xid) {
         Origin previous = bound;
         bound = xid == null ? null : Origin.hold(xid);
@@ -49,7 +50,7 @@ final class ThreadOrigins {
             LeakedXids.noteBinding(previous.xid, false);
             if (isUnbindUnintended && xid == null) {
                 inherited = previous;
-            } else if (inherited != null && (inherited.isOf(previous.xid) || inherited.submitter.isRequest())) {
+            } else if (inherited != null && inherited.submitter.isRequest()) {
                 inherited = null;
             }
             isUnbindUnintended &= previous.equals(bound);
@@ -93,6 +94,15 @@ final class ThreadOrigins {
                         : null;
     }
 
+    /** Whether the current task has found the xid of an unrelated transaction on this thread, which still has it. */
+    boolean isHosted() {
+        return bound != null && hostXid != null && bound.isOf(hostXid);
+    }
+
+    boolean isInTask() {
+        return inherited != null && !inherited.submitter.isRequest();
+    }
+
     void noteLaunch(String xid) {
         Origin.launch(xid, inherited);
     }
@@ -106,7 +116,7 @@ final class ThreadOrigins {
 
     @Nullable
     Origin forNewTask() {
-        if (withholdings > 0) {
+        if (withholdings > 0 || isHosted() && displaced() == null) {
             return null;
         }
         Origin origin = owner();
@@ -165,11 +175,25 @@ final class ThreadOrigins {
     /** Like {@link #enter}, but the outermost task of a fork/join worker follows an unrelated one. */
     Runnable enterForked(@Nullable Origin origin) {
         if (isInForkedTask || !(Thread.currentThread() instanceof ForkJoinWorkerThread)) {
-            return enter(origin);
+            return bound == null && hostXid == null ? enter(origin) : enterWithXid(origin);
         }
         isInForkedTask = true;
         switchTo(origin);
         return leaveForkedTask;
+    }
+
+    /** A thread runs the stages of a future that it completes, and other tasks while it joins one. */
+    private Runnable enterWithXid(@Nullable Origin origin) {
+        String outerHostXid = hostXid;
+        Seata.Mode mode = Seata.mode();
+        // In other modes, the transaction's own tasks have no origin either.
+        hostXid = bound != null && (mode == Seata.Mode.AT || mode == Seata.Mode.XA)
+                && (origin == null || !origin.isOf(bound.xid)) ? bound.xid : null;
+        Runnable leave = enter(origin);
+        return () -> {
+            hostXid = outerHostXid;
+            leave.run();
+        };
     }
 
     void noteCreation(Object queue) {

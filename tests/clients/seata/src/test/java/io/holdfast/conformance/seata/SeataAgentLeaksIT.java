@@ -97,6 +97,35 @@ class SeataAgentLeaksIT {
     }
 
     @Test
+    void stageFromOutsideDoesNotJoinTheTransactionThatCompletesItsFuture() throws Exception {
+        Account account = database.newAccount();
+
+        assertThat(shop.scenario("", "Leaks.sharedStage", shop.begin(), account.update(5)))
+                .contains("would join another transaction");
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void taskIsStillCheckedAfterItsUnbind() throws Exception {
+        Account account = database.newAccount();
+
+        assertThat(shop.scenario(shop.begin(), "Leaks.afterUnbind", account.update(5))).startsWith("|")
+                .contains("would survive a rollback");
+    }
+
+    @Test
+    void taskIsStillCheckedAfterAFailedCommit() throws Exception {
+        Account account = database.newAccount();
+
+        assertThat(shop.scenario("", "Leaks.afterFailedCommit",
+                "set statement max_statement_time = 1 for " + account.update(1), account.update(5)))
+                .contains("would survive a rollback");
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
     void serviceCannotCommitTheTransactionOfItsCaller() {
         String xid = shop.begin();
 
