@@ -135,7 +135,7 @@ final class Leaks {
 
     private static Object run(ApplicationContext beans, String steps) {
         try {
-            return Sessions.proxied(beans, steps);
+            return Sessions.proxied(beans, steps.split("\n"));
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -119,7 +119,7 @@ class SeataAgentLeaksIT {
         Account account = database.newAccount();
 
         assertThat(shop.scenario("", "Leaks.afterFailedCommit",
-                "set statement max_statement_time = 1 for " + account.update(1), account.update(5)))
+                "begin\nrollbackToSavepoint\nrollback", account.update(5)))
                 .contains("would survive a rollback");
 
         assertThat(account.balance()).isEqualTo(100);

@@ -126,12 +126,12 @@ class SeataAgentServerIT {
             String caught = shop.begin();
             String handled = shop.begin();
             String flushed = shop.begin();
-            String refused = "set statement max_statement_time = 1 for " + account.update(1);
+            String vetoed = "begin\nrollbackToSavepoint\nrollback";
             assertThat(shop.scenario("", "Provider.call", delivered, account.update(1))).contains("nothing has bound");
-            assertThat(shop.scenario("", "Provider.flush", delivered, refused)).isEqualTo("200");
+            assertThat(shop.scenario("", "Provider.flush", delivered, vetoed)).isEqualTo("200");
             server.kill();
 
-            assertThat(shop.scenario("", "Provider.flush", flushed, refused)).isEqualTo("500");
+            assertThat(shop.scenario("", "Provider.flush", flushed, vetoed)).isEqualTo("500");
             assertThatThrownBy(() -> shop.scenario("", "Provider.call", caught, account.update(1)))
                     .hasStackTraceContaining("has not received its veto");
             assertThatThrownBy(() -> shop.scenario("", "Provider.callFailing", handled, "200", "/failing"))
