@@ -1,6 +1,5 @@
 package io.holdfast.seata;
 
-import io.holdfast.seata.codec.Message;
 import io.holdfast.seata.session.Hazard;
 import io.holdfast.seata.session.Invocation;
 import io.holdfast.seata.translation.AbandonedRequests;
@@ -85,11 +84,10 @@ final class RequestRouter {
         return Failures.of(invocation, why);
     }
 
-    /** @param encoded the body of the response */
-    void reportLateRollback(Message.BranchResponse response, byte[] encoded) {
-        if (!outbox.offer(2 * encoded.length, () -> atLeader(Cluster.Relay.LATE_ROLLBACK, () -> encoded,
-                () -> translator.reviewRollback(response.xid(), response.branchId())))) {
-            LOG.atError().addKeyValue("gid", response.xid())
+    void reportLateRollback(CompletedRollback rollback) {
+        if (!outbox.offer(2 * rollback.xid().length(), () -> atLeader(Cluster.Relay.LATE_ROLLBACK, rollback::encode,
+                () -> translator.reviewRollback(rollback.xid(), rollback.branchId())))) {
+            LOG.atError().addKeyValue("gid", rollback.xid())
                     .log("cannot review a late rollback: if its transaction was settled, check the business data");
         }
     }

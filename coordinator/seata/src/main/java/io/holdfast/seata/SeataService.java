@@ -86,12 +86,23 @@ public final class SeataService implements RequestHandler {
     /** Makes a phase 2 call through any node. */
     public CompletableFuture<Delivery> deliver(BranchCall call) {
         CompletableFuture<Delivery> delivered = calls.deliver(call);
-        // An incident that cannot be stored is logged.
         return call.isCommit() || call.type() != BranchType.AT
                 ? delivered
                 : delivered.thenCompose(delivery -> delivery.status() == BranchStatus.ROLLBACKED
-                        ? translator.reviewRollback(call.xid(), call.branchId()).handle((reviewed, failure) -> delivery)
+                        ? reviewOrPostpone(new CompletedRollback(call.xid(), call.branchId()))
+                                .thenApply(done -> delivery)
                         : CompletableFuture.completedFuture(delivery));
+    }
+
+    private CompletableFuture<byte[]> reviewOrPostpone(CompletedRollback rollback) {
+        return review(rollback).exceptionally(failure -> {
+            requests.reportLateRollback(rollback);
+            return ACKNOWLEDGED;
+        });
+    }
+
+    private CompletableFuture<byte[]> review(CompletedRollback rollback) {
+        return translator.reviewRollback(rollback.xid(), rollback.branchId());
     }
 
     @Override
@@ -141,7 +152,7 @@ public final class SeataService implements RequestHandler {
             });
         }
         if (response.status() == BranchStatus.ROLLBACKED) {
-            requests.reportLateRollback(response, encoded);
+            requests.reportLateRollback(new CompletedRollback(response.xid(), response.branchId()));
         }
     }
 
@@ -151,9 +162,7 @@ public final class SeataService implements RequestHandler {
             case REQUEST -> translator.execute(Invocation.decode(body));
             case ABANDONED -> translator.abandon(Invocation.decode(body));
             case HAZARD -> translator.review(Hazard.decode(body));
-            case LATE_ROLLBACK -> MessageReader.read(body) instanceof Message.BranchResponse response
-                    ? translator.reviewRollback(response.xid(), response.branchId())
-                    : CompletableFuture.completedFuture(ACKNOWLEDGED);
+            case LATE_ROLLBACK -> review(CompletedRollback.decode(body));
             case CALL -> connections.deliver(BranchCall.decode(body)).thenApply(Delivery::encode);
             case OPENED -> CompletableFuture.completedFuture(availability.opened(body));
             case RESPONSE -> {
