@@ -219,6 +219,17 @@ public interface Fenced {
         }, task -> new Thread(task).start()).join());
     }
 
+    /** Takes a statement, which an unrelated stage runs when a Try completes its future. */
+    static Object inSharedStage(ApplicationContext beans, String... statement) throws Exception {
+        DataSource source = beans.getBean(Databases.class).source("orders");
+        configure(source, new TransactionTemplate(new DataSourceTransactionManager(source)));
+        String xid = RootContext.unbind();
+        CompletableFuture<String> shared = new CompletableFuture<>();
+        CompletableFuture<Integer> stage = shared.thenApply(new JdbcTemplate(source)::update);
+        RootContext.bind(xid);
+        return beans.getBean(Fenced.class).reserve(() -> shared.complete(statement[0]) && stage.join() > 0);
+    }
+
     /** Takes a URL, and whether a POST to it is plain, has the header, is suspended or is in a task. Both a Try and its Confirm send it. */
     static Object post(ApplicationContext beans, String... arguments) throws Exception {
         DataSource pool = Databases.pool("orders");

@@ -133,7 +133,7 @@ final class Leaks {
         }).get();
     }
 
-    private static Object run(ApplicationContext beans, String steps) {
+    static Object run(ApplicationContext beans, String steps) {
         try {
             return Sessions.proxied(beans, steps.split("\n"));
         } catch (Exception e) {

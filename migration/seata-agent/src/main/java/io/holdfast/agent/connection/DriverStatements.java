@@ -6,6 +6,7 @@ import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import io.holdfast.agent.handoff.LostXid;
+import io.holdfast.agent.handoff.MisplacedXid;
 import io.holdfast.agent.handoff.RpcHandler;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
@@ -215,8 +216,8 @@ final class DriverStatements {
             LostXid.refuse("a write" + Tables.of(sql).stream().findFirst().map(table -> " of " + table).orElse(""),
                     SQLException::new);
         }
-        if (LostXid.isDisplaced() && !Tables.areUnmanaged(sql)) {
-            LostXid.refuseDisplaced("a write or lock", SQLException::new);
+        if (MisplacedXid.isPresent() && !Tables.areUnmanaged(sql)) {
+            MisplacedXid.refuse("a write or lock", SQLException::new);
         }
         boolean isAt = participation == Participation.AT;
         if (isAt && !Scope.AT_TEMPLATE.isEntered()

@@ -15,17 +15,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import net.bytebuddy.description.type.TypeDescription;
-import net.bytebuddy.matcher.ElementMatcher;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
 /** The xid in the header of a servlet, Dubbo or gRPC request, which Seata's interceptor may bind late, never, or for too long. Confined to its thread. */
 final class ForwardedXid {
-
-    /** The classes that run before other servlet filters. */
-    static final ElementMatcher<TypeDescription> FILTERS = ElementMatchers.namedOneOf(
-            "org.apache.catalina.core.ApplicationFilterChain", "org.springframework.web.filter.OncePerRequestFilter");
 
     private static final String GRPC = "integration.grpc.interceptor.server.";
     private static final ThreadLocal<@Nullable ForwardedXid> CURRENT = new ThreadLocal<>();
@@ -55,7 +49,7 @@ final class ForwardedXid {
 
     static List<Hook> hooks() {
         return Arrays.asList(
-                Hook.on(FILTERS, ElementMatchers.named("doFilter"), call -> enter(call.argument(0))),
+                ServletEntries.hook(call -> enter(call.argument(0))),
                 Hook.on(ElementMatchers.named("org.springframework.web.servlet.FrameworkServlet"),
                         ElementMatchers.named("processRequest"), call -> dispatch(call.argument(0))),
                 // It precedes the filters of a provider, including that of Seata.

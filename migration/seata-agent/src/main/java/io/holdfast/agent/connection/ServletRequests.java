@@ -1,12 +1,12 @@
 package io.holdfast.agent.connection;
 
-import static net.bytebuddy.matcher.ElementMatchers.named;
-import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
-
 import io.holdfast.agent.handoff.LeakedXids;
+import io.holdfast.agent.handoff.MisplacedXid;
+import io.holdfast.agent.handoff.RequestMarker;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import java.util.Arrays;
 import java.util.List;
@@ -22,10 +22,7 @@ final class ServletRequests {
     }
 
     static List<Hook> hooks() {
-        return Arrays.asList(UndeliveredVetoes.hookOnControllers(),
-                Hook.on(ForwardedXid.FILTERS, named("doFilter"), ServletRequests::serve),
-                Hook.on(namedOneOf("javax.servlet.http.HttpServlet", "jakarta.servlet.http.HttpServlet"),
-                        named("service"), ServletRequests::serve));
+        return Arrays.asList(UndeliveredVetoes.hookOnControllers(), ServletEntries.hook(ServletRequests::serve));
     }
 
     private static @Nullable Completion serve(Call call) {
@@ -33,10 +30,17 @@ final class ServletRequests {
             return null;
         }
         boolean hadXid = Seata.xid() != null;
-        Completion verifyVetoes = UndeliveredVetoes.serve(call);
+        String received = xidOf(call.argument(0));
+        Completion verifyVetoes = received == null ? null : UndeliveredVetoes.serve(call, received);
+        Runnable stopFollowing = received == null
+                ? null
+                : MisplacedXid.followResponse(received, () -> (Boolean) Members.get(call.argument(1), "isCommitted"));
         IS_SERVING.set(true);
         return () -> {
             IS_SERVING.set(false);
+            if (stopFollowing != null) {
+                stopFollowing.run();
+            }
             try {
                 String xid = hadXid ? null : Seata.xid();
                 // ForwardedXid unbinds that of the request.
@@ -49,5 +53,13 @@ final class ServletRequests {
                 }
             }
         };
+    }
+
+    private static @Nullable String xidOf(Object request) {
+        if (!Members.has(request, "getHeader")) {
+            return null;
+        }
+        String xid = (String) Members.call(request, "getHeader", "TX_XID");
+        return xid == null || xid.isEmpty() ? (String) Members.call(request, "getHeader", RequestMarker.HEADER) : xid;
     }
 }

@@ -2,7 +2,6 @@ package io.holdfast.agent.connection;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
-import io.holdfast.agent.handoff.RequestMarker;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -11,7 +10,6 @@ import io.holdfast.agent.protocol.PendingResponses;
 import io.holdfast.agent.protocol.Veto;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /** Fails an HTTP request whose veto has not reached the server, before the application can write a successful response. */
 final class UndeliveredVetoes {
@@ -27,24 +25,12 @@ final class UndeliveredVetoes {
     }
 
     /** @param call has the request and the response as its first arguments */
-    static @Nullable Completion serve(Call call) {
-        String xid = xidOf(call.argument(0));
-        if (xid == null) {
-            return null;
-        }
+    static Completion serve(Call call, String xid) {
         Runnable end = PendingResponses.register(xid, () -> sendError(call.argument(1)));
         return () -> {
             end.run();
             requireDelivered(call, xid);
         };
-    }
-
-    private static @Nullable String xidOf(Object request) {
-        if (!Members.has(request, "getHeader")) {
-            return null;
-        }
-        String xid = (String) Members.call(request, "getHeader", "TX_XID");
-        return xid == null || xid.isEmpty() ? (String) Members.call(request, "getHeader", RequestMarker.HEADER) : xid;
     }
 
     /** The response then counts as committed, so the container ignores a later status or flush. */

@@ -8,6 +8,7 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,34 +23,56 @@ final class Bindings {
                 Hook.onSeata("core.context.RootContext", namedOneOf("bind", "unbind"),
                         call -> () -> ThreadOrigins.current().rebind(Seata.xid())),
                 Hook.onSeata("core.context.RootContext", "bind", Bindings::refuseSecondBind),
+                Hook.onSeata("core.context.RootContext", "bind", Bindings::traceSource),
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", call -> () -> {
                     if (call.result() != null) {
                         ThreadOrigins.current().noteLaunch((String) call.result());
                     }
                 }),
-                Hook.onSeata("tm.DefaultTransactionManager", namedOneOf("commit", "rollback", "globalReport"), call -> {
-                    ThreadOrigins.current().liftRestriction((String) call.argument(0));
-                    LeakedXids.noteDecision((String) call.argument(0));
-                    Origin origin = Origin.decide((String) call.argument(0), call.name().equals("rollback"));
-                    return origin == null || !call.name().equals("commit") ? null : () -> {
-                        if (call.failure() != null) {
-                            origin.reopen();
-                        }
-                    };
-                }),
+                Hook.onSeata("tm.DefaultTransactionManager", namedOneOf("commit", "rollback", "globalReport"),
+                        Bindings::decide),
                 Hook.onSeata("rm.AbstractResourceManager", "branchRegister", call -> {
-                    LostXid.refuseDisplaced("a branch", IllegalStateException::new);
+                    MisplacedXid.refuse("a branch", IllegalStateException::new);
                     return null;
                 }),
                 Hook.onSeata("tm.api.GlobalTransactionContext", "getCurrentOrCreate", call -> refuseBegin()),
                 Hook.onSeata("tm.api.TransactionalTemplate", "execute", Bindings::propagate));
     }
 
+    private static @Nullable Completion decide(Call call) {
+        String xid = (String) call.argument(0);
+        ThreadOrigins.current().liftRestriction(xid);
+        LeakedXids.noteDecision(xid);
+        Origin origin = Origin.remove(xid);
+        if (origin == null) {
+            return null;
+        }
+        switch (call.name()) {
+            case "commit" :
+                origin.beginCommit();
+                return () -> origin.endCommit(call.failure() == null);
+            case "rollback" :
+                origin.leave();
+                return null;
+            default :
+                origin.end();
+                return null;
+        }
+    }
+
+    private static @Nullable Completion traceSource(Call call) {
+        String xid = (String) call.arguments()[0];
+        if (xid != null && !Waiver.HANDED_OVER_XIDS.isSet()) {
+            ThreadOrigins.current().traceSource(xid, () -> isFramework(caller()));
+        }
+        return null;
+    }
+
     /** A task can run on the thread that has submitted it. Its unbind would then take the xid from the rest of the transaction. */
     private static @Nullable Completion refuseSecondBind(Call call) {
         String xid = Seata.xid();
         if (xid != null && xid.equals(call.arguments()[0]) && Seata.mode() != Seata.Mode.SAGA
-                && !isCalledByFramework()) {
+                && !mayRepeatBind(caller())) {
             String reason = "this thread already has its xid, and would lose it with the matching unbind."
                     + " Bind and unbind only if RootContext.getXID() is null";
             ThreadOrigins.current().vetoAndRestrict(reason);
@@ -62,16 +85,23 @@ final class Bindings {
      * Stacked RPC filters and the Saga engine repeat a bind without harm. {@link InProcessCalls} covers a filter on its caller's thread,
      * except that of HSF.
      */
-    private static boolean isCalledByFramework() {
+    private static boolean mayRepeatBind(String className) {
+        return isFramework(className) && !className.contains(".seata.integration.hsf.");
+    }
+
+    private static boolean isFramework(String className) {
+        return Stream.of("org.apache.", "io.seata.", "com.alibaba.").anyMatch(className::startsWith);
+    }
+
+    private static String caller() {
         return Stream.of(new Throwable().getStackTrace()).map(StackTraceElement::getClassName)
-                .filter(name -> !name.startsWith("io.holdfast.agent.") && !name.endsWith(".RootContext")).limit(1)
-                .filter(caller -> !caller.contains(".seata.integration.hsf."))
-                .anyMatch(caller -> Stream.of("org.apache.", "io.seata.", "com.alibaba.").anyMatch(caller::startsWith));
+                .filter(name -> !name.startsWith("io.holdfast.agent.") && !name.endsWith(".RootContext")).findFirst()
+                .orElse("");
     }
 
     private static @Nullable Completion propagate(Call call) {
         String xid = Seata.xid();
-        Completion leave = LostXid.isPresent() || LostXid.isDisplaced() || ThreadOrigins.current().isInTask()
+        Completion leave = LostXid.isPresent() || MisplacedXid.isPresent() || ThreadOrigins.current().isInTask()
                 ? enterInTask(call)
                 : null;
         if (xid == null) {
@@ -102,7 +132,7 @@ final class Bindings {
 
     private static @Nullable Completion refuseBegin() {
         LostXid.refuse("a second global transaction", IllegalStateException::new);
-        LostXid.refuseDisplaced("a transactional method", IllegalStateException::new);
+        MisplacedXid.refuse("a transactional method", IllegalStateException::new);
         return null;
     }
 }

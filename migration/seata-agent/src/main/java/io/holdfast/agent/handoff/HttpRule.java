@@ -40,7 +40,7 @@ final class HttpRule {
         } else if (isViolated(method, url, xid)) {
             refuse(origin, describe(method, url), "Set the header to the xid", refusal);
         } else if (joinsAnother(xid) && mayWrite(method, url)) {
-            LostXid.refuseDisplaced(describe(method, url), refusal);
+            MisplacedXid.refuse(describe(method, url), refusal);
         }
     }
 
@@ -54,13 +54,13 @@ final class HttpRule {
                     "Add Seata's " + protocol + " integration to the client, and call it on a thread that has the xid",
                     IllegalStateException::new);
         } else if (joinsAnother(xid) && !Infrastructure.isService(service) && isManaged(url)) {
-            LostXid.refuseDisplaced("a " + protocol + " call of " + service, IllegalStateException::new);
+            MisplacedXid.refuse("a " + protocol + " call of " + service, IllegalStateException::new);
         }
     }
 
     /** For a request that is checked on another thread, its receiver compares the xid with the {@link RequestMarker}. */
     private static boolean joinsAnother(@Nullable Object xid) {
-        return xid != null && LostXid.isDisplaced() && xid.toString().contains(String.valueOf(Seata.xid()));
+        return xid != null && MisplacedXid.isPresent() && xid.toString().contains(String.valueOf(Seata.xid()));
     }
 
     /** An interceptor that forwards all headers of the incoming request would tie independent work to its transaction. */

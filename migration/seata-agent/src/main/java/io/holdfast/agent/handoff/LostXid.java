@@ -15,12 +15,6 @@ public final class LostXid {
         return ThreadOrigins.current().lost() != null;
     }
 
-    /** Whether this task has the xid of another transaction instead. */
-    public static boolean isDisplaced() {
-        ThreadOrigins thread = ThreadOrigins.current();
-        return thread.displaced() != null || thread.isHosted();
-    }
-
     /**
      * Vetoes the AT or XA transaction of this thread, and keeps refusing the work of its tasks after the thread has left it. This is also an
      * incident, because the work may continue on a thread that is not followed.
@@ -59,17 +53,6 @@ public final class LostXid {
                 + " Run it on the thread of that method";
         if (origin != null && !isUnmanaged.getAsBoolean() && origin.veto(reason)) {
             throw new SQLException(Veto.refuse(reason));
-        }
-    }
-
-    /** Throws only in a task that runs with the xid of another transaction, after a veto of both. */
-    public static <E extends Exception> void refuseDisplaced(String work, Function<String, E> refusal) throws E {
-        ThreadOrigins thread = ThreadOrigins.current();
-        Origin origin = thread.displaced();
-        String reason = work + " would join another transaction than that of its task, as in a stage of a shared future"
-                + " or a stolen fork/join task. Run it on a thread pool, and bind only an xid captured where the task is created";
-        if (origin != null && origin.veto(reason) || thread.isHosted()) {
-            throw refusal.apply(Veto.refuse(reason));
         }
     }
 

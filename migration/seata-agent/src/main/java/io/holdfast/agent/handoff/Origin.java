@@ -32,7 +32,7 @@ final class Origin {
     final Submitter submitter;
     /** Guarded by {@code HELD}. */
     private int holders;
-    /** Makes the end, and thus the commit, wait for a veto that is under way. */
+    /** Makes a commit and a veto wait for each other. */
     private final Lock vetoing = new ReentrantLock();
     private volatile boolean isLaunchedHere;
     private volatile @Nullable String launchingTaskXid;
@@ -66,21 +66,27 @@ final class Origin {
         return other.xid.equals(launchingTaskXid);
     }
 
-    static @Nullable Origin decide(String xid, boolean isRollback) {
-        Origin origin = HELD.remove(xid);
-        if (origin != null && isRollback) {
-            origin.leave();
-        } else if (origin != null) {
-            origin.end();
-        }
-        return origin;
+    static @Nullable Origin remove(String xid) {
+        return HELD.remove(xid);
+    }
+
+    /** Until {@link #endCommit}, a task without the xid waits, because its work is only independent if the commit succeeds. */
+    void beginCommit() {
+        vetoing.lock();
     }
 
     /** After a failed commit, it counts as rolled back unless a retry succeeds. */
-    void reopen() {
-        leave();
-        hasEnded = false;
-        HELD.putIfAbsent(xid, this);
+    void endCommit(boolean hasSucceeded) {
+        try {
+            if (hasSucceeded) {
+                hasEnded = true;
+            } else {
+                leave();
+                HELD.putIfAbsent(xid, this);
+            }
+        } finally {
+            vetoing.unlock();
+        }
     }
 
     void release() {

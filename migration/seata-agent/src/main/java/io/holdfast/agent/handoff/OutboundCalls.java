@@ -33,14 +33,14 @@ final class OutboundCalls {
     private static Hook rpcFilter(String protocol, String className, String method) {
         return propagator(method, call -> {
             LostXid.refuse("a call over " + protocol, IllegalStateException::new);
-            LostXid.refuseDisplaced("a call over " + protocol, IllegalStateException::new);
+            MisplacedXid.refuse("a call over " + protocol, IllegalStateException::new);
         },
                 "io.seata.integration." + className, "org.apache.seata.integration." + className);
     }
 
     private static Hook propagator(String method, Consumer<Call> check, String... classNames) {
         return Hook.on(ElementMatchers.namedOneOf(classNames), ElementMatchers.named(method), call -> {
-            if (LostXid.isPresent() || LostXid.isDisplaced()) {
+            if (LostXid.isPresent() || MisplacedXid.isPresent()) {
                 check.accept(call);
             }
             return null;

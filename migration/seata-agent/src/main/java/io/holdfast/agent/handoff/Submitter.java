@@ -8,6 +8,8 @@ public enum Submitter {
     UNBOUND_REQUEST,
     /** A request whose handler has since suspended or replaced its xid. Its work is independent, so its calls must not carry that xid. */
     SUSPENDED_REQUEST,
+    /** Work whose xid is {@linkplain MisplacedXid#HANDED_OVER handed over}. Its tasks must not write, with or without that xid. */
+    HANDOVER,
     FENCED_TRY,
     FENCED_PHASE_TWO;
 

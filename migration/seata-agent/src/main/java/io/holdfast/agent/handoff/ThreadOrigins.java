@@ -2,6 +2,8 @@ package io.holdfast.agent.handoff;
 
 import io.holdfast.agent.hook.Seata;
 import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The transaction that a thread has bound, and the one that submitted its current task. Confined to that thread. */
@@ -16,7 +18,10 @@ final class ThreadOrigins {
     private @Nullable Origin fence;
     /** What the current request becomes while this thread lacks its xid. */
     private @Nullable Origin request;
+    /** The xid that the current task has found on this thread, and that belongs to an unrelated transaction. */
     private @Nullable String hostXid;
+    private final XidSources sources = new XidSources();
+    private @Nullable Predicate<String> hasRespondedTo;
     private boolean isUnbindUnintended;
     private int withholdings;
     private final Runnable stopWithholding = () -> withholdings--;
@@ -94,9 +99,45 @@ final class ThreadOrigins {
                         : null;
     }
 
-    /** Whether the current task has found the xid of an unrelated transaction on this thread, which still has it. */
-    boolean isHosted() {
+    @Nullable
+    MisplacedXid misplacement() {
+        if (bound == null) {
+            return null;
+        }
+        if (isHosted() || displaced() != null) {
+            return MisplacedXid.BORROWED;
+        }
+        if (sources.handoverOf(bound.xid) != null) {
+            return MisplacedXid.HANDED_OVER;
+        }
+        return hasRespondedTo != null && hasRespondedTo.test(bound.xid) ? MisplacedXid.AFTER_RESPONSE : null;
+    }
+
+    private boolean isHosted() {
         return bound != null && hostXid != null && bound.isOf(hostXid);
+    }
+
+    /** Call this before the xid is bound. */
+    void traceSource(String xid, BooleanSupplier isBoundByFramework) {
+        if (isSource(inherited, xid) || isSource(request, xid) || isSource(fence, xid)) {
+            sources.admit(xid);
+        } else if (!sources.hasSeen(xid)) {
+            if (isBoundByFramework.getAsBoolean()) {
+                sources.admit(xid);
+            } else {
+                sources.noteHandover(xid);
+            }
+        }
+    }
+
+    private static boolean isSource(@Nullable Origin origin, String xid) {
+        return origin != null && origin.isOf(xid) && origin.submitter != Submitter.HANDOVER;
+    }
+
+    /** Returns the code that ends the request. */
+    Runnable awaitResponse(Predicate<String> hasRespondedTo) {
+        this.hasRespondedTo = hasRespondedTo;
+        return () -> this.hasRespondedTo = null;
     }
 
     boolean isInTask() {
@@ -105,6 +146,7 @@ final class ThreadOrigins {
 
     void noteLaunch(String xid) {
         Origin.launch(xid, inherited);
+        sources.admit(xid);
     }
 
     /** The fenced method for which this thread works, with or without an xid, but without a fence of its own. */
@@ -120,13 +162,19 @@ final class ThreadOrigins {
             return null;
         }
         Origin origin = owner();
+        Origin handover = origin != null && origin.equals(bound) ? sources.handoverOf(origin.xid) : null;
+        if (handover != null) {
+            // Nothing reports the end of its work.
+            handover.leave();
+            return handover;
+        }
         return origin != null ? origin : suspendedRequest();
     }
 
     /**
-    * The work of this thread whose rollback would miss a call without the xid: an AT or XA transaction, or a fenced Try, which gets no Cancel after a
-    * failure.
-    */
+     * The work of this thread whose rollback would miss a call without the xid: an AT or XA transaction, or a fenced Try, which gets no Cancel after a
+     * failure.
+     */
     @Nullable
     Origin transaction() {
         Origin origin = owner();
@@ -170,6 +218,7 @@ final class ThreadOrigins {
             LeakedXids.dropBeforeTask();
         }
         inherited = origin;
+        sources.clear();
     }
 
     /** Like {@link #enter}, but the outermost task of a fork/join worker follows an unrelated one. */
@@ -186,8 +235,8 @@ final class ThreadOrigins {
     private Runnable enterWithXid(@Nullable Origin origin) {
         String outerHostXid = hostXid;
         Seata.Mode mode = Seata.mode();
-        // In other modes, the transaction's own tasks have no origin either.
-        hostXid = bound != null && (mode == Seata.Mode.AT || mode == Seata.Mode.XA)
+        // Elsewhere, the transaction's own tasks have no origin either.
+        hostXid = bound != null && (mode == Seata.Mode.AT || mode == Seata.Mode.XA || fence != null)
                 && (origin == null || !origin.isOf(bound.xid)) ? bound.xid : null;
         Runnable leave = enter(origin);
         return () -> {

@@ -48,6 +48,11 @@ public final class ProtocolHooks {
             throw new IllegalStateException("Holdfast agent: " + call.name() + " was refused for Seata " + version
                     + "; supported: 1.4.2 to 2.6");
         }
+        String context = Objects.requireNonNull(Members.field(Seata.context(), "CONTEXT_HOLDER")).getClass().getName();
+        if (!context.startsWith(Seata.context().getPackage().getName() + ".")) {
+            throw new IllegalStateException("Holdfast agent: " + call.name() + " was refused, because " + context
+                    + " can give a thread an xid that it has not bound. Remove this ContextCore, and bind the xid in each task");
+        }
         return null;
     }
 

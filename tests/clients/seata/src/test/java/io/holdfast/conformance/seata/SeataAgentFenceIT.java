@@ -324,6 +324,11 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void unrelatedStageDoesNotJoinATry() throws Exception {
+        assertRefused("would join another transaction", "Fenced.inSharedStage", account.update(5));
+    }
+
+    @Test
     void queryOfAWritingFunctionIsAWrite() throws Exception {
         account.database().execute("create or replace function top_up() returns int " + (dialect == Dialect.POSTGRESQL
                 ? "language sql as $$ %s returning 1 $$"

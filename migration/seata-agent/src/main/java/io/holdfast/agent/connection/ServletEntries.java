@@ -1,0 +1,20 @@
+package io.holdfast.agent.connection;
+
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Interceptor;
+
+/** The methods through which a servlet request reaches the application. Each has the request and the response as its first arguments. */
+final class ServletEntries {
+
+    private ServletEntries() {
+    }
+
+    /** A request can pass several of them, and each more than once. */
+    static Hook hook(Interceptor interceptor) {
+        return Hook.on(namedOneOf("org.apache.catalina.core.ApplicationFilterChain",
+                "org.springframework.web.filter.OncePerRequestFilter", "javax.servlet.http.HttpServlet",
+                "jakarta.servlet.http.HttpServlet"), namedOneOf("doFilter", "service"), interceptor);
+    }
+}

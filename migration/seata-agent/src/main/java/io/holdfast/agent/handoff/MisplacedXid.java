@@ -1,0 +1,52 @@
+package io.holdfast.agent.handoff;
+
+import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** Why the current work must not join the transaction whose xid its thread has. */
+public enum MisplacedXid {
+    BORROWED(
+            "would join another transaction than that of its task, as in a stage of a shared future or a stolen fork/join task."
+                    + " Run it on a thread pool, and bind only an xid captured where the task is created"),
+    HANDED_OVER(
+            "would join a transaction whose xid comes from neither the request nor the submitter of this thread, so nothing"
+                    + " verifies its unbind. Pass the xid in the TX_XID header or to a pooled task, or set "
+                    + Waiver.HANDED_OVER_XIDS.property()),
+    AFTER_RESPONSE(
+            "follows the response to its caller, which can commit without it. Finish the work before you respond");
+
+    private final String problem;
+
+    MisplacedXid(String problem) {
+        this.problem = problem;
+    }
+
+    public static boolean isPresent() {
+        return ThreadOrigins.current().misplacement() != null;
+    }
+
+    /** Follows the response to a servlet request, until the returned code has run. */
+    public static Runnable followResponse(String xid, BooleanSupplier isSent) {
+        return ThreadOrigins.current().awaitResponse(bound -> bound.equals(xid) && isSent.getAsBoolean());
+    }
+
+    /** Throws after a veto of the bound transaction, and of that of the task. */
+    public static <E extends Exception> void refuse(String work, Function<String, E> refusal) throws E {
+        ThreadOrigins thread = ThreadOrigins.current();
+        MisplacedXid misplacement = thread.misplacement();
+        if (misplacement == null) {
+            return;
+        }
+        String reason = work + " " + misplacement.problem;
+        Origin task = thread.displaced();
+        if (task != null) {
+            task.veto(reason);
+        }
+        // The transaction of the task may just have committed.
+        if (thread.misplacement() != null) {
+            throw refusal.apply(Veto.refuse(reason));
+        }
+    }
+}
