@@ -152,9 +152,16 @@ final class Handoffs {
                 return propagate(Propagation.valueOf(step[0]), rest);
             }
             default -> {
-                FutureTask<String> task = new FutureTask<>(rest);
-                hand(step[0], task);
-                return task.get(1, TimeUnit.MINUTES);
+                // The agent would follow a FutureTask through any mechanism.
+                CompletableFuture<String> outcome = new CompletableFuture<>();
+                hand(step[0], () -> {
+                    try {
+                        outcome.complete(rest.call());
+                    } catch (Exception e) {
+                        outcome.completeExceptionally(e);
+                    }
+                });
+                return outcome.get(1, TimeUnit.MINUTES);
             }
         }
         return rest.call();

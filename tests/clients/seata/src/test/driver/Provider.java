@@ -170,6 +170,15 @@ public record Provider(Databases databases, String steps) {
         throw new ArithmeticException("insufficient funds");
     }
 
+    @PostMapping("/aspect")
+    public void failWithinAspect(@RequestHeader("TX_XID") String xid) {
+        try {
+            fail(xid);
+        } finally {
+            RootContext.unbind();
+        }
+    }
+
     @PostMapping("/error")
     @ExceptionHandler(ArithmeticException.class)
     public ResponseEntity<String> report() {

@@ -41,8 +41,8 @@ final class HandledExceptions {
     }
 
     private static @Nullable Completion enter(Call call, String failure) {
-        // A request can fail before Seata's interceptor has bound its xid.
-        String xid = ForwardedXid.unbound().orElse(Seata.xid());
+        // A request can fail before Seata's interceptor has bound its xid, or after an aspect has unbound it.
+        String xid = ForwardedXid.received().orElse(Seata.xid());
         if (xid == null) {
             return null;
         }

@@ -124,7 +124,7 @@ final class Bindings {
             case "NOT_SUPPORTED" :
             case "REQUIRES_NEW" :
             case "NEVER" :
-                return ThreadOrigins.current().enter(null)::run;
+                return ThreadOrigins.current().enterIndependent()::run;
             default :
                 return null;
         }

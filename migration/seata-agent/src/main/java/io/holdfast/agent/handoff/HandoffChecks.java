@@ -15,18 +15,20 @@ public final class HandoffChecks {
 
     /** Install these before those of the protocol, so that a commit waits for the veto of a task before it looks for one. */
     public static List<Hook> hooks() {
-        return Stream.of(Bindings.hooks(), ThreadTasks.hooks(), SharedWorkers.hooks(), OutboundCalls.hooks(),
-                HttpClients.hooks(), OkHttpTasks.hooks(), ReactorRequests.hooks(), Infrastructure.hooks(),
-                InProcessCalls.hooks(),
-                JettyRequests.hooks(), ApacheAsyncRequests.hooks(),
-                GrpcCalls.hooks(), DubboCalls.hooks(), BrokerMessages.hooks(), ReactiveHandlers.hooks())
+        return Stream
+                .of(Bindings.hooks(), ThreadTasks.hooks(), NestedTasks.hooks(), SharedWorkers.hooks(),
+                        OutboundCalls.hooks(),
+                        HttpClients.hooks(), OkHttpTasks.hooks(), ReactorRequests.hooks(), Infrastructure.hooks(),
+                        InProcessCalls.hooks(),
+                        JettyRequests.hooks(), ApacheAsyncRequests.hooks(),
+                        GrpcCalls.hooks(), DubboCalls.hooks(), BrokerMessages.hooks(), ReactiveHandlers.hooks())
                 .flatMap(Function.identity()).collect(Collectors.toList());
     }
 
     public static List<JdkHook> jdkHooks() {
         // Its classes must not load within the JDK's scheduling code.
         ThreadOrigins.current();
-        return Stream.of(PoolTasks.jdkHooks(), ForkJoinTasks.jdkHooks(), ThreadTasks.jdkHooks(),
+        return Stream.of(PoolTasks.jdkHooks(), ForkJoinTasks.jdkHooks(), ThreadTasks.jdkHooks(), NestedTasks.jdkHooks(),
                 SharedWorkers.jdkHooks(), HttpClients.jdkHooks(), LostResponses.jdkHooks()).flatMap(Function.identity())
                 .collect(Collectors.toList());
     }

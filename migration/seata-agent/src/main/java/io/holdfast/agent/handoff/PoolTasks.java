@@ -1,7 +1,6 @@
 package io.holdfast.agent.handoff;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
-import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
 import io.holdfast.agent.hook.JdkHook;
 import java.util.Queue;
@@ -9,12 +8,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RunnableScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import net.bytebuddy.description.method.MethodDescription;
+import net.bytebuddy.matcher.ElementMatcher;
 import org.jspecify.annotations.Nullable;
 
 /** Follows tasks through a {@code ThreadPoolExecutor}. */
 final class PoolTasks {
 
     private static final String POOL = "java.util.concurrent.ThreadPoolExecutor";
+    private static final ElementMatcher<MethodDescription> REJECTION = named("rejectedExecution");
     /** One object can be submitted many times. Its runs are interchangeable, so each takes the next origin. */
     private static final TaskMap<Queue<Origin>> PENDING = new TaskMap<>();
 
@@ -22,12 +24,16 @@ final class PoolTasks {
     }
 
     static Stream<JdkHook> jdkHooks() {
-        return Stream.of(JdkHook.onFirstArgument(POOL, named("execute"), PoolTasks::submit),
+        // Any other handler of a rejection may still queue the task.
+        Stream<JdkHook> rejections = Stream.of("Abort", "CallerRuns", "Discard", "DiscardOldest").map(
+                policy -> JdkHook.onFirstArgument(POOL + "$" + policy + "Policy", REJECTION, PoolTasks::withdraw));
+        return Stream.concat(rejections, Stream.of(JdkHook.onFirstArgument(POOL, named("execute"), PoolTasks::submit),
                 JdkHook.onFirstArgument("java.util.concurrent.ScheduledThreadPoolExecutor", named("delayedExecute"),
                         PoolTasks::schedule),
-                JdkHook.onFirstArgument(POOL, namedOneOf("reject", "remove"), PoolTasks::withdraw),
+                JdkHook.onFirstArgument(POOL, named("remove"), PoolTasks::withdraw),
+                JdkHook.around(POOL + "$CallerRunsPolicy", REJECTION, policy -> ThreadOrigins.current().runInline()),
                 JdkHook.onFirstTask(PoolTasks::start),
-                JdkHook.onResult(POOL, named("getTask"), PoolTasks::start));
+                JdkHook.onResult(POOL, named("getTask"), PoolTasks::start)));
     }
 
     private static void submit(@Nullable Object task) {

@@ -231,8 +231,48 @@ final class ThreadOrigins {
         return leaveForkedTask;
     }
 
+    /** For a task that another one can run. If it has no origin of its own, it may have been created before its submitter's transaction. */
+    @Nullable
+    Runnable enterNested(@Nullable Origin origin) {
+        if (bound != null || hostXid != null) {
+            return enterWithXid(origin);
+        }
+        return origin == null ? null : enter(origin);
+    }
+
+    /** For a task that its submitter runs. If it unbinds the xid, the submitter counts as a task of its own transaction. */
+    @Nullable
+    Runnable runInline() {
+        Origin held = bound;
+        return held == null || !held.equals(transaction()) ? null : () -> {
+            if (bound == null) {
+                inherited = held;
+            }
+        };
+    }
+
+    /** For work that a task declares as independent. Like that of a request, it must not pass on the xid. Returns the code that ends it. */
+    Runnable enterIndependent() {
+        Origin task = inherited;
+        Runnable leave = enter(null);
+        if (task == null || request != null) {
+            return leave;
+        }
+        Origin suspended = new Origin(task.xid, Submitter.SUSPENDED_REQUEST);
+        request = suspended;
+        return () -> {
+            request = null;
+            suspended.leave();
+            leave.run();
+        };
+    }
+
     /** A thread runs the stages of a future that it completes, and other tasks while it joins one. */
     private Runnable enterWithXid(@Nullable Origin origin) {
+        if (bound != null && isSource(origin, bound.xid)) {
+            // A decorator has bound it on a pool that is not followed.
+            sources.admit(bound.xid);
+        }
         String outerHostXid = hostXid;
         Seata.Mode mode = Seata.mode();
         // Elsewhere, the transaction's own tasks have no origin either.

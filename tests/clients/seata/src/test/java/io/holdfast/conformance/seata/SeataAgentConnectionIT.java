@@ -374,7 +374,7 @@ class SeataAgentConnectionIT {
 
     @Test
     void handlerCannotHideAFailure() throws Exception {
-        for (String path : List.of("/failing", "/unbound", "/error")) {
+        for (String path : List.of("/failing", "/unbound", "/aspect", "/error")) {
             assertThat(shop.scenario("", "Provider.callFailing", shop.begin(), "409", path)).isEqualTo("409 Committed");
 
             String hidden = shop.begin(account.add(1));

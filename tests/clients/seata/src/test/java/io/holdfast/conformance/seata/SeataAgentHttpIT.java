@@ -165,6 +165,13 @@ class SeataAgentHttpIT {
     }
 
     @Test
+    void anIndependentTaskCannotForwardTheXid() {
+        assertThat(handle("pool NOT_SUPPORTED http:feign:POST:TX_XID:" + managed.getAddress().getPort()))
+                .contains("would rejoin a suspended transaction");
+        assertThat(received).hasValue(0);
+    }
+
+    @Test
     void aTaskThatOutlastsItsHandlerCannotForwardTheSuspendedXid() {
         assertThat(handle("NOT_SUPPORTED forget:gate:http/feign/POST/TX_XID/" + managed.getAddress().getPort()))
                 .isEqualTo("done");

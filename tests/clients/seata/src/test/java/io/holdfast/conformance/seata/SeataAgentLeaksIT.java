@@ -86,6 +86,35 @@ class SeataAgentLeaksIT {
         assertThatThrownBy(() -> shop.commit(own)).isInstanceOf(ClientException.class);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"future", "lambda"})
+    void queuedTaskKeepsTheTransactionOfItsCreator(String kind) throws Exception {
+        Account account = database.newAccount();
+        String own = shop.begin();
+
+        assertThat(shop.scenario(own, "OwnExecutors.queued", account.update(5), kind, own)).isEmpty();
+        shop.commit(own);
+        assertThat(shop.scenario(shop.begin(), "OwnExecutors.queued", account.update(7), kind, ""))
+                .contains("would survive a rollback");
+        for (String creator : List.of(shop.begin(), "")) {
+            assertThat(shop.scenario(creator, "OwnExecutors.queued", account.update(7), kind, shop.begin()))
+                    .contains("would join another transaction");
+        }
+
+        assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"requeued", "afterInlineUnbind"})
+    void saturatedPoolLosesNoWrite(String scenario) throws Exception {
+        Account account = database.newAccount();
+
+        assertThat(shop.scenario(shop.begin(), "OwnExecutors." + scenario, account.update(5)))
+                .contains("would survive a rollback");
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
     @Test
     void taskIsStillCheckedAfterATransactionOfItsOwn() throws Exception {
         Account account = database.newAccount();

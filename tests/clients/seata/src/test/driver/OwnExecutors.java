@@ -1,0 +1,96 @@
+package driver;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionHandler;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.seata.core.context.RootContext;
+import org.springframework.context.ApplicationContext;
+
+/** Executors and handlers of rejections that applications write. Each scenario takes steps of {@link Sessions} first, and returns their errors. */
+final class OwnExecutors {
+
+    private OwnExecutors() {
+    }
+
+    /** Runs its tasks when it is told to. */
+    private static final class Queueing implements Executor {
+        final Queue<Runnable> tasks = new ArrayDeque<>();
+
+        @Override
+        public void execute(Runnable task) {
+            tasks.add(task);
+        }
+    }
+
+    /** Takes the kind of task, and the xid with which a thread runs the queue, if any. */
+    static Object queued(ApplicationContext beans, String... arguments) throws Exception {
+        CompletableFuture<Object> errors = new CompletableFuture<>();
+        Runnable task = () -> errors.complete(Leaks.run(beans, arguments[0]));
+        Queueing executor = new Queueing();
+        executor.execute(arguments[1].equals("future") ? new FutureTask<>(task, null) : task);
+        // A delayed task has no origin.
+        CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, Runnable::run).execute(() -> {
+            if (!arguments[2].isEmpty()) {
+                RootContext.bind(arguments[2]);
+            }
+            executor.tasks.forEach(Runnable::run);
+            RootContext.unbind();
+        });
+        return errors.get(1, TimeUnit.MINUTES);
+    }
+
+    /** The handler waits for room in the queue. */
+    static Object requeued(ApplicationContext beans, String... steps) throws Exception {
+        CountDownLatch rejected = new CountDownLatch(1);
+        ThreadPoolExecutor pool = saturated(rejected, (task, full) -> {
+            rejected.countDown();
+            call(() -> full.getQueue().offer(task, 1, TimeUnit.MINUTES));
+        });
+        try {
+            CompletableFuture<Object> errors = new CompletableFuture<>();
+            pool.execute(() -> errors.complete(Leaks.run(beans, steps[0])));
+            return errors.get(1, TimeUnit.MINUTES);
+        } finally {
+            pool.shutdown();
+        }
+    }
+
+    /** The steps follow a task that has run on this thread, and has unbound its xid. */
+    static Object afterInlineUnbind(ApplicationContext beans, String... steps) {
+        CountDownLatch finished = new CountDownLatch(1);
+        ThreadPoolExecutor pool = saturated(finished, new ThreadPoolExecutor.CallerRunsPolicy());
+        try {
+            pool.execute(RootContext::unbind);
+            return Leaks.run(beans, steps[0]);
+        } finally {
+            finished.countDown();
+            pool.shutdown();
+        }
+    }
+
+    private static ThreadPoolExecutor saturated(CountDownLatch release, RejectedExecutionHandler handler) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(1),
+                handler);
+        pool.execute(() -> call(() -> release.await(1, TimeUnit.MINUTES)));
+        pool.execute(Thread::yield);
+        return pool;
+    }
+
+    private static void call(Callable<Boolean> wait) {
+        try {
+            if (!wait.call()) {
+                throw new IllegalStateException("timeout");
+            }
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
