@@ -35,7 +35,7 @@ final class NestedTasks {
                 JdkHook.around(FutureTask.class.getName(), named("run"),
                         task -> task instanceof Delayed
                                 ? null
-                                : ThreadOrigins.current().enterNested(ORIGINS.get(task))));
+                                : ThreadOrigins.current().enterCreated(ORIGINS.get(task))));
     }
 
     static Stream<Hook> hooks() {
@@ -83,9 +83,7 @@ final class NestedTasks {
             try {
                 task.run();
             } finally {
-                if (leave != null) {
-                    leave.run();
-                }
+                leave.run();
             }
         }
     }

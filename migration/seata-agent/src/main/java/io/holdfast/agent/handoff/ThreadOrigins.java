@@ -224,20 +224,21 @@ final class ThreadOrigins {
     /** Like {@link #enter}, but the outermost task of a fork/join worker follows an unrelated one. */
     Runnable enterForked(@Nullable Origin origin) {
         if (isInForkedTask || !(Thread.currentThread() instanceof ForkJoinWorkerThread)) {
-            return bound == null && hostXid == null ? enter(origin) : enterWithXid(origin);
+            return enterNested(origin);
         }
         isInForkedTask = true;
         switchTo(origin);
         return leaveForkedTask;
     }
 
-    /** For a task that another one can run. If it has no origin of its own, it may have been created before its submitter's transaction. */
-    @Nullable
+    /** For a task that another one can run. */
     Runnable enterNested(@Nullable Origin origin) {
-        if (bound != null || hostXid != null) {
-            return enterWithXid(origin);
-        }
-        return origin == null ? null : enter(origin);
+        return bound == null && hostXid == null ? enter(origin) : enterWithXid(origin);
+    }
+
+    /** Without an origin of its own, the task keeps that of its submitter, whose transaction can begin after its creation. */
+    Runnable enterCreated(@Nullable Origin origin) {
+        return enterNested(origin == null && bound == null ? inherited : origin);
     }
 
     /** For a task that its submitter runs. If it unbinds the xid, the submitter counts as a task of its own transaction. */
