@@ -2,7 +2,6 @@ package io.holdfast.seata.translation;
 
 import io.holdfast.api.ErrorCode;
 import io.holdfast.api.State;
-import io.holdfast.core.Branch;
 import io.holdfast.core.BranchSpec;
 import io.holdfast.core.Command;
 import io.holdfast.core.Payload;
@@ -130,8 +129,7 @@ final class BranchRequests {
         if (transaction == null) {
             return toRefusedBranch instanceof Reply.Refused refused && refused.code() == ErrorCode.OVERLOADED;
         }
-        return transaction.state() == State.TRYING
-                && (transaction.isPrepared() || transaction.branches().stream().noneMatch(Branch::isRefused));
+        return transaction.state() == State.TRYING && RegistrationReview.canCommit(transaction);
     }
 
     private static boolean isWithinSubMachine(Reply reply, String xid) {

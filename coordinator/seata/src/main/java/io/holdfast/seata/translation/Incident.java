@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public enum Incident {
     LATE_CANCEL(
             "the cleanup of tcc_fence_log may have made this Cancel an empty rollback, so its reservation may remain."
-                    + " The payload is its context. Check the business data, then settle this transaction"),
+                    + " Read its context with tx payload GID LATE_CANCEL. Check the business data, then settle this transaction"),
     LATE_CONFIRM("if its row in tcc_fence_log was inserted again after a cleanup, this Confirm may have run twice."
             + " Check the business data, then settle this transaction"),
     ABANDONED_PREPARE(

@@ -1,5 +1,6 @@
 package io.holdfast.seata.translation;
 
+import io.holdfast.core.Branch;
 import io.holdfast.core.Resource;
 import io.holdfast.core.ResourceClient;
 import io.holdfast.core.ResourceType;
@@ -45,9 +46,13 @@ final class RegistrationReview {
                     ? Incident.FORWARDED_ACTION
                     : null;
         }
-        return !options.accepts(Risk.RETRIED_WRITES) && repeatsWrite(transaction, Long.toString(branchId), added)
-                ? Incident.RETRIED_WRITE
-                : null;
+        return !options.accepts(Risk.RETRIED_WRITES) && canCommit(transaction)
+                && repeatsWrite(transaction, Long.toString(branchId), added) ? Incident.RETRIED_WRITE : null;
+    }
+
+    /** A state machine decides in its client. */
+    static boolean canCommit(Transaction undecided) {
+        return undecided.isPrepared() || undecided.branches().stream().noneMatch(Branch::isRefused);
     }
 
     private static boolean isRegisteredByAnother(Transaction transaction, Resource action) {

@@ -72,8 +72,8 @@ final class DriverConnections {
             if (commits || isPartial) {
                 throw transaction.refuseBypass(connection);
             }
-            transaction.discard("uncommitted AT writes were discarded past Seata's proxy, by the pool or through an"
-                    + " unwrapped connection. End the local transaction on the connection that the data source has returned");
+            transaction.discard("uncommitted AT writes were discarded past Seata's proxy, by the pool, as after a lost"
+                    + " database session, or through an unwrapped connection. End the local transaction on the connection that the data source has returned");
         }
         if (commits && (driver.isAborted(connection) || LocalTransaction.isAborted(connection))) {
             refuseAborted(connection);

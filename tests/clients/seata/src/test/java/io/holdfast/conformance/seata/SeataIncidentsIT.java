@@ -179,6 +179,18 @@ class SeataIncidentsIT {
     }
 
     @Test
+    void secondWriteOfATransactionThatCannotCommitIsNoIncident() throws Exception {
+        String url = "jdbc:mysql://db.invalid/vetoed";
+        try (RawClient client = RawClient.java(server, "vetoed")) {
+            String xid = client.begin(Requests.AT, url, "seat:1");
+            client.call(Requests.branchFailure(xid, Long.MIN_VALUE));
+            client.call(Requests.branch(xid, Requests.AT, url, "seat:2"));
+
+            assertThat(server.output()).contains(xid).doesNotContain("usage-vetoed");
+        }
+    }
+
+    @Test
     void retryThatOvertakesAWaitingWriteIsAnIncident() throws Exception {
         String url = "jdbc:mysql://db.invalid/bank";
         try (RawClient client = RawClient.java(server, "queue")) {
