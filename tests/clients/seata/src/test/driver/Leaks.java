@@ -81,13 +81,19 @@ final class Leaks {
     static Object sharedStage(ApplicationContext beans, String... arguments) throws Exception {
         CompletableFuture<String> shared = new CompletableFuture<>();
         CompletableFuture<Object> stage = shared.thenApply(steps -> run(beans, steps));
-        // A delayed task has no origin.
+        onUnrelatedThread(arguments[0], () -> shared.complete(arguments[1]));
+        return stage.get();
+    }
+
+    /** Binds the xid unless it is empty. A delayed task has no origin. */
+    static void onUnrelatedThread(String xid, Runnable work) {
         CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, Runnable::run).execute(() -> {
-            RootContext.bind(arguments[0]);
-            shared.complete(arguments[1]);
+            if (!xid.isEmpty()) {
+                RootContext.bind(xid);
+            }
+            work.run();
             RootContext.unbind();
         });
-        return stage.get();
     }
 
     /** Takes steps, which a task runs with the xid and again after its unbind. Returns both errors. */

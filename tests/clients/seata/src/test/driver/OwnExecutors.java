@@ -36,14 +36,7 @@ final class OwnExecutors {
         Runnable task = () -> errors.complete(Leaks.run(beans, arguments[0]));
         Queueing executor = new Queueing();
         executor.execute(arguments[1].equals("future") ? new FutureTask<>(task, null) : task);
-        // A delayed task has no origin.
-        CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, Runnable::run).execute(() -> {
-            if (!arguments[2].isEmpty()) {
-                RootContext.bind(arguments[2]);
-            }
-            executor.tasks.forEach(Runnable::run);
-            RootContext.unbind();
-        });
+        Leaks.onUnrelatedThread(arguments[2], () -> executor.tasks.forEach(Runnable::run));
         return errors.get(1, TimeUnit.MINUTES);
     }
 

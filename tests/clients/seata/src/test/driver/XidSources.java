@@ -19,6 +19,8 @@ import org.springframework.mock.web.MockHttpServletResponse;
 /** Binds xids from different sources. Each scenario takes steps of {@link Sessions} first, and returns their errors. */
 final class XidSources {
 
+    private static final String BOUND_TASKS = "holdfast.agent.acceptBoundTasks";
+
     private XidSources() {
     }
 
@@ -33,8 +35,9 @@ final class XidSources {
         }));
     }
 
-    /** Takes the way in which a launcher passes on its own xid, and commits. */
+    /** Takes the way in which a launcher passes on its own xid, and whether tasks may bind it. It then commits. */
     static Object launcher(ApplicationContext beans, String... arguments) throws Exception {
+        System.setProperty(BOUND_TASKS, arguments[2]);
         GlobalTransaction transaction = GlobalTransactionContext.createNew();
         transaction.begin();
         Callable<Object> steps = () -> Leaks.run(beans, arguments[0]);
@@ -49,6 +52,7 @@ final class XidSources {
 
     /** A stage from outside runs on the thread of a transaction, and submits a task whose decorator captures the xid. */
     static Object borrowingStage(ApplicationContext beans, String... steps) throws Exception {
+        System.setProperty(BOUND_TASKS, "true");
         CompletableFuture<String> shared = new CompletableFuture<>();
         CompletableFuture<Object> stage = shared.thenApply(text -> onPool(decorate(() -> Leaks.run(beans, text))));
         GlobalTransaction transaction = GlobalTransactionContext.createNew();

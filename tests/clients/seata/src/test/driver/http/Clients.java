@@ -32,6 +32,7 @@ import org.apache.http.HttpRequestInterceptor;
 import org.apache.http.client.methods.RequestBuilder;
 import org.apache.http.impl.client.HttpClientBuilder;
 import org.apache.http.impl.nio.client.HttpAsyncClientBuilder;
+import org.reactivestreams.Publisher;
 import org.slf4j.helpers.NOPLogger;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequestFactory;
@@ -51,6 +52,9 @@ import org.springframework.security.oauth2.core.AuthorizationGrantType;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.netty.http.HttpProtocol;
 import reactor.netty.http.server.HttpServer;
 import zipkin2.reporter.urlconnection.URLConnectionSender;
@@ -87,6 +91,12 @@ public final class Clients {
         }
     }
 
+    private void sendOnSignal(Publisher<String> shared, Runnable signal) {
+        CompletableFuture<String> sent = Mono.from(shared).doOnNext(value -> send("jdk")).toFuture();
+        signal.run();
+        sent.join();
+    }
+
     private void sendWith(String client) throws Exception {
         switch (client) {
             case "urlConnection" -> {
@@ -99,6 +109,16 @@ public final class Clients {
             }
             case "jdk" -> HttpClient.newHttpClient().send(HttpRequest.newBuilder(URI.create(url)).header(header, value)
                     .method(method, HttpRequest.BodyPublishers.noBody()).build(), BodyHandlers.discarding());
+            case "sinkOne" -> {
+                Sinks.One<String> sink = Sinks.one();
+                sendOnSignal(sink.asMono(), () -> sink.tryEmitValue(""));
+            }
+            case "sinkMany" -> {
+                Sinks.Many<String> sink = Sinks.many().multicast().directBestEffort();
+                sendOnSignal(sink.asFlux(), () -> sink.tryEmitNext(""));
+            }
+            case "cachedMono" -> sendOnSignal(Mono.just("").cache(), Thread::yield);
+            case "sharedFlux" -> sendOnSignal(Flux.just("").hide().share(), Thread::yield);
             case "jdkGet" -> HttpClient.newHttpClient().send(
                     HttpRequest.newBuilder(URI.create(url)).headers(header, value, header, "second").build(),
                     BodyHandlers.discarding());

@@ -48,6 +48,10 @@ final class LocalTransaction {
             throw transaction.refuse("a local transaction mixes AT writes of a global transaction with other writes."
                     + " End it before you begin or suspend a global transaction or call an action, or use another connection");
         }
+        if (xid != null && !transaction.writer.equals(Thread.currentThread())) {
+            throw transaction.refuse("two threads write in one local transaction, whose undo log is not thread-safe."
+                    + " Give each task a local transaction of its own");
+        }
         if (transaction.hasLostUndoItems()) {
             throw transaction.refuseIgnoredEnd(connection);
         }

@@ -16,7 +16,8 @@ public final class HandoffChecks {
     /** Install these before those of the protocol, so that a commit waits for the veto of a task before it looks for one. */
     public static List<Hook> hooks() {
         return Stream
-                .of(Bindings.hooks(), ThreadTasks.hooks(), NestedTasks.hooks(), SharedWorkers.hooks(),
+                .of(Bindings.hooks(), ThreadTasks.hooks(), NestedTasks.hooks(), Listeners.hooks(),
+                        SharedWorkers.hooks(),
                         OutboundCalls.hooks(),
                         HttpClients.hooks(), OkHttpTasks.hooks(), ReactorRequests.hooks(), Infrastructure.hooks(),
                         InProcessCalls.hooks(),

@@ -64,8 +64,8 @@ public final class LostXid {
         }
         String reason = work + " would survive a rollback, because its global transaction has handed it to the thread '"
                 + Thread.currentThread().getName()
-                + "' without the xid. Run it on the thread of the transaction, or bind"
-                + " the xid in the task and wait for it. Declare independent work with Seata's propagation NOT_SUPPORTED";
+                + "' without the xid. Run it on the thread of the transaction."
+                + " Declare independent work with Seata's propagation NOT_SUPPORTED";
         if (origin.veto(reason)) {
             throw refusal.apply(Veto.refuse(reason));
         }

@@ -9,10 +9,13 @@ import java.util.function.Function;
 public enum MisplacedXid {
     BORROWED(
             "would join another transaction than that of its task, as in a stage of a shared future or a stolen fork/join task."
-                    + " Run it on a thread pool, and bind only an xid captured where the task is created"),
+                    + " Wait for the result, and continue on the thread of the transaction"),
+    BOUND_TASK(
+            "would join its transaction from a task, whose failure or delay the commit can miss. Run it on the thread of the"
+                    + " transaction, or review your tasks and set " + Waiver.BOUND_TASKS.property()),
     HANDED_OVER(
             "would join a transaction whose xid comes from neither the request nor the submitter of this thread, so nothing"
-                    + " verifies its unbind. Pass the xid in the TX_XID header or to a pooled task, or set "
+                    + " verifies its unbind. Pass the xid in the TX_XID header, or set "
                     + Waiver.HANDED_OVER_XIDS.property()),
     AFTER_RESPONSE(
             "follows the response to its caller, which can commit without it. Finish the work before you respond");

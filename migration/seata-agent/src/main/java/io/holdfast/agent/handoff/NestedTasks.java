@@ -56,7 +56,7 @@ final class NestedTasks {
     private static @Nullable Completion wrap(Call call) {
         Runnable task = (Runnable) call.arguments()[0];
         if (task != null && isOpaque(task.getClass())) {
-            call.arguments()[0] = new Followed(task, ThreadOrigins.current().forNewTask());
+            call.arguments()[0] = new FollowedTask(task);
         }
         return null;
     }
@@ -65,26 +65,5 @@ final class NestedTasks {
     private static boolean isOpaque(Class<?> type) {
         return (type.isSynthetic() || type.isAnonymousClass()) && type.getSuperclass() == Object.class
                 && Arrays.equals(type.getInterfaces(), ONLY_RUNNABLE);
-    }
-
-    private static final class Followed implements Runnable {
-
-        private final Runnable task;
-        private final @Nullable Origin origin;
-
-        Followed(Runnable task, @Nullable Origin origin) {
-            this.task = task;
-            this.origin = origin;
-        }
-
-        @Override
-        public void run() {
-            Runnable leave = ThreadOrigins.current().enterNested(origin);
-            try {
-                task.run();
-            } finally {
-                leave.run();
-            }
-        }
     }
 }

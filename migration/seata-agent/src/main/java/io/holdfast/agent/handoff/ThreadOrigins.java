@@ -1,6 +1,7 @@
 package io.holdfast.agent.handoff;
 
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.setting.Waiver;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -18,6 +19,7 @@ final class ThreadOrigins {
     private @Nullable Origin fence;
     /** What the current request becomes while this thread lacks its xid. */
     private @Nullable Origin request;
+    private @Nullable String receivedXid;
     /** The xid that the current task has found on this thread, and that belongs to an unrelated transaction. */
     private @Nullable String hostXid;
     private final XidSources sources = new XidSources();
@@ -108,7 +110,7 @@ final class ThreadOrigins {
             return MisplacedXid.BORROWED;
         }
         if (sources.handoverOf(bound.xid) != null) {
-            return MisplacedXid.HANDED_OVER;
+            return isTaskOf(inherited, bound.xid) ? MisplacedXid.BOUND_TASK : MisplacedXid.HANDED_OVER;
         }
         return hasRespondedTo != null && hasRespondedTo.test(bound.xid) ? MisplacedXid.AFTER_RESPONSE : null;
     }
@@ -119,7 +121,7 @@ final class ThreadOrigins {
 
     /** Call this before the xid is bound. */
     void traceSource(String xid, BooleanSupplier isBoundByFramework) {
-        if (isSource(inherited, xid) || isSource(request, xid) || isSource(fence, xid)) {
+        if (xid.equals(receivedXid) || isTaskOf(fence, xid) || mayBindInTask(inherited, xid)) {
             sources.admit(xid);
         } else if (!sources.hasSeen(xid)) {
             if (isBoundByFramework.getAsBoolean()) {
@@ -130,7 +132,11 @@ final class ThreadOrigins {
         }
     }
 
-    private static boolean isSource(@Nullable Origin origin, String xid) {
+    private static boolean mayBindInTask(@Nullable Origin origin, String xid) {
+        return isTaskOf(origin, xid) && Waiver.BOUND_TASKS.isSet();
+    }
+
+    private static boolean isTaskOf(@Nullable Origin origin, String xid) {
         return origin != null && origin.isOf(xid) && origin.submitter != Submitter.HANDOVER;
     }
 
@@ -270,7 +276,7 @@ final class ThreadOrigins {
 
     /** A thread runs the stages of a future that it completes, and other tasks while it joins one. */
     private Runnable enterWithXid(@Nullable Origin origin) {
-        if (bound != null && isSource(origin, bound.xid)) {
+        if (bound != null && mayBindInTask(origin, bound.xid)) {
             // A decorator has bound it on a pool that is not followed.
             sources.admit(bound.xid);
         }
@@ -314,7 +320,9 @@ final class ThreadOrigins {
         Runnable leave = enter(origin);
         Origin suspended = new Origin(xid, Submitter.SUSPENDED_REQUEST);
         request = suspended;
+        receivedXid = xid;
         return () -> {
+            receivedXid = null;
             request = null;
             suspended.leave();
             leave.run();

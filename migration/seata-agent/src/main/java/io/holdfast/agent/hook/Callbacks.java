@@ -4,11 +4,26 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
-/** Wraps the callbacks whose failures a framework discards. */
+/** Wraps the callbacks that an application passes to a framework. */
 public final class Callbacks {
 
     private Callbacks() {
+    }
+
+    /** @param enter runs before each call, and returns the code to run after it */
+    public static Object around(Class<?> type, Object callback, Supplier<Runnable> enter) {
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (proxy, method, arguments) -> {
+            Runnable leave = enter.get();
+            try {
+                return method.invoke(callback, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            } finally {
+                leave.run();
+            }
+        });
     }
 
     /** The returned callback reports each failure, and then rethrows it. */

@@ -26,6 +26,7 @@ public enum Waiver {
     NON_DURABLE_COMMITS("acceptNonDurableCommits"),
     LOCAL_ROLLBACKS("acceptLocalRollbacks"),
     ROUTED_ACTIONS("acceptRoutedActions"),
+    BOUND_TASKS("acceptBoundTasks"),
     HANDED_OVER_XIDS("acceptHandedOverXids"),
     REACTIVE_HANDLERS("acceptReactiveHandlers"),
     UNFINISHED_RUNNERS("acceptUnfinishedRunners"),

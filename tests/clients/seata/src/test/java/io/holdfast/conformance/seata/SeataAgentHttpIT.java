@@ -164,6 +164,14 @@ class SeataAgentHttpIT {
         assertThat(received).hasValue(0);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"sinkOne", "sinkMany", "cachedMono", "sharedFlux"})
+    void aSubscriberOfASharedPublisherCannotJoin(String publisher) {
+        assertThat(handle("http:" + publisher + ":POST:TX_XID:" + managed.getAddress().getPort()))
+                .contains("would join another transaction");
+        assertThat(received).hasValue(0);
+    }
+
     @Test
     void anIndependentTaskCannotForwardTheXid() {
         assertThat(handle("pool NOT_SUPPORTED http:feign:POST:TX_XID:" + managed.getAddress().getPort()))

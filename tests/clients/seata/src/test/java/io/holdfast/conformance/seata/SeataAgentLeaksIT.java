@@ -105,6 +105,30 @@ class SeataAgentLeaksIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"guava", "spring"})
+    void callbackKeepsTheTransactionThatHasAddedIt(String library) throws Exception {
+        Account account = database.newAccount();
+
+        assertThat(shop.scenario(shop.begin(), "SharedResults.callback", library, shop.begin(), account.update(5)))
+                .contains("would join another transaction");
+        assertThat(shop.scenario(shop.begin(), "SharedResults.callback", library, "", account.update(5)))
+                .contains("would survive a rollback");
+        assertThat(shop.scenario("", "SharedResults.callback", library, "", account.update(1))).isEmpty();
+
+        assertThat(account.balance()).isEqualTo(101);
+    }
+
+    @Test
+    void twoThreadsCannotWriteInOneLocalTransaction() throws Exception {
+        Account account = database.newAccount();
+
+        assertThatThrownBy(() -> shop.scenario(shop.begin(), "SharedResults.connection", account.update(5)))
+                .hasMessageContaining("two threads write in one local transaction");
+
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"requeued", "afterInlineUnbind"})
     void saturatedPoolLosesNoWrite(String scenario) throws Exception {
         Account account = database.newAccount();

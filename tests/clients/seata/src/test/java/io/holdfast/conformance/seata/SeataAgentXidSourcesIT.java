@@ -35,13 +35,24 @@ class SeataAgentXidSourcesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resumed", "task", "nestedTask"})
-    void launcherPassesOnItsXid(String route) throws Exception {
+    @CsvSource({"resumed,false", "task,true", "nestedTask,true"})
+    void launcherPassesOnItsXid(String route, String acceptsTasks) throws Exception {
         Account account = database.newAccount();
 
-        assertThat(shop.scenario("", "XidSources.launcher", account.update(5), route)).isEmpty();
+        assertThat(shop.scenario("", "XidSources.launcher", account.update(5), route, acceptsTasks)).isEmpty();
 
         assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"task", "nestedTask"})
+    void taskNeedsAWaiverToJoin(String route) throws Exception {
+        Account account = database.newAccount();
+
+        assertThatThrownBy(() -> shop.scenario("", "XidSources.launcher", account.update(5), route, "false"))
+                .hasMessageContainingAll("cannot commit", route.equals("task") ? "acceptBoundTasks" : HANDED_OVER);
+
+        assertThat(account.balance()).isEqualTo(100);
     }
 
     @ParameterizedTest
