@@ -17,7 +17,7 @@ final class BusinessDatabases {
             + PASSWORD_VARIABLE + ".")
     private List<String> databases = new ArrayList<>();
 
-    @Option(names = "--non-at-database", paramLabel = "JDBC_URL", description = "A business database without an undo log table, which is checked only for XA and TCC branches. Repeatable.")
+    @Option(names = "--non-at-database", paramLabel = "JDBC_URL", description = "A business database without an undo log table, which is checked only for XA branches, TCC branches and state machines. Repeatable.")
     private List<String> nonAtDatabases = new ArrayList<>();
 
     @Option(names = "--accept-table", paramLabel = "TABLE", split = ",", description = "An unsafe table that no branch writes, or whose rollbacks you have tested. Repeatable, or separated by commas.")
