@@ -20,6 +20,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.persistence.Entity;
@@ -216,6 +217,7 @@ final class Handoffs {
                 proxy.addAdvice(new AsyncExecutionInterceptor(new SimpleAsyncTaskExecutor()));
                 ((Runnable) proxy.getProxy()).run();
             }
+            case "ownQueue" -> consume(new LinkedBlockingQueue<>(List.of(task)));
             case "stage" -> {
                 CompletableFuture<String> reply = new CompletableFuture<>();
                 reply.thenRun(task);
@@ -261,9 +263,10 @@ final class Handoffs {
             }, 0);
             case "libraryThread" -> new HashedWheelTimer().newTimeout(timeout -> task.run(), 0, TimeUnit.SECONDS);
             case "consumer" -> {
-                BlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
-                POOL.execute(new FutureTask<>(() -> Executors.callable(queue.take()).call()));
-                outside(() -> queue.add(task));
+                AtomicReference<BlockingQueue<Runnable>> queue = new AtomicReference<>();
+                outside(() -> queue.set(new LinkedBlockingQueue<>()));
+                consume(queue.get());
+                outside(() -> queue.get().add(task));
             }
             case "foreignStage" -> {
                 CompletableFuture<String> shared = new CompletableFuture<>();
@@ -278,6 +281,10 @@ final class Handoffs {
             }
             default -> throw new IllegalArgumentException("unknown step " + worker);
         }
+    }
+
+    private static void consume(BlockingQueue<Runnable> queue) {
+        POOL.execute(new FutureTask<>(() -> Executors.callable(queue.take()).call()));
     }
 
     private static void shareExecutor(Executor executor, Runnable task) throws Throwable {

@@ -293,14 +293,15 @@ final class ThreadOrigins {
     }
 
     void noteCreation(Object queue) {
-        if (inherited != null) {
-            CREATED_QUEUES.attach(queue, inherited);
+        Origin creator = inherited != null ? inherited : forNewTask();
+        if (creator != null) {
+            CREATED_QUEUES.attach(queue, creator);
         }
     }
 
     /**
-     * A task that waits on a shared queue then works for others. On one that a task of the same origin has created, it waits for a response, as
-     * client libraries do. Returns the code to run after the wait, if any.
+     * A task that waits on a shared queue then works for others. On one that its own origin has created, it waits for the work of that
+     * transaction, or for a response as client libraries do. Returns the code to run after the wait, if any.
      */
     @Nullable
     Runnable consume(Object queue) {

@@ -87,7 +87,8 @@ class SeataAgentHandoffIT {
             "stage write", "stream write", "thread write", "virtual write", "perTask write", "async write",
             "virtual pool future thread write", "decorated thread write", "pool hikari", "pool SUPPORTS write",
             "pool REQUIRED write", "thread begin write", "pool rest:POST:Other", "pool feign:PUT:Other",
-            "named write", "namedList write", "namedVirtual write", "pool named write", "pool response write"})
+            "named write", "namedList write", "namedVirtual write", "pool named write", "pool response write",
+            "ownQueue write"})
     void workWithoutTheXidIsRefused(String route) throws Exception {
         assertThat(run(shop, route)).contains(REFUSED);
         assertVetoed();
