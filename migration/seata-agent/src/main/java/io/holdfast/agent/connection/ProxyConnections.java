@@ -6,6 +6,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -43,7 +44,14 @@ final class ProxyConnections {
         return Arrays.asList(
                 Hook.onSeata("rm.datasource.exec.ExecuteTemplate", "execute", ProxyConnections::execute),
                 Hook.onSeata(PROXY, namedOneOf("commit", "setAutoCommit"), ProxyConnections::commit),
-                Hook.onSeata("rm.datasource.AbstractConnectionProxy", "close", ProxyConnections::close));
+                Hook.onSeata("rm.datasource.AbstractConnectionProxy", "close", ProxyConnections::close),
+                Hook.onSeata("rm.datasource.AbstractConnectionProxy", "prepareCall", call -> {
+                    if (Seata.xid() != null) {
+                        throw new SQLException(Veto.refuse("Seata's AT connection has no CallableStatement in a global"
+                                + " transaction. Use a prepared statement, as with MyBatis's statementType PREPARED"));
+                    }
+                    return null;
+                }));
     }
 
     /** Requires {@link Scope#AT_TEMPLATE}. */

@@ -208,6 +208,11 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void callableStatementIsRefused() {
+        assertRefused("has no CallableStatement", "call: " + write);
+    }
+
+    @Test
     void localTransactionMustEndThroughTheProxy() {
         assertRefused("was closed", write, "begin", write);
         for (String end : List.of("commit", "autoCommit", "plain: commit", "rollback")) {
