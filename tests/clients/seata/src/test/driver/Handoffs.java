@@ -20,7 +20,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.persistence.Entity;
@@ -58,6 +57,7 @@ final class Handoffs {
 
     private static final Executor POOL = Executors.newSingleThreadExecutor();
     private static final ScheduledExecutorService SCHEDULER = Executors.newScheduledThreadPool(1);
+    private static final BlockingQueue<Runnable> QUEUE = new LinkedBlockingQueue<>();
     private static final Semaphore GATE = new Semaphore(0);
 
     private static volatile FutureTask<String> forgotten;
@@ -217,7 +217,10 @@ final class Handoffs {
                 proxy.addAdvice(new AsyncExecutionInterceptor(new SimpleAsyncTaskExecutor()));
                 ((Runnable) proxy.getProxy()).run();
             }
-            case "ownQueue" -> consume(new LinkedBlockingQueue<>(List.of(task)));
+            case "consumer" -> {
+                QUEUE.add(task);
+                POOL.execute(new FutureTask<>(() -> Executors.callable(QUEUE.take()).call()));
+            }
             case "stage" -> {
                 CompletableFuture<String> reply = new CompletableFuture<>();
                 reply.thenRun(task);
@@ -262,12 +265,6 @@ final class Handoffs {
                 }
             }, 0);
             case "libraryThread" -> new HashedWheelTimer().newTimeout(timeout -> task.run(), 0, TimeUnit.SECONDS);
-            case "consumer" -> {
-                AtomicReference<BlockingQueue<Runnable>> queue = new AtomicReference<>();
-                outside(() -> queue.set(new LinkedBlockingQueue<>()));
-                consume(queue.get());
-                outside(() -> queue.get().add(task));
-            }
             case "foreignStage" -> {
                 CompletableFuture<String> shared = new CompletableFuture<>();
                 outside(() -> shared.thenRun(() -> {
@@ -281,10 +278,6 @@ final class Handoffs {
             }
             default -> throw new IllegalArgumentException("unknown step " + worker);
         }
-    }
-
-    private static void consume(BlockingQueue<Runnable> queue) {
-        POOL.execute(new FutureTask<>(() -> Executors.callable(queue.take()).call()));
     }
 
     private static void shareExecutor(Executor executor, Runnable task) throws Throwable {

@@ -3,8 +3,6 @@ package io.holdfast.agent.handoff;
 import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
 import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
-import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
-import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.JdkHook;
@@ -21,18 +19,10 @@ final class SharedWorkers {
     }
 
     static Stream<JdkHook> jdkHooks() {
-        // SynchronousQueue is missing because HikariCP passes connections through one.
-        Stream<JdkHook> consumers = Stream.of("ArrayBlockingQueue", "LinkedBlockingQueue", "LinkedBlockingDeque",
-                "PriorityBlockingQueue", "DelayQueue", "LinkedTransferQueue")
-                .map(name -> "java.util.concurrent." + name)
-                .flatMap(type -> Stream.of(
-                        JdkHook.onConstruction(type, queue -> ThreadOrigins.current().noteCreation(queue)),
-                        JdkHook.around(type, namedOneOf("take", "drainTo").or(named("poll").and(takesArguments(2))),
-                                queue -> ThreadOrigins.current().consume(queue))));
         // The scheduler of virtual threads must not wait for the locks of a TaskMap.
-        return Stream.concat(consumers, Stream.of(JdkHook.around("java.lang.VirtualThread",
+        return Stream.of(JdkHook.around("java.lang.VirtualThread",
                 method -> !method.isStatic() && method.getName().contains("RunContinuation"),
-                thread -> ThreadOrigins.current().withhold())));
+                thread -> ThreadOrigins.current().withhold()));
     }
 
     static Stream<Hook> hooks() {

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 final class ThreadOrigins {
 
     private static final TaskMap<Origin> STARTED = new TaskMap<>();
-    private static final TaskMap<Origin> CREATED_QUEUES = new TaskMap<>();
     private static final ThreadLocal<ThreadOrigins> CURRENT = ThreadLocal.withInitial(ThreadOrigins::new);
 
     private @Nullable Origin bound;
@@ -290,22 +289,6 @@ final class ThreadOrigins {
             hostXid = outerHostXid;
             leave.run();
         };
-    }
-
-    void noteCreation(Object queue) {
-        Origin creator = inherited != null ? inherited : forNewTask();
-        if (creator != null) {
-            CREATED_QUEUES.attach(queue, creator);
-        }
-    }
-
-    /**
-     * A task that waits on a shared queue then works for others. On one that its own origin has created, it waits for the work of that
-     * transaction, or for a response as client libraries do. Returns the code to run after the wait, if any.
-     */
-    @Nullable
-    Runnable consume(Object queue) {
-        return inherited == null || inherited.equals(CREATED_QUEUES.get(queue)) ? null : forget;
     }
 
     /** For a task that can run within another. Returns the code that leaves it. */
