@@ -47,7 +47,7 @@ final class RowInsertion implements Effect.Write {
                 inserted.size() == given.size() && after.size() == given.size() && after.keys(key).equals(inserted)
                         && (outcome.total() < 0 || outcome.total() == given.size()),
                 "the undo log does not have the inserted rows. List the key columns first, and bind each exactly as its column stores it."
-                        + " If a plugin adds a key as a literal, insert without a batch");
+                        + " If a plugin adds a key as a literal, insert without a batch. With keys from a sequence, insert one row at a time");
     }
 
     /** Omits the columns that the database generates. */
