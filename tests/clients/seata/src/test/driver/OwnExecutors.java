@@ -6,6 +6,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionHandler;
@@ -67,6 +69,31 @@ final class OwnExecutors {
             finished.countDown();
             pool.shutdown();
         }
+    }
+
+    /** Takes how the transaction submits a fork/join task that it has not created. */
+    static Object olderForkJoinTask(ApplicationContext beans, String... arguments) throws Exception {
+        String xid = RootContext.unbind();
+        CompletableFuture<Object> errors = new CompletableFuture<>();
+        ForkJoinTask<?> task = ForkJoinTask.adapt(() -> errors.complete(Leaks.run(beans, arguments[0])));
+        RootContext.bind(xid);
+        if (arguments[1].equals("fork")) {
+            var unused = task.fork();
+        } else {
+            ForkJoinPool.commonPool().execute(task);
+        }
+        return errors.get(1, TimeUnit.MINUTES);
+    }
+
+    /** Takes an xid. Returns the one that a task sees, whose submitter has bound it on the same pool and waits. */
+    static Object xidOfAwaitedTask(ApplicationContext beans, String... xid) throws Exception {
+        CompletableFuture<String> seen = new CompletableFuture<>();
+        ForkJoinPool.commonPool().execute(() -> {
+            RootContext.bind(xid[0]);
+            seen.complete(CompletableFuture.supplyAsync(RootContext::getXID, ForkJoinPool.commonPool()).join());
+            RootContext.unbind();
+        });
+        return seen.get(1, TimeUnit.MINUTES);
     }
 
     private static ThreadPoolExecutor saturated(CountDownLatch release, RejectedExecutionHandler handler) {

@@ -34,6 +34,7 @@ import org.apache.http.impl.client.HttpClientBuilder;
 import org.apache.http.impl.nio.client.HttpAsyncClientBuilder;
 import org.reactivestreams.Publisher;
 import org.slf4j.helpers.NOPLogger;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
@@ -109,6 +110,18 @@ public final class Clients {
             }
             case "jdk" -> HttpClient.newHttpClient().send(HttpRequest.newBuilder(URI.create(url)).header(header, value)
                     .method(method, HttpRequest.BodyPublishers.noBody()).build(), BodyHandlers.discarding());
+            case "namedVirtualThread" -> {
+                CompletableFuture<Void> sent = new CompletableFuture<>();
+                new VirtualThreadTaskExecutor("order-").execute(() -> {
+                    try {
+                        send("jdk");
+                        sent.complete(null);
+                    } catch (RuntimeException e) {
+                        sent.completeExceptionally(e);
+                    }
+                });
+                sent.join();
+            }
             case "sinkOne" -> {
                 Sinks.One<String> sink = Sinks.one();
                 sendOnSignal(sink.asMono(), () -> sink.tryEmitValue(""));

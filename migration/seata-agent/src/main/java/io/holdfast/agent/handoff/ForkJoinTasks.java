@@ -1,17 +1,21 @@
 package io.holdfast.agent.handoff;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import io.holdfast.agent.hook.JdkHook;
+import io.holdfast.agent.hook.Seata;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import net.bytebuddy.description.method.MethodDescription;
 import net.bytebuddy.description.type.TypeDescription;
 import net.bytebuddy.matcher.ElementMatcher;
-import net.bytebuddy.matcher.ElementMatchers;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows fork/join tasks, which include parallel streams and the stages of a {@code CompletableFuture}. A stage belongs to the thread that
@@ -25,19 +29,41 @@ final class ForkJoinTasks {
     }
 
     static Stream<JdkHook> jdkHooks() {
-        ElementMatcher<MethodDescription> bodies = ElementMatchers.namedOneOf("run", "tryFire");
-        return Stream.concat(
-                Stream.of(JdkHook.onConstruction(ForkJoinTask.class.getName(), ForkJoinTasks::create),
-                        JdkHook.around(ForkJoinTask.class.getName(), named("doExec"), ForkJoinTasks::enter)),
-                Stream.of(CompletableFuture.class.getDeclaredClasses()).filter(ForkJoinTask.class::isAssignableFrom)
-                        .filter(stage -> !TypeDescription.ForLoadedType.of(stage).getDeclaredMethods().filter(bodies)
-                                .isEmpty())
-                        .map(stage -> JdkHook.around(stage.getName(), bodies, ForkJoinTasks::enter)));
+        ElementMatcher<MethodDescription> bodies = namedOneOf("run", "tryFire");
+        Stream<JdkHook> stages = Stream.of(CompletableFuture.class.getDeclaredClasses())
+                .filter(ForkJoinTask.class::isAssignableFrom).filter(stage -> declares(stage, bodies))
+                .map(stage -> JdkHook.around(stage.getName(), bodies, ForkJoinTasks::enter));
+        ElementMatcher<MethodDescription> help = named("helpAsyncBlocker");
+        Stream<JdkHook> waits = Stream.of(ForkJoinPool.class).filter(pool -> declares(pool, help))
+                .map(pool -> JdkHook.replacingFirstArgument(pool.getName(), help, ForkJoinTasks::poolToHelp));
+        return Stream.of(stages, waits,
+                Stream.of(JdkHook.onConstruction(ForkJoinTask.class.getName(), ForkJoinTasks::follow),
+                        // A task can be older than the transaction that submits it.
+                        JdkHook.onFirstArgument(ForkJoinPool.class.getName(),
+                                namedOneOf("invoke", "execute", "submit").and(takesArguments(ForkJoinTask.class)),
+                                ForkJoinTasks::follow),
+                        JdkHook.around(ForkJoinTask.class.getName(), named("fork"), task -> {
+                            follow(task);
+                            return null;
+                        }), JdkHook.around(ForkJoinTask.class.getName(), named("doExec"), ForkJoinTasks::enter)))
+                .flatMap(Function.identity());
     }
 
-    private static void create(Object task) {
+    private static boolean declares(Class<?> type, ElementMatcher<MethodDescription> methods) {
+        return !TypeDescription.ForLoadedType.of(type).getDeclaredMethods().filter(methods).isEmpty();
+    }
+
+    /**
+     * Since Java 9, a worker runs other tasks while it waits for a future, as Seata's client does in each request. They would write in its
+     * local transaction.
+     */
+    private static @Nullable Object poolToHelp(@Nullable Object pool) {
+        return Seata.xid() != null || Seata.requiresGlobalLock() ? null : pool;
+    }
+
+    private static void follow(@Nullable Object task) {
         // A future creates a blocker for each thread that waits, as in every request of Seata's client.
-        if (task instanceof Delayed || task instanceof ForkJoinPool.ManagedBlocker) {
+        if (task == null || task instanceof Delayed || task instanceof ForkJoinPool.ManagedBlocker) {
             return;
         }
         Origin origin = ThreadOrigins.current().forNewTask();

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Follows tasks that get a thread of their own. */
 final class ThreadTasks {
 
+    private static final String SPRING = "org.springframework.core.task.";
     private static final Pattern DEFAULT_NAME = Pattern.compile("(Thread-\\d+)?");
     /** Methods that start a thread for their caller, as in {@code threads.forEach(Thread::start)}. */
     private static final Pattern INTERMEDIARY = Pattern.compile("io\\.holdfast\\.agent\\.|kotlin\\.concurrent\\.Threads"
@@ -32,8 +33,8 @@ final class ThreadTasks {
     }
 
     static Stream<Hook> hooks() {
-        return Stream.of(Hook.on(named("org.springframework.core.task.SimpleAsyncTaskExecutor"), named("doExecute"),
-                ThreadTasks::wrap));
+        return Stream.of(Hook.on(named(SPRING + "SimpleAsyncTaskExecutor"), named("doExecute"), ThreadTasks::wrap),
+                Hook.on(named(SPRING + "VirtualThreadTaskExecutor"), named("execute"), ThreadTasks::wrap));
     }
 
     /** Libraries name their background threads, so a named thread is a task only if the application starts it. */
@@ -54,7 +55,7 @@ final class ThreadTasks {
         return false;
     }
 
-    /** This executor has no queue in which the identity of a task could matter. */
+    /** These executors have no queue in which the identity of a task could matter. */
     private static @Nullable Completion wrap(Call call) {
         Origin origin = ThreadOrigins.current().forNewTask();
         if (origin != null) {

@@ -173,6 +173,11 @@ class SeataAgentHttpIT {
     }
 
     @Test
+    void aNamedVirtualThreadOfSpringIsFollowed() {
+        assertRefused(shop, "http:namedVirtualThread:POST:Other");
+    }
+
+    @Test
     void anIndependentTaskCannotForwardTheXid() {
         assertThat(handle("pool NOT_SUPPORTED http:feign:POST:TX_XID:" + managed.getAddress().getPort()))
                 .contains("would rejoin a suspended transaction");

@@ -118,6 +118,20 @@ class SeataAgentLeaksIT {
         assertThat(account.balance()).isEqualTo(101);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"fork", "execute"})
+    void forkJoinTaskIsFollowedFromItsSubmission(String submission) throws Exception {
+        Account account = database.newAccount();
+
+        assertThat(shop.scenario(shop.begin(), "OwnExecutors.olderForkJoinTask", account.update(5), submission))
+                .contains("would survive a rollback");
+    }
+
+    @Test
+    void waitingWorkerRunsNoTaskWithinItsTransaction() {
+        assertThat(shop.scenario("", "OwnExecutors.xidOfAwaitedTask", shop.begin())).isEqualTo("null");
+    }
+
     @Test
     void twoThreadsCannotWriteInOneLocalTransaction() throws Exception {
         Account account = database.newAccount();
