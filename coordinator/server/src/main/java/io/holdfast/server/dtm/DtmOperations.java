@@ -23,15 +23,18 @@ final class DtmOperations {
     }
 
     CompletableFuture<DtmResult> resetNextCronTime(DtmRequest request) throws DtmProblem {
-        String gid = DtmIds.gid(request.body());
-        // This protocol cannot confirm a retry that compensates a state machine.
-        return request.coordinator().peek(gid).thenCompose(found -> found != null && found.hasResources()
-                ? CompletableFuture.completedFuture(new DtmResult.Refused(ErrorCode.WRONG_STATE,
-                        "this is a Seata transaction; use holdfast tx retry", null))
-                : operate(request, gid, OperatorAction.RETRY, "resetNextCronTime on the dtm wire"));
+        return operate(request, DtmIds.gid(request.body()), OperatorAction.RETRY, "resetNextCronTime on the dtm wire");
     }
 
+    /** This protocol can neither confirm a retry that compensates a state machine, nor show what a settlement leaves behind. */
     private CompletableFuture<DtmResult> operate(DtmRequest request, String gid, OperatorAction action, String reason) {
+        return request.coordinator().peek(gid).thenCompose(found -> found != null && found.hasResources()
+                ? CompletableFuture.completedFuture(new DtmResult.Refused(ErrorCode.WRONG_STATE,
+                        "this is a Seata transaction; use holdfast tx retry or tx settle", null))
+                : submit(request, gid, action, reason));
+    }
+
+    private CompletableFuture<DtmResult> submit(DtmRequest request, String gid, OperatorAction action, String reason) {
         Command.Operate order = new Command.Operate(gid, action, ACTOR, reason);
         return request.coordinator().submit(order)
                 .thenApply(reply -> switch (reply.ofTransaction()) {

@@ -250,6 +250,7 @@ class SeataStateMachineIT {
     private static void forceRetry(Server server, String xid) throws Exception {
         String retry = "transactions/" + xid + "/operator/retry";
         assertThat(server.post("../dtmsvr/resetNextCronTime", Map.of("gid", xid))).isEqualTo(409);
+        assertThat(server.post("../dtmsvr/forceStop", Map.of("gid", xid))).isEqualTo(409);
         assertThat(server.post(retry, Map.of())).isEqualTo(409);
         assertThat(server.post(retry, Map.of("force", true))).isEqualTo(200);
     }
