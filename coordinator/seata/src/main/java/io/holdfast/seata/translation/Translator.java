@@ -14,12 +14,16 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Executes the requests of all nodes on the leader. Thread-safe. */
 public final class Translator {
 
     /** Why requests and calls fail after a restore. */
     public static final String SUSPENDED = "Seata's protocol is suspended after a restore, until an operator settles its incident. See holdfast tx list";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Translator.class);
 
     private final Supplier<CompletableFuture<Boolean>> isSuspended;
     private final Function<String, Coordinator> coordinators;
@@ -66,6 +70,11 @@ public final class Translator {
         return CompletableFuture.completedFuture(invocation).thenCompose(this::admit).exceptionally(failure -> {
             Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
             if (Failures.isRefusal(failure)) {
+                if (invocation.request() instanceof Request.AtTables) {
+                    // Its response may have no room for the reason.
+                    LOG.atError().addKeyValue("why", cause.getMessage())
+                            .log("cannot store or read the AT tables of a database");
+                }
                 return Failures.of(invocation, String.valueOf(cause.getMessage()));
             }
             throw new CompletionException(cause);

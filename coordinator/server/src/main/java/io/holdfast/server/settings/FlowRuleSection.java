@@ -105,7 +105,8 @@ record FlowRuleSection(Set<String> tenants, Predicate<String> isCaller, Diagnost
         String resource = rule.resource();
         if (!rule.namesCaller(isCaller)) {
             diagnostics.warn(entry.required("resource"),
-                    "no token is named " + resource + ", so the rule has no effect");
+                    "no token is named " + resource
+                            + ", so the rule has no effect unless a Seata application has that id");
         }
         if (!rule.namesTenant(tenants)) {
             diagnostics.warn(entry.required("limitApp"),

@@ -85,6 +85,9 @@ public final class SettingsParser {
         Map<String, String> byLowerCase = new HashMap<>();
         for (Field field : root.listAt("tenants")) {
             String name = field.name(TenantNames::isValid, TenantNames.ALLOWED);
+            if (name.matches("\\d+(\\.\\d+){3}")) {
+                throw field.error(name + " is an IP address, with which the xids of Seata start; choose another name");
+            }
             String other = byLowerCase.put(name.toLowerCase(Locale.ROOT), name);
             if (other != null) {
                 throw field.error(name + " is already declared as " + other + "; names must differ in more than case");

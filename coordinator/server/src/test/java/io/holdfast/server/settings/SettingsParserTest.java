@@ -105,6 +105,7 @@ class SettingsParserTest {
             tenant: [a] | tenant: unknown field
             tenants: [no] | quote it
             tenants: [acme, Acme] | tenants[1]
+            tenants: ["10.0.0.5"] | is an IP address
             tokens: {root: {role: admin, sha256: HASH}} | reserved
             tokens: {a: {role: boss, sha256: HASH}} | tokens.a.role
             tokens: {a: {role: viewer, role: admin, sha256: HASH}} | set twice
