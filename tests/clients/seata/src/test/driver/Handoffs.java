@@ -130,6 +130,13 @@ final class Handoffs {
             }
             case "bind" -> RootContext.bind(String.join(":", List.of(step).subList(1, step.length)));
             case "begin" -> GlobalTransactionContext.getCurrentOrCreate().begin();
+            case "failedInline" -> {
+                ProxyFactory proxy = new ProxyFactory((Runnable) () -> {
+                    throw new ArithmeticException("insufficient funds");
+                });
+                proxy.addAdvice(new AsyncExecutionInterceptor(Runnable::run));
+                ((Runnable) proxy.getProxy()).run();
+            }
             case "interrupt" -> Thread.currentThread().interrupt();
             case "response" -> new LinkedBlockingQueue<>(List.of("")).take();
             case "gate" -> GATE.acquire();
@@ -217,6 +224,14 @@ final class Handoffs {
                 proxy.addAdvice(new AsyncExecutionInterceptor(new SimpleAsyncTaskExecutor()));
                 ((Runnable) proxy.getProxy()).run();
             }
+            case "prototype" -> createBean("prototype", new Thread(task)::start);
+            case "startup" -> {
+                String xid = RootContext.unbind();
+                createBean("singleton", () -> {
+                    RootContext.bind(xid);
+                    new Thread(task).start();
+                });
+            }
             case "consumer" -> {
                 QUEUE.add(task);
                 POOL.execute(new FutureTask<>(() -> Executors.callable(QUEUE.take()).call()));
@@ -271,13 +286,19 @@ final class Handoffs {
                 }).thenRunAsync(task, POOL));
                 POOL.execute(() -> shared.complete(""));
             }
-            case "lazyBean" -> {
-                GenericApplicationContext context = new GenericApplicationContext();
-                context.registerBean(Thread.class, () -> new Thread(task), bean -> bean.setInitMethodName("start"));
-                context.refresh();
-            }
+            case "lazyBean" -> createBean("singleton", new Thread(task)::start);
             default -> throw new IllegalArgumentException("unknown step " + worker);
         }
+    }
+
+    private static void createBean(String scope, Runnable initialization) {
+        GenericApplicationContext context = new GenericApplicationContext();
+        context.registerBean(String.class, () -> {
+            initialization.run();
+            return "";
+        }, bean -> bean.setScope(scope));
+        context.refresh();
+        context.getBean(String.class);
     }
 
     private static void shareExecutor(Executor executor, Runnable task) throws Throwable {

@@ -40,6 +40,13 @@ final class SpringCallbacks {
                                 "an afterCommit callback of phase 2 has failed, and a fence skips it in the retry. Do its work before the commit"));
                     }
                 }),
+                Hook.on(named("org.springframework.aop.interceptor.AsyncExecutionAspectSupport"), named("handleError"),
+                        call -> () -> {
+                            if (call.failure() == null) {
+                                HiddenFailures.report(Seata.xid(),
+                                        "a void @Async method has failed within its transaction");
+                            }
+                        }),
                 Hook.on(named(SYNCHRONIZATION + "Utils"), named("triggerBeforeCompletion"), call -> {
                     IS_COMPLETING.set(true);
                     return IS_COMPLETING::remove;

@@ -28,7 +28,7 @@ public final class HandoffChecks {
 
     public static List<JdkHook> jdkHooks() {
         // Its classes must not load within the JDK's scheduling code.
-        ThreadOrigins.current();
+        ThreadOrigins.current().withhold().run();
         return Stream.of(PoolTasks.jdkHooks(), ForkJoinTasks.jdkHooks(), ThreadTasks.jdkHooks(), NestedTasks.jdkHooks(),
                 SharedWorkers.jdkHooks(), HttpClients.jdkHooks(), LostResponses.jdkHooks()).flatMap(Function.identity())
                 .collect(Collectors.toList());

@@ -6,6 +6,7 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.JdkHook;
+import io.holdfast.agent.hook.Members;
 import java.util.stream.Stream;
 import net.bytebuddy.description.type.TypeDescription;
 import net.bytebuddy.matcher.ElementMatcher;
@@ -27,7 +28,10 @@ final class SharedWorkers {
 
     static Stream<Hook> hooks() {
         return Stream.of(
-                startedBy(named(BEAN_FACTORY), "doCreateBean"),
+                Hook.on(named(BEAN_FACTORY), named("doCreateBean"),
+                        call -> (Boolean) Members.get(call.argument(1), "isSingleton")
+                                ? ThreadOrigins.current().withhold()::run
+                                : null),
                 startedBy(nameStartsWith("org.springframework.").and(nameEndsWith("ListenerContainer")), "start"),
                 // Netty, Guava, gRPC and Dubbo, which other libraries also relocate.
                 startedBy(nameEndsWith(".SingleThreadEventExecutor"), "doStartThread"),

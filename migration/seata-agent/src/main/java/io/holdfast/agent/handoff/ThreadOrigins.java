@@ -2,6 +2,7 @@ package io.holdfast.agent.handoff;
 
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.setting.Waiver;
+import java.util.Objects;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -24,14 +25,30 @@ final class ThreadOrigins {
     private final XidSources sources = new XidSources();
     private @Nullable Predicate<String> hasRespondedTo;
     private boolean isUnbindUnintended;
-    private int withholdings;
-    private final Runnable stopWithholding = () -> withholdings--;
+    private @Nullable Withholding withholding;
     private final Runnable forget = () -> inherited = null;
     private boolean isInForkedTask;
     private final Runnable leaveForkedTask = () -> {
         isInForkedTask = false;
         inherited = null;
     };
+
+    /** A scope whose tasks are shared workers, unless a transaction or fenced method begins within it. */
+    private final class Withholding implements Runnable {
+        private final @Nullable Withholding outer = withholding;
+        private final @Nullable Origin outerBound = bound;
+        private final @Nullable Origin outerFence = fence;
+
+        boolean applies() {
+            return (bound == null || outerBound != null && outerBound.isOf(bound.xid))
+                    && Objects.equals(fence, outerFence);
+        }
+
+        @Override
+        public void run() {
+            withholding = outer;
+        }
+    }
 
     private ThreadOrigins() {
     }
@@ -163,7 +180,7 @@ final class ThreadOrigins {
 
     @Nullable
     Origin forNewTask() {
-        if (withholdings > 0 || isHosted() && displaced() == null) {
+        if (withholding != null && withholding.applies() || isHosted() && displaced() == null) {
             return null;
         }
         Origin origin = owner();
@@ -335,7 +352,8 @@ final class ThreadOrigins {
 
     /** New tasks have no origin until the returned code has run. */
     Runnable withhold() {
-        withholdings++;
-        return stopWithholding;
+        Withholding scope = new Withholding();
+        withholding = scope;
+        return scope;
     }
 }

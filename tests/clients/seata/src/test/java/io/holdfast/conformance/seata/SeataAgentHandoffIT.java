@@ -88,7 +88,7 @@ class SeataAgentHandoffIT {
             "virtual pool future thread write", "decorated thread write", "pool hikari", "pool SUPPORTS write",
             "pool REQUIRED write", "thread begin write", "pool rest:POST:Other", "pool feign:PUT:Other",
             "named write", "namedList write", "namedVirtual write", "pool named write", "pool response write",
-            "consumer write"})
+            "consumer write", "prototype write", "startup write"})
     void workWithoutTheXidIsRefused(String route) throws Exception {
         assertThat(run(shop, route)).contains(REFUSED);
         assertVetoed();
@@ -120,6 +120,12 @@ class SeataAgentHandoffIT {
     void independentWorkIsAllowed(String route) throws Exception {
         assertThat(run(shop, route + " write")).isEqualTo(DONE);
         assertCommits(101);
+    }
+
+    @Test
+    void aDiscardedFailureOfAnInlineTaskIsAVeto() throws Exception {
+        assertThat(run(shop, "failedInline")).isEqualTo(DONE);
+        assertVetoed();
     }
 
     @Test
