@@ -100,8 +100,12 @@ public final class Clients {
 
     private void sendWith(String client) throws Exception {
         switch (client) {
-            case "urlConnection" -> {
+            case "urlConnection", "urlStream" -> {
                 HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
+                if (client.equals("urlStream")) {
+                    // It is then not repeated.
+                    connection.setFixedLengthStreamingMode(0);
+                }
                 connection.setRequestProperty(header, value);
                 // This turns the GET into a POST.
                 connection.setDoOutput(true);

@@ -9,12 +9,14 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.setting.Waiver;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Vetoes a transaction whose HTTP client can repeat a writing request on its own. Each attempt would commit as a branch. */
 final class LostResponses {
 
+    private static final String PARSER = "sun.net.www.http.HttpClient";
     private static final ThreadLocal<@Nullable LostResponses> AWAITED = new ThreadLocal<>();
 
     private final Origin origin;
@@ -30,7 +32,9 @@ final class LostResponses {
 
     static Stream<JdkHook> jdkHooks() {
         return Stream.of(JdkHook.around(HttpClients.URL_CONNECTION, named("getInputStream0"), LostResponses::await),
-                JdkHook.around("sun.net.www.http.HttpClient", named("parseHTTP"), client -> {
+                JdkHook.onFailure(PARSER, named("parseHTTP"),
+                        failure -> Optional.ofNullable(AWAITED.get()).ifPresent(LostResponses::veto)),
+                JdkHook.around(PARSER, named("parseHTTP"), client -> {
                     LostResponses request = AWAITED.get();
                     return request == null ? null : request.parse();
                 }));

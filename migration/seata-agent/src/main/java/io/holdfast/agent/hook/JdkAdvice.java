@@ -33,6 +33,15 @@ final class JdkAdvice {
         }
     }
 
+    static final class Failure {
+        @Advice.OnMethodExit(onThrowable = Throwable.class)
+        static void exit(@Observer Object observer, @Advice.Thrown Throwable failure) {
+            if (failure != null) {
+                ((Consumer<Throwable>) observer).accept(failure);
+            }
+        }
+    }
+
     static final class FirstArgument {
         @Advice.OnMethodEnter
         static void enter(@Observer Object observer, @Advice.Argument(0) Object argument) {

@@ -44,6 +44,11 @@ public final class JdkHook {
         return new JdkHook(className, methods, JdkAdvice.Result.class, observer);
     }
 
+    public static JdkHook onFailure(String className, ElementMatcher<? super MethodDescription> methods,
+            Consumer<Throwable> observer) {
+        return new JdkHook(className, methods, JdkAdvice.Failure.class, observer);
+    }
+
     public static JdkHook onConstruction(String className, Consumer<Object> observer) {
         return new JdkHook(className, ElementMatchers.isConstructor(), JdkAdvice.Construction.class, observer);
     }

@@ -260,7 +260,7 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"urlConnection", "okHttp", "okHttpAsync", "apache4", "apache5"})
+    @ValueSource(strings = {"urlStream", "urlConnection", "okHttp", "okHttpAsync", "apache4", "apache5"})
     void aWriteThatLosesItsResponsePreventsTheCommit(String client) {
         dropsNextResponse.set(true);
 
