@@ -149,7 +149,8 @@ public final class LockTable {
         if (queue != null) {
             for (long ticket : queue.headSet(request.ticket(), false).descendingSet()) {
                 Waiter earlier = Objects.requireNonNull(waiters.get(ticket));
-                if (!earlier.gid().equals(request.gid()) && !passesQueue(earlier, row.row())) {
+                if (!earlier.gid().equals(request.gid()) && earlier.locks().sharesDatabaseWith(request.locks())
+                        && !passesQueue(earlier, row.row())) {
                     blockers.add(earlier.gid());
                     return;
                 }

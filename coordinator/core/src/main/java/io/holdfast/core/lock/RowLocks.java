@@ -70,6 +70,11 @@ public final class RowLocks {
         return names;
     }
 
+    /** A common alias, such as {@link #ANY_DATABASE}, is not enough, because neither holds its rows under that name. */
+    boolean sharesDatabaseWith(RowLocks other) {
+        return database.equals(other.database) || aliases.contains(other.database) || other.aliases.contains(database);
+    }
+
     /** Each row under each name. */
     List<RowId> conflicting() {
         List<RowId> ids = new ArrayList<>(rows.size() * (aliases.size() + 1));
