@@ -224,6 +224,15 @@ final class Handoffs {
                 proxy.addAdvice(new AsyncExecutionInterceptor(new SimpleAsyncTaskExecutor()));
                 ((Runnable) proxy.getProxy()).run();
             }
+            case "timer" -> new Timer().schedule(new TimerTask() {
+                @Override
+                public void run() {
+                    task.run();
+                }
+            }, 0);
+            case "delayed" -> SCHEDULER.schedule(task, 10, TimeUnit.MILLISECONDS);
+            case "delayedExecutor" -> CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS).execute(task);
+            case "ownSequence" -> MoreExecutors.newSequentialExecutor(POOL).execute(task);
             case "prototype" -> createBean("prototype", new Thread(task)::start);
             case "startup" -> {
                 String xid = RootContext.unbind();
@@ -273,12 +282,6 @@ final class Handoffs {
             case "eventLoop" -> shareExecutor(new NioEventLoopGroup(1, Executors.newCachedThreadPool()), task);
             case "sequential" -> shareExecutor(MoreExecutors.newSequentialExecutor(POOL), task);
             case "periodic" -> SCHEDULER.scheduleAtFixedRate(task, 0, 1, TimeUnit.DAYS);
-            case "timer" -> new Timer().schedule(new TimerTask() {
-                @Override
-                public void run() {
-                    task.run();
-                }
-            }, 0);
             case "libraryThread" -> new HashedWheelTimer().newTimeout(timeout -> task.run(), 0, TimeUnit.SECONDS);
             case "foreignStage" -> {
                 CompletableFuture<String> shared = new CompletableFuture<>();

@@ -1,5 +1,7 @@
 package driver;
 
+import io.netty.util.HashedWheelTimer;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,6 +22,7 @@ import org.springframework.mock.web.MockHttpServletResponse;
 final class Leaks {
 
     private static final int LONG_TIMEOUT_MILLIS = 300_000;
+    private static final HashedWheelTimer UNRELATED = new HashedWheelTimer(new DefaultThreadFactory("unrelated", true));
 
     private Leaks() {
     }
@@ -85,15 +88,15 @@ final class Leaks {
         return stage.get();
     }
 
-    /** Binds the xid unless it is empty. A delayed task has no origin. */
+    /** Binds the xid unless it is empty. The thread of a library has no origin. */
     static void onUnrelatedThread(String xid, Runnable work) {
-        CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, Runnable::run).execute(() -> {
+        UNRELATED.newTimeout(timeout -> {
             if (!xid.isEmpty()) {
                 RootContext.bind(xid);
             }
             work.run();
             RootContext.unbind();
-        });
+        }, 0, TimeUnit.SECONDS);
     }
 
     /** Takes steps, which a task runs with the xid and again after its unbind. Returns both errors. */

@@ -6,7 +6,6 @@ import io.holdfast.agent.hook.JdkHook;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RunnableScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import net.bytebuddy.description.method.MethodDescription;
 import net.bytebuddy.matcher.ElementMatcher;
@@ -44,10 +43,10 @@ final class PoolTasks {
         }
     }
 
-    /** A delayed task may be a poller that reschedules itself. */
+    /** A periodic task outlasts any transaction. */
     private static void schedule(@Nullable Object task) {
         RunnableScheduledFuture<?> scheduled = (RunnableScheduledFuture<?>) task;
-        if (scheduled != null && !scheduled.isPeriodic() && scheduled.getDelay(TimeUnit.NANOSECONDS) <= 0) {
+        if (scheduled != null && !scheduled.isPeriodic()) {
             submit(task);
         }
     }

@@ -88,7 +88,8 @@ class SeataAgentHandoffIT {
             "virtual pool future thread write", "decorated thread write", "pool hikari", "pool SUPPORTS write",
             "pool REQUIRED write", "thread begin write", "pool rest:POST:Other", "pool feign:PUT:Other",
             "named write", "namedList write", "namedVirtual write", "pool named write", "pool response write",
-            "consumer write", "prototype write", "startup write"})
+            "timer write", "delayed write", "delayedExecutor write", "ownSequence write", "consumer write",
+            "prototype write", "startup write"})
     void workWithoutTheXidIsRefused(String route) throws Exception {
         assertThat(run(shop, route)).contains(REFUSED);
         assertVetoed();
@@ -114,7 +115,7 @@ class SeataAgentHandoffIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"NOT_SUPPORTED pool", "pool NOT_SUPPORTED", "pool NOT_SUPPORTED thread",
-            "pool REQUIRES_NEW", "lazyPool", "lazyForkJoin", "eventLoop", "sequential", "periodic", "timer",
+            "pool REQUIRES_NEW", "lazyPool", "lazyForkJoin", "eventLoop", "sequential", "periodic",
             "foreignStage", "lazyBean", "libraryThread", "NOT_SUPPORTED named",
             "pool rest:POST:Other:mail feign:POST:Other:mail NOT_SUPPORTED"})
     void independentWorkIsAllowed(String route) throws Exception {
