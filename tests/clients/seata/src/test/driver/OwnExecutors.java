@@ -14,6 +14,8 @@ import java.util.concurrent.RejectedExecutionHandler;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.seata.core.context.RootContext;
+import org.apache.seata.tm.api.GlobalTransaction;
+import org.apache.seata.tm.api.GlobalTransactionContext;
 import org.springframework.context.ApplicationContext;
 
 /** Executors and handlers of rejections that applications write. Each scenario takes steps of {@link Sessions} first, and returns their errors. */
@@ -71,16 +73,27 @@ final class OwnExecutors {
         }
     }
 
-    /** Takes how the transaction submits a fork/join task that it has not created. */
-    static Object olderForkJoinTask(ApplicationContext beans, String... arguments) throws Exception {
+    /** Takes how the transaction submits a task, and whether an earlier transaction has created that. */
+    static Object olderTask(ApplicationContext beans, String... arguments) throws Exception {
         String xid = RootContext.unbind();
         CompletableFuture<Object> errors = new CompletableFuture<>();
-        ForkJoinTask<?> task = ForkJoinTask.adapt(() -> errors.complete(Leaks.run(beans, arguments[0])));
+        GlobalTransaction earlier = GlobalTransactionContext.createNew();
+        if (Boolean.parseBoolean(arguments[2])) {
+            earlier.begin();
+        }
+        Callable<Boolean> work = () -> errors.complete(Leaks.run(beans, arguments[0]));
+        ForkJoinTask<?> task = ForkJoinTask.adapt(work);
+        FutureTask<Boolean> future = new FutureTask<>(work);
+        if (earlier.getXid() != null) {
+            earlier.commit();
+        }
         RootContext.bind(xid);
-        if (arguments[1].equals("fork")) {
-            var unused = task.fork();
-        } else {
-            ForkJoinPool.commonPool().execute(task);
+        switch (arguments[1]) {
+            case "fork" -> {
+                var unused = task.fork();
+            }
+            case "execute" -> ForkJoinPool.commonPool().execute(task);
+            default -> new Thread(future).start();
         }
         return errors.get(1, TimeUnit.MINUTES);
     }

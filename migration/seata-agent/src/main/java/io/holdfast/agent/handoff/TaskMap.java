@@ -27,6 +27,10 @@ final class TaskMap<V> {
         return earlier == null ? value : earlier;
     }
 
+    void replace(Object task, V value) {
+        values.replace(new Key(task, null), value);
+    }
+
     private static final class Key extends WeakReference<Object> {
 
         private final int hash;

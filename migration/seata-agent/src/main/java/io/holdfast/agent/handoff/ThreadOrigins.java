@@ -100,9 +100,7 @@ final class ThreadOrigins {
     /** The transaction for which this thread works without an xid. */
     @Nullable
     Origin lost() {
-        return bound == null && inherited != null && inherited.restrictsTasks() && !isSuspended(inherited)
-                ? inherited
-                : null;
+        return bound == null && restricts(inherited) ? inherited : null;
     }
 
     /**
@@ -258,9 +256,13 @@ final class ThreadOrigins {
         return bound == null && hostXid == null ? enter(origin) : enterWithXid(origin);
     }
 
-    /** Without an origin of its own, the task keeps that of its submitter, whose transaction can begin after its creation. */
+    /** Unless its creator still restricts it, the task keeps the origin of its submitter, whose transaction can begin later. */
     Runnable enterCreated(@Nullable Origin origin) {
-        return enterNested(origin == null && bound == null ? inherited : origin);
+        return enterNested(bound == null && inherited != null && !restricts(origin) ? inherited : origin);
+    }
+
+    static boolean restricts(@Nullable Origin origin) {
+        return origin != null && origin.restrictsTasks() && !isSuspended(origin);
     }
 
     /** For a task that its submitter runs. If it unbinds the xid, the submitter counts as a task of its own transaction. */

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions that an application begins, binds and decides through the client's API, under the agent. */
@@ -119,11 +120,12 @@ class SeataAgentLeaksIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"fork", "execute"})
-    void forkJoinTaskIsFollowedFromItsSubmission(String submission) throws Exception {
+    @CsvSource({"fork,false", "execute,false", "future,false", "fork,true", "execute,true", "future,true"})
+    void olderTaskIsFollowedFromItsSubmission(String submission, String isOfEarlierTransaction) throws Exception {
         Account account = database.newAccount();
 
-        assertThat(shop.scenario(shop.begin(), "OwnExecutors.olderForkJoinTask", account.update(5), submission))
+        assertThat(shop.scenario(shop.begin(), "OwnExecutors.olderTask", account.update(5), submission,
+                isOfEarlierTransaction))
                 .contains("would survive a rollback");
     }
 
