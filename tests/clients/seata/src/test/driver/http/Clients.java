@@ -114,6 +114,14 @@ public final class Clients {
             }
             case "jdk" -> HttpClient.newHttpClient().send(HttpRequest.newBuilder(URI.create(url)).header(header, value)
                     .method(method, HttpRequest.BodyPublishers.noBody()).build(), BodyHandlers.discarding());
+            case "jdkUnawaited" -> HttpClient.newHttpClient().sendAsync(HttpRequest.newBuilder(URI.create(url))
+                    .header(header, value).method(method, HttpRequest.BodyPublishers.noBody()).build(),
+                    BodyHandlers.discarding());
+            case "restClientTimeout" -> {
+                JdkClientHttpRequestFactory factory = new JdkClientHttpRequestFactory();
+                factory.setReadTimeout(500);
+                restClient(factory, header);
+            }
             case "namedVirtualThread" -> {
                 CompletableFuture<Void> sent = new CompletableFuture<>();
                 new VirtualThreadTaskExecutor("order-").execute(() -> {

@@ -62,7 +62,8 @@ final class GrpcCalls {
         Server server = serve(isDirect
                 ? InProcessServerBuilder.forName(name).directExecutor()
                 : NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).executor(SERVER_THREAD), method,
-                handler, options.endsWith("async") ? task -> new Thread(task).start() : Runnable::run);
+                options.endsWith("failing") ? () -> String.valueOf(Integer.parseInt("")) : handler,
+                options.endsWith("async") ? task -> new Thread(task).start() : Runnable::run);
         ManagedChannelBuilder<?> builder = isDirect
                 ? InProcessChannelBuilder.forName(name).directExecutor()
                 : ManagedChannelBuilder.forAddress("127.0.0.1", server.getPort()).usePlaintext();
@@ -73,6 +74,7 @@ final class GrpcCalls {
                 case "header" -> builder.intercept(MetadataUtils.newAttachHeadersInterceptor(header("TX_XID")));
                 case "credentials" -> call = call.withCallCredentials(credentials("Other"));
                 case "xidCredentials" -> call = call.withCallCredentials(credentials("TX_XID"));
+                case "deadline" -> call = call.withDeadlineAfter(2, TimeUnit.SECONDS);
                 case "unmanaged" -> builder.overrideAuthority("127.0.0.2");
                 default -> {
                 }

@@ -9,7 +9,9 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import java.lang.reflect.Proxy;
+import java.net.ConnectException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ApacheAsyncRequests {
 
     private static final String CLIENT = "org.apache.hc.client5.http.impl.async.";
+    private static final String HANDLER = "AsyncClientExchangeHandler";
     /** Each exchange has one runtime, including its retries and redirects. */
     private static final TaskMap<Origin> ORIGINS = new TaskMap<>();
 
@@ -45,14 +48,30 @@ final class ApacheAsyncRequests {
     private static @Nullable Completion checkHandler(@Nullable Origin origin, Call call, int index)
             throws ClassNotFoundException {
         if (origin != null) {
-            call.arguments()[index] = filterFirstArgument(call.argument(index), "AsyncClientExchangeHandler",
-                    "produceRequest",
+            AtomicReference<CallOutcome> outcome = new AtomicReference<>(CallOutcome.UNKNOWN);
+            Object handler = observe(call.argument(index), outcome);
+            call.arguments()[index] = filterFirstArgument(handler, HANDLER, "produceRequest",
                     channel -> filterFirstArgument(channel, "RequestChannel", "sendRequest", request -> {
-                        HttpClients.checkApache5(origin, request);
+                        HttpClients.checkApache5(origin, request)
+                                .ifPresent(writing -> writing.await(outcome::get));
                         return request;
                     }));
         }
         return null;
+    }
+
+    /** A minimal client produces its request before it connects. */
+    private static Object observe(Object handler, AtomicReference<CallOutcome> outcome) throws ClassNotFoundException {
+        Object observed = filterFirstArgument(handler, HANDLER, "consumeResponse", response -> {
+            outcome.set(CallOutcome.ofStatus(HttpClients.statusOfApache5(response)));
+            return response;
+        });
+        return filterFirstArgument(observed, HANDLER, "failed", failure -> {
+            if (failure instanceof ConnectException) {
+                outcome.set(CallOutcome.KNOWN);
+            }
+            return failure;
+        });
     }
 
     private static Object filterFirstArgument(Object target, String interfaceName, String methodName,

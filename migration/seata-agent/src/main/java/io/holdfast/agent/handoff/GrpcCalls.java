@@ -7,8 +7,10 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
+import java.net.ConnectException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,9 @@ final class GrpcCalls {
     private static final String INTERNAL = "io.grpc.internal.";
     /** Each check receives the xid. Its key is the call, or with credentials the call's own copy of its method descriptor. */
     private static final TaskMap<Consumer<@Nullable Object>> CHECKS = new TaskMap<>();
+    /** The key is the call's own copy of its method descriptor, because a channel can delegate to another call. */
+    private static final TaskMap<WritingCall> WRITING = new TaskMap<>();
+    private static final TaskMap<AtomicReference<CallOutcome>> OUTCOMES = new TaskMap<>();
 
     private GrpcCalls() {
     }
@@ -29,6 +34,8 @@ final class GrpcCalls {
                 Hook.on(namedOneOf(INTERNAL + "ClientCallImpl", INTERNAL + "DelayedClientCall",
                         INTERNAL + "ManagedChannelImpl$ConfigSelectingClientCall"),
                         named("start"), GrpcCalls::start),
+                Hook.on(named(INTERNAL + "ClientCallImpl"), named("startInternal"), GrpcCalls::await),
+                Hook.on(named(INTERNAL + "ClientCallImpl"), named("closeObserver"), GrpcCalls::close),
                 Hook.on(named(INTERNAL + "MetadataApplierImpl"), named("apply"), GrpcCalls::applyCredentials));
     }
 
@@ -41,10 +48,14 @@ final class GrpcCalls {
         String service = ((String) Members.get(method, "getFullMethodName")).split("/", -1)[0];
         Object authority = Members.get(call.target(), "authority");
         Consumer<@Nullable Object> check = xid -> HttpRule.checkRpc(origin, "gRPC", service, authority, xid);
+        call.arguments()[0] = Members.get(Members.get(method, "toBuilder"), "build");
+        if (!Infrastructure.isService(service)) {
+            WritingCall.of(origin, "POST", "https://" + authority, "a gRPC call of " + service)
+                    .ifPresent(writing -> WRITING.attach(call.argument(0), writing));
+        }
         if (Members.call(call.argument(1), "getCredentials") == null) {
             return () -> Optional.ofNullable(call.result()).ifPresent(created -> CHECKS.attach(created, check));
         }
-        call.arguments()[0] = Members.get(Members.get(method, "toBuilder"), "build");
         CHECKS.attach(call.argument(0), check);
         return null;
     }
@@ -55,6 +66,40 @@ final class GrpcCalls {
             check.accept(xidOf(call.argument(1)));
         }
         return null;
+    }
+
+    private static @Nullable Completion await(Call call) {
+        WritingCall writing = WRITING.get(Members.field(call.target(), "method"));
+        if (writing != null && Members.has(call.target(), "closeObserver")) {
+            writing.await(OUTCOMES.attach(call.target(), new AtomicReference<>(CallOutcome.UNKNOWN))::get);
+        }
+        return null;
+    }
+
+    private static @Nullable Completion close(Call call) {
+        AtomicReference<CallOutcome> outcome = OUTCOMES.get(call.target());
+        if (outcome != null) {
+            outcome.set(outcomeOf(call.argument(1)));
+        }
+        return null;
+    }
+
+    private static CallOutcome outcomeOf(Object status) {
+        switch (Members.get(status, "getCode").toString()) {
+            case "UNAVAILABLE" :
+                return Members.call(status, "getCause") instanceof ConnectException
+                        ? CallOutcome.KNOWN
+                        : CallOutcome.UNKNOWN;
+            case "CANCELLED" :
+            case "DEADLINE_EXCEEDED" :
+                return CallOutcome.UNKNOWN;
+            case "UNKNOWN" :
+            case "INTERNAL" :
+            case "DATA_LOSS" :
+                return CallOutcome.FAILED;
+            default :
+                return CallOutcome.KNOWN;
+        }
     }
 
     private static @Nullable Completion applyCredentials(Call call) throws ClassNotFoundException {

@@ -18,7 +18,7 @@ public final class HandoffChecks {
         return Stream
                 .of(Bindings.hooks(), ThreadTasks.hooks(), NestedTasks.hooks(), Listeners.hooks(),
                         SharedWorkers.hooks(),
-                        OutboundCalls.hooks(),
+                        OutboundCalls.hooks(), AwaitedCalls.hooks(),
                         HttpClients.hooks(), OkHttpTasks.hooks(), ReactorRequests.hooks(), Infrastructure.hooks(),
                         InProcessCalls.hooks(),
                         JettyRequests.hooks(), ApacheAsyncRequests.hooks(),
@@ -30,7 +30,8 @@ public final class HandoffChecks {
         // Its classes must not load within the JDK's scheduling code.
         ThreadOrigins.current().withhold().run();
         return Stream.of(PoolTasks.jdkHooks(), ForkJoinTasks.jdkHooks(), ThreadTasks.jdkHooks(), NestedTasks.jdkHooks(),
-                SharedWorkers.jdkHooks(), HttpClients.jdkHooks(), LostResponses.jdkHooks()).flatMap(Function.identity())
+                SharedWorkers.jdkHooks(), HttpClients.jdkHooks(), UrlConnectionResponses.jdkHooks(),
+                JdkRequests.jdkHooks()).flatMap(Function.identity())
                 .collect(Collectors.toList());
     }
 }

@@ -2,7 +2,6 @@ package io.holdfast.agent.handoff;
 
 import static io.holdfast.agent.handoff.HttpRule.XID;
 import static net.bytebuddy.matcher.ElementMatchers.named;
-import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import io.holdfast.agent.hook.Call;
@@ -14,6 +13,8 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.ProtocolException;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import net.bytebuddy.description.method.MethodDescription;
 import net.bytebuddy.matcher.ElementMatcher;
@@ -36,21 +37,20 @@ final class HttpClients {
         return Stream.of(
                 JdkHook.onConstruction(URL_CONNECTION, HttpClients::markUrlConnection),
                 JdkHook.around(URL_CONNECTION, named("writeRequests"),
-                        HttpClients::checkUrlConnection),
-                JdkHook.replacingFirstArgument("jdk.internal.net.http.HttpClientFacade",
-                        namedOneOf("send", "sendAsync"),
-                        JdkRequests::check));
+                        HttpClients::checkUrlConnection));
     }
 
     static Stream<Hook> hooks() {
         return Stream.of(
                 client("okhttp3.internal.http.CallServerInterceptor", named("intercept"), HttpClients::checkOkHttp),
                 client("org.apache.http.protocol.HttpRequestExecutor", named("execute"),
-                        (origin, call) -> checkApache4(origin, call.argument(0), call.argument(2)).after(call)),
+                        (origin, call) -> after(call, checkApache4(origin, call.argument(0), call.argument(2)),
+                                HttpClients::statusOfApache4)),
                 client("org.apache.http.impl.nio.client.AbstractClientExchangeHandler", named("requestConnection"),
                         HttpClients::checkApache4Async),
                 client("org.apache.hc.core5.http.impl.io.HttpRequestExecutor", named("execute").and(takesArguments(4)),
-                        (origin, call) -> checkApache5(origin, call.argument(0)).after(call)));
+                        (origin, call) -> after(call, checkApache5(origin, call.argument(0)),
+                                HttpClients::statusOfApache5)));
     }
 
     private static Hook client(String className, ElementMatcher<? super MethodDescription> methods, Adapter adapter) {
@@ -87,32 +87,64 @@ final class HttpClients {
         RequestMarker.add(origin, Members.get(request, "url"), (name, value) -> Members.setField(call.argument(0),
                 "request",
                 Members.get(Members.get(Members.get(request, "newBuilder"), "header", name, value), "build")));
-        return new LostResponses(origin, Members.get(request, "method"), Members.get(request, "url")).after(call);
+        return after(call, WritingCall.overHttp(origin, Members.get(request, "method"), Members.get(request, "url")),
+                response -> (Integer) Members.get(response, "code"));
+    }
+
+    /** These clients can repeat an attempt on their own, and each one would commit as a branch. */
+    private static Completion after(Call attempt, Optional<WritingCall> writing, ToIntFunction<Object> status) {
+        return () -> writing.ifPresent(call -> {
+            Object response = attempt.result();
+            if (response != null) {
+                call.report(CallOutcome.ofStatus(status.applyAsInt(response)));
+            } else if (attempt.failure() instanceof IOException) {
+                call.report(CallOutcome.UNKNOWN);
+            }
+        });
+    }
+
+    private static int statusOfApache4(Object response) {
+        return (Integer) Members.get(Members.get(response, "getStatusLine"), "getStatusCode");
+    }
+
+    static int statusOfApache5(Object response) {
+        return (Integer) Members.get(response, "getCode");
     }
 
     private static @Nullable Completion checkApache4Async(Origin origin, Call call) {
         Object request = Members.call(call.target(), "getCurrentRequest");
         // A pipeline generates its requests later.
         if (request != null) {
-            checkApache4(origin, request, Objects.requireNonNull(Members.field(call.target(), "localContext")));
+            Object context = Objects.requireNonNull(Members.field(call.target(), "localContext"));
+            checkApache4(origin, request, context).ifPresent(writing -> writing.await(() -> outcomeOfApache4(context)));
         }
         return null;
     }
 
-    private static LostResponses checkApache4(Origin origin, Object request, Object context) {
+    private static CallOutcome outcomeOfApache4(Object context) {
+        Object response = Members.call(context, "getAttribute", "http.response");
+        if (response != null) {
+            return CallOutcome.ofStatus(statusOfApache4(response));
+        }
+        return Members.call(context, "getAttribute", "http.connection") == null
+                ? CallOutcome.KNOWN
+                : CallOutcome.UNKNOWN;
+    }
+
+    private static Optional<WritingCall> checkApache4(Origin origin, Object request, Object context) {
         return checkApache(origin, request, Members.get(Members.get(request, "getRequestLine"), "getMethod"),
                 String.valueOf(Members.call(context, "getAttribute", "http.target_host")));
     }
 
-    static LostResponses checkApache5(Origin origin, Object request) {
+    static Optional<WritingCall> checkApache5(Origin origin, Object request) {
         return checkApache(origin, request, Members.get(request, "getMethod"),
                 Members.call(request, "getScheme") + "://" + Members.call(request, "getAuthority"));
     }
 
-    private static LostResponses checkApache(Origin origin, Object request, Object method, String url) {
+    private static Optional<WritingCall> checkApache(Origin origin, Object request, Object method, String url) {
         Object header = Members.call(request, "getFirstHeader", XID);
         HttpRule.check(origin, method, url, header == null ? null : Members.call(header, "getValue"));
         RequestMarker.add(origin, url, (name, value) -> Members.call(request, "setHeader", name, value));
-        return new LostResponses(origin, method, url);
+        return WritingCall.overHttp(origin, method, url);
     }
 }

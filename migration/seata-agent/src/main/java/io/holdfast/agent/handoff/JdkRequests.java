@@ -1,11 +1,20 @@
 package io.holdfast.agent.handoff;
 
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.hook.JdkHook;
 import io.holdfast.agent.hook.Members;
+import java.net.ConnectException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the {@link HttpRule} and the {@link RequestMarker} to the immutable requests of {@code java.net.http}, which Java 8 lacks. */
@@ -13,12 +22,23 @@ final class JdkRequests {
 
     private static final String REQUEST = "java.net.http.HttpRequest";
     private static final List<String> WITHOUT_BODY = Arrays.asList("GET", "DELETE", "HEAD");
+    private static final ThreadLocal<@Nullable WritingCall> SENDING = new ThreadLocal<>();
 
     private JdkRequests() {
     }
 
+    static Stream<JdkHook> jdkHooks() {
+        return Stream.of(
+                JdkHook.replacingFirstArgument("jdk.internal.net.http.HttpClientFacade",
+                        namedOneOf("send", "sendAsync"),
+                        JdkRequests::check),
+                // The blocking method also calls it.
+                JdkHook.onResult("jdk.internal.net.http.HttpClientImpl", named("sendAsync"), JdkRequests::await));
+    }
+
     /** Returns the request to send. */
-    static @Nullable Object check(@Nullable Object request) {
+    private static @Nullable Object check(@Nullable Object request) {
+        SENDING.remove();
         Origin origin = ThreadOrigins.current().caller();
         if (origin == null || request == null) {
             return request;
@@ -28,7 +48,30 @@ final class JdkRequests {
         HttpRule.check(origin, read(request, "method"), uri, xid.orElse(null));
         AtomicReference<Object> marked = new AtomicReference<>(request);
         RequestMarker.add(origin, uri, (name, value) -> marked.set(withHeader(request, name, value)));
+        WritingCall.overHttp(origin, read(request, "method"), uri).ifPresent(SENDING::set);
         return marked.get();
+    }
+
+    private static void await(@Nullable Object response) {
+        WritingCall call = SENDING.get();
+        SENDING.remove();
+        if (call != null && response != null) {
+            call.await(() -> outcomeOf((CompletableFuture<?>) response));
+        }
+    }
+
+    private static CallOutcome outcomeOf(CompletableFuture<?> future) {
+        try {
+            Object response = future.getNow(null);
+            Class<?> api = api("java.net.http.HttpResponse");
+            return CallOutcome
+                    .ofStatus(api.isInstance(response) ? (Integer) Members.getThrough(api, response, "statusCode") : 0);
+        } catch (CompletionException | CancellationException e) {
+            return e.getCause() instanceof ConnectException
+                    || api("java.net.http.HttpConnectTimeoutException").isInstance(e.getCause())
+                            ? CallOutcome.KNOWN
+                            : CallOutcome.UNKNOWN;
+        }
     }
 
     /** The JDK can copy a request only since Java 16. */

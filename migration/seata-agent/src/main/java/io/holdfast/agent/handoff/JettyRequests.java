@@ -50,6 +50,9 @@ final class JettyRequests {
             // In each version, this is the mutable implementation.
             RequestMarker.add(origin, url, (name, value) -> Members
                     .call(Objects.requireNonNull(Members.field(request, "headers")), "put", name, value));
+            Object response = Members.get(call.argument(0), "getResponse");
+            WritingCall.overHttp(origin, Members.get(request, "getMethod"), url).ifPresent(
+                    writing -> writing.await(() -> CallOutcome.ofStatus((Integer) Members.get(response, "getStatus"))));
         } catch (Exception refusal) {
             // An exception on this thread would not reach the caller.
             Members.call(request, "abort", refusal);

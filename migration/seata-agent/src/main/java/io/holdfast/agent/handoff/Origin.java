@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A global transaction as the origin of tasks. It lasts until it commits, or for a minute after it has left this process or rolled back. A fenced
  * method has one of its own. Thread-safe.
  */
-final class Origin {
+class Origin {
 
     /** A task that nobody waits for can still be about to write. */
     private static final long GRACE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -34,6 +34,7 @@ final class Origin {
     private int holders;
     /** Makes a commit and a veto wait for each other. */
     private final Lock vetoing = new ReentrantLock();
+    private final AwaitedCalls awaitedCalls = new AwaitedCalls();
     private volatile boolean isLaunchedHere;
     private volatile @Nullable String launchingTaskXid;
     private volatile boolean hasEnded;
@@ -72,6 +73,7 @@ final class Origin {
 
     /** Until {@link #endCommit}, a task without the xid waits, because its work is only independent if the commit succeeds. */
     void beginCommit() {
+        awaitedCalls.settle();
         vetoing.lock();
     }
 
@@ -79,7 +81,7 @@ final class Origin {
     void endCommit(boolean hasSucceeded) {
         try {
             if (hasSucceeded) {
-                hasEnded = true;
+                end();
             } else {
                 leave();
                 HELD.putIfAbsent(xid, this);
@@ -96,11 +98,24 @@ final class Origin {
             }
             HELD.remove(xid, this);
         }
+        awaitedCalls.settle();
         leave();
+    }
+
+    /** False in its launcher, and while several requests have its xid. */
+    boolean hasOneHolder() {
+        synchronized (HELD) {
+            return holders == 1;
+        }
+    }
+
+    AwaitedCalls awaitedCalls() {
+        return awaitedCalls;
     }
 
     /** For the end of its work in this process, while the transaction is not known to commit. */
     void leave() {
+        awaitedCalls.close();
         leftNanos = System.nanoTime();
         hasLeft = true;
     }
@@ -110,6 +125,7 @@ final class Origin {
     }
 
     void end() {
+        awaitedCalls.close();
         vetoing.lock();
         hasEnded = true;
         vetoing.unlock();

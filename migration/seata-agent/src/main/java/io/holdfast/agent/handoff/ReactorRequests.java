@@ -61,6 +61,16 @@ final class ReactorRequests {
             Object headers = Members.get(request, "requestHeaders");
             HttpRule.check(origin, Members.get(request, "method"), url, Members.call(headers, "get", HttpRule.XID));
             RequestMarker.add(origin, url, (name, value) -> Members.call(headers, "set", name, value));
+            WritingCall.overHttp(origin, Members.get(request, "method"), url)
+                    .ifPresent(writing -> writing.await(() -> outcomeOf(request)));
         };
+    }
+
+    /** The client repeats a request whose connection has closed before its headers were sent. */
+    private static CallOutcome outcomeOf(Object request) {
+        if (Members.field(request, "responseState") != null) {
+            return CallOutcome.ofStatus((Integer) Members.get(Members.get(request, "status"), "code"));
+        }
+        return (Boolean) Members.get(request, "hasSentHeaders") ? CallOutcome.UNKNOWN : CallOutcome.KNOWN;
     }
 }

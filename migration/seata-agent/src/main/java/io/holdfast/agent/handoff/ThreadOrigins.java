@@ -345,6 +345,7 @@ final class ThreadOrigins {
         return () -> {
             fence = outer;
             if (origin.submitter == Submitter.FENCED_TRY) {
+                origin.awaitedCalls().settle();
                 origin.leave();
             } else {
                 origin.end();

@@ -8,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ class SeataAgentHttpIT {
             .getBytes(StandardCharsets.UTF_8);
 
     private final AtomicBoolean dropsNextResponse = new AtomicBoolean();
+    private final AtomicInteger status = new AtomicInteger();
     private final AtomicInteger received = new AtomicInteger();
     private final List<String> markers = new CopyOnWriteArrayList<>();
     private final AtomicReference<Map<String, List<String>>> lastHeaders = new AtomicReference<>();
@@ -75,7 +77,7 @@ class SeataAgentHttpIT {
                             throw new IOException("planned loss of the connection");
                         }
                         exchange.getResponseHeaders().add("Content-Type", "application/json");
-                        exchange.sendResponseHeaders(200, TOKEN.length);
+                        exchange.sendResponseHeaders(status.get(), TOKEN.length);
                         exchange.getResponseBody().write(TOKEN);
                     }
                 });
@@ -86,6 +88,7 @@ class SeataAgentHttpIT {
     @BeforeEach
     void begin() {
         received.set(0);
+        status.set(200);
         markers.clear();
         xid = shop.begin();
     }
@@ -260,13 +263,60 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"urlStream", "urlConnection", "okHttp", "okHttpAsync", "apache4", "apache5"})
+    @ValueSource(strings = "urlStream")
+    @MethodSource("clients")
     void aWriteThatLosesItsResponsePreventsTheCommit(String client) {
         dropsNextResponse.set(true);
 
         run(shop, "http:" + client + ":POST:TX_XID", managed);
 
         assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("has lost its response");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aWriteThatFailsInItsReceiverPreventsTheCommit(String client) {
+        status.set(500);
+
+        run(shop, "http:" + client + ":POST:TX_XID", managed);
+
+        assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("has failed in its receiver");
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void aRejectedOrUnsentWriteMayBeCaught(String client) throws IOException {
+        status.set(409);
+        HttpServer stopped = listen();
+        stopped.stop(0);
+
+        run(shop, "http:" + client + ":POST:TX_XID", managed);
+        assertThat(run(shop, "http:" + client + ":POST:TX_XID", stopped)).isNotEqualTo("done");
+
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+        assertThat(received).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http:jdk", "http:webClient", "http:feign", "pool http:jdk"})
+    void aServiceCannotCatchTheTimeoutOfAProxy(String route) {
+        status.set(504);
+
+        run(service, route + ":POST:TX_XID", managed);
+
+        var _ = catchThrowable(() -> shop.commit(xid));
+        assertThat(shop.status(xid)).contains("Rollback");
+        assertThat(received).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdkUnawaited", "restClientTimeout"})
+    void aWriteWithoutItsResponsePreventsTheCommit(String client) throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1"))) {
+            shop.scenario(xid, "Handoffs.run", "http:" + client + ":POST:TX_XID:" + silent.getLocalPort(), "");
+
+            assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("its effect is unknown");
+        }
     }
 
     @ParameterizedTest

@@ -275,6 +275,19 @@ class SeataAgentRpcIT {
     }
 
     @Test
+    void aCaughtFailureOfAGrpcHandlerPreventsTheCommit() throws Exception {
+        assertThat(run("write grpc:netty:seata,failing")).contains("UNKNOWN");
+        eventually(this::assertVetoed);
+    }
+
+    @Test
+    void aCaughtGrpcDeadlinePreventsTheCommit() throws Exception {
+        assertThat(run("write grpc:netty:header,deadline:gate")).contains("DEADLINE_EXCEEDED");
+        service.scenario("", "Handoffs.openGate");
+        eventually(this::assertVetoed);
+    }
+
+    @Test
     void aStreamCannotWriteBeforeItsXidIsBound() throws Exception {
         assertThat(run("grpc:netty:seata,stream:write")).contains("nothing has bound yet");
         assertVetoed();

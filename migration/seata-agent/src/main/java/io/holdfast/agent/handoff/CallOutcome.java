@@ -1,0 +1,37 @@
+package io.holdfast.agent.handoff;
+
+import io.holdfast.agent.setting.Waiver;
+import java.net.HttpURLConnection;
+import java.util.Optional;
+
+/** What a caller knows about the effect of a writing call. */
+enum CallOutcome {
+    /** The receiver has accepted or rejected the call, or it was never sent. */
+    KNOWN,
+    FAILED,
+    UNKNOWN;
+
+    /** @param status of HTTP, or 0 without a response. A proxy reports a lost response by 502, 503 or 504 */
+    static CallOutcome ofStatus(int status) {
+        if (status < HttpURLConnection.HTTP_OK
+                || status >= HttpURLConnection.HTTP_BAD_GATEWAY && status <= HttpURLConnection.HTTP_GATEWAY_TIMEOUT) {
+            return UNKNOWN;
+        }
+        return status < HttpURLConnection.HTTP_INTERNAL_ERROR ? KNOWN : FAILED;
+    }
+
+    /** Why the transaction must not commit. The text continues the description of the call. */
+    Optional<String> objection() {
+        if (this == UNKNOWN && !Waiver.REPEATED_CALLS.isSet()) {
+            return Optional.of(
+                    "has lost its response or still awaits it, so its effect is unknown. Wait for each call, and after"
+                            + " a timeout repeat the whole transaction. If all calls are idempotent, set "
+                            + Waiver.REPEATED_CALLS.property());
+        }
+        if (this == FAILED && !Waiver.LOCAL_ROLLBACKS.isSet()) {
+            return Optional.of("has failed in its receiver, which can have done a part of its work."
+                    + " If such work is optional or retried, set " + Waiver.LOCAL_ROLLBACKS.property());
+        }
+        return Optional.empty();
+    }
+}
