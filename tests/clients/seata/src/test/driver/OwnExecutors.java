@@ -73,13 +73,15 @@ final class OwnExecutors {
         }
     }
 
-    /** Takes how the transaction submits a task, and whether an earlier transaction has created that. */
+    /** Takes how the transaction submits a task, and who has created that: {@code nobody}, a {@code launcher}, or a service with the given xid. */
     static Object olderTask(ApplicationContext beans, String... arguments) throws Exception {
         String xid = RootContext.unbind();
         CompletableFuture<Object> errors = new CompletableFuture<>();
         GlobalTransaction earlier = GlobalTransactionContext.createNew();
-        if (Boolean.parseBoolean(arguments[2])) {
+        if (arguments[2].equals("launcher")) {
             earlier.begin();
+        } else if (!arguments[2].equals("nobody")) {
+            RootContext.bind(arguments[2]);
         }
         Callable<Boolean> work = () -> errors.complete(Leaks.run(beans, arguments[0]));
         ForkJoinTask<?> task = ForkJoinTask.adapt(work);
@@ -87,6 +89,7 @@ final class OwnExecutors {
         if (earlier.getXid() != null) {
             earlier.commit();
         }
+        RootContext.unbind();
         RootContext.bind(xid);
         switch (arguments[1]) {
             case "fork" -> {

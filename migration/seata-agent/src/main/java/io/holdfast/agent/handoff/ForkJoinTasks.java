@@ -67,8 +67,8 @@ final class ForkJoinTasks {
             return;
         }
         Origin origin = ThreadOrigins.current().forNewTask();
-        if (origin != null && !ThreadOrigins.restricts(ORIGINS.attach(task, origin))) {
-            ORIGINS.replace(task, origin);
+        if (origin != null) {
+            ORIGINS.merge(task, origin, JointOrigin::of);
         }
     }
 

@@ -29,6 +29,7 @@ public final class HandoffChecks {
     public static List<JdkHook> jdkHooks() {
         // Its classes must not load within the JDK's scheduling code.
         ThreadOrigins.current().withhold().run();
+        JointOrigin.of(null, null);
         return Stream.of(PoolTasks.jdkHooks(), ForkJoinTasks.jdkHooks(), ThreadTasks.jdkHooks(), NestedTasks.jdkHooks(),
                 SharedWorkers.jdkHooks(), HttpClients.jdkHooks(), UrlConnectionResponses.jdkHooks(),
                 JdkRequests.jdkHooks()).flatMap(Function.identity())

@@ -4,6 +4,7 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Attaches values to tasks by identity, without keeping the tasks alive. Thread-safe. */
@@ -20,15 +21,21 @@ final class TaskMap<V> {
 
     /** Returns the value of the task, which keeps an earlier one. */
     V attach(Object task, V value) {
-        for (Object key = collected.poll(); key != null; key = collected.poll()) {
-            values.remove(key);
-        }
+        removeCollected();
         V earlier = values.putIfAbsent(new Key(task, collected), value);
         return earlier == null ? value : earlier;
     }
 
-    void replace(Object task, V value) {
-        values.replace(new Key(task, null), value);
+    /** @param combine receives an earlier value and this one */
+    void merge(Object task, V value, BiFunction<V, V, @Nullable V> combine) {
+        removeCollected();
+        values.merge(new Key(task, collected), value, combine);
+    }
+
+    private void removeCollected() {
+        for (Object key = collected.poll(); key != null; key = collected.poll()) {
+            values.remove(key);
+        }
     }
 
     private static final class Key extends WeakReference<Object> {

@@ -110,7 +110,7 @@ final class ThreadOrigins {
     @Nullable
     Origin displaced() {
         return bound != null && inherited != null && inherited.submitter == Submitter.TRANSACTION
-                && !bound.isOf(inherited.xid) && !bound.isLaunchedByTaskOf(inherited) && inherited.restrictsTasks()
+                && !inherited.isOf(bound.xid) && !bound.isLaunchedByTaskOf(inherited) && inherited.restrictsTasks()
                         ? inherited
                         : null;
     }
@@ -256,9 +256,9 @@ final class ThreadOrigins {
         return bound == null && hostXid == null ? enter(origin) : enterWithXid(origin);
     }
 
-    /** Unless its creator still restricts it, the task keeps the origin of its submitter, whose transaction can begin later. */
+    /** The task also keeps the origin of its submitter, whose transaction can begin later. */
     Runnable enterCreated(@Nullable Origin origin) {
-        return enterNested(bound == null && inherited != null && !restricts(origin) ? inherited : origin);
+        return enterNested(bound == null ? JointOrigin.of(origin, inherited) : origin);
     }
 
     static boolean restricts(@Nullable Origin origin) {

@@ -120,13 +120,30 @@ class SeataAgentLeaksIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"fork,false", "execute,false", "future,false", "fork,true", "execute,true", "future,true"})
-    void olderTaskIsFollowedFromItsSubmission(String submission, String isOfEarlierTransaction) throws Exception {
+    @CsvSource({"fork,nobody", "execute,nobody", "future,nobody", "fork,launcher", "execute,launcher",
+            "future,launcher"})
+    void olderTaskIsFollowedFromItsSubmission(String submission, String creator) throws Exception {
         Account account = database.newAccount();
 
-        assertThat(shop.scenario(shop.begin(), "OwnExecutors.olderTask", account.update(5), submission,
-                isOfEarlierTransaction))
+        assertThat(shop.scenario(shop.begin(), "OwnExecutors.olderTask", account.update(5), submission, creator))
                 .contains("would survive a rollback");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fork,true", "execute,true", "future,true", "fork,false", "future,false"})
+    void taskOfAnEarlierRequestVetoesItsSubmitter(String submission, boolean hasCreatorCommitted) throws Exception {
+        Account account = database.newAccount();
+        String creator = shop.begin();
+        if (hasCreatorCommitted) {
+            shop.commit(creator);
+        }
+        String xid = shop.begin();
+
+        assertThat(shop.scenario(xid, "OwnExecutors.olderTask", account.update(5), submission, creator))
+                .contains("would survive a rollback");
+
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("would survive a rollback");
+        assertThat(account.balance()).isEqualTo(100);
     }
 
     @Test
