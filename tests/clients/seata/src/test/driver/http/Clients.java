@@ -13,6 +13,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,7 @@ import org.reactivestreams.Publisher;
 import org.slf4j.helpers.NOPLogger;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.http.HttpMethod;
+import org.springframework.http.RequestEntity;
 import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.HttpComponentsClientHttpRequestFactory;
 import org.springframework.http.client.JdkClientHttpRequestFactory;
@@ -66,6 +68,9 @@ public final class Clients {
     interface Service {
         @RequestLine("POST")
         void call(String body);
+
+        @RequestLine("POST")
+        Integer count(String body);
     }
 
     private static final Dispatcher ONE_AT_A_TIME = new Dispatcher();
@@ -122,6 +127,17 @@ public final class Clients {
                 factory.setReadTimeout(500);
                 restClient(factory, header);
             }
+            case "restTemplateDecoding" -> new RestTemplate().exchange(
+                    RequestEntity.post(url).header(header, value).build(), Integer.class);
+            case "restClientDecoding" ->
+                RestClient.builder().requestFactory(new JdkClientHttpRequestFactory()).build().post()
+                        .uri(url).header(header, value).retrieve().body(Integer.class);
+            case "feignDecoding" -> Feign.builder().requestInterceptor(request -> request.header(header, value))
+                    .target(Service.class, url).count("body");
+            case "webClientLater" -> Mono.delay(Duration.ofMillis(1))
+                    .flatMap(tick -> webClient(WebClient.builder().defaultHeader(header, value)).retrieve()
+                            .toBodilessEntity())
+                    .block();
             case "namedVirtualThread" -> {
                 CompletableFuture<Void> sent = new CompletableFuture<>();
                 new VirtualThreadTaskExecutor("order-").execute(() -> {

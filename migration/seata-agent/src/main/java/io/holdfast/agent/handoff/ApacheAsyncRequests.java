@@ -21,7 +21,7 @@ final class ApacheAsyncRequests {
     private static final String CLIENT = "org.apache.hc.client5.http.impl.async.";
     private static final String HANDLER = "AsyncClientExchangeHandler";
     /** Each exchange has one runtime, including its retries and redirects. */
-    private static final TaskMap<Origin> ORIGINS = new TaskMap<>();
+    private static final TaskMap<Caller> CALLERS = new TaskMap<>();
 
     private interface ArgumentFilter {
         Object apply(Object argument) throws ClassNotFoundException;
@@ -35,24 +35,25 @@ final class ApacheAsyncRequests {
                 Hook.on(namedOneOf(CLIENT + "InternalHttpAsyncClient", CLIENT + "InternalH2AsyncClient"),
                         named("createAsyncExecRuntime"),
                         call -> () -> Optional.ofNullable(call.result()).ifPresent(
-                                runtime -> HttpRule.caller().ifPresent(origin -> ORIGINS.attach(runtime, origin)))),
+                                runtime -> Caller.ofAsynchronousClient()
+                                        .ifPresent(caller -> CALLERS.attach(runtime, caller)))),
                 Hook.on(namedOneOf(CLIENT + "InternalHttpAsyncExecRuntime", CLIENT + "InternalH2AsyncExecRuntime"),
                         named("execute"),
-                        call -> checkHandler(ORIGINS.get(call.target()), call, 1)),
+                        call -> checkHandler(CALLERS.get(call.target()), call, 1)),
                 Hook.on(namedOneOf(CLIENT + "MinimalHttpAsyncClient", CLIENT + "MinimalH2AsyncClient"),
                         named("execute").and(takesArguments(3)),
-                        call -> checkHandler(HttpRule.caller().orElse(null), call, 0)));
+                        call -> checkHandler(Caller.ofAsynchronousClient().orElse(null), call, 0)));
     }
 
     /** A handler passes its finished request to a channel. */
-    private static @Nullable Completion checkHandler(@Nullable Origin origin, Call call, int index)
+    private static @Nullable Completion checkHandler(@Nullable Caller caller, Call call, int index)
             throws ClassNotFoundException {
-        if (origin != null) {
+        if (caller != null) {
             AtomicReference<CallOutcome> outcome = new AtomicReference<>(CallOutcome.UNKNOWN);
             Object handler = observe(call.argument(index), outcome);
             call.arguments()[index] = filterFirstArgument(handler, HANDLER, "produceRequest",
                     channel -> filterFirstArgument(channel, "RequestChannel", "sendRequest", request -> {
-                        HttpClients.checkApache5(origin, request)
+                        HttpClients.checkApache5(caller, request)
                                 .ifPresent(writing -> writing.await(outcome::get));
                         return request;
                     }));
@@ -68,7 +69,7 @@ final class ApacheAsyncRequests {
         });
         return filterFirstArgument(observed, HANDLER, "failed", failure -> {
             if (failure instanceof ConnectException) {
-                outcome.set(CallOutcome.KNOWN);
+                outcome.set(CallOutcome.REJECTED);
             }
             return failure;
         });

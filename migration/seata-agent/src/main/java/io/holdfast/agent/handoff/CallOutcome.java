@@ -6,8 +6,9 @@ import java.util.Optional;
 
 /** What a caller knows about the effect of a writing call. */
 enum CallOutcome {
-    /** The receiver has accepted or rejected the call, or it was never sent. */
-    KNOWN,
+    ACCEPTED,
+    /** Includes a call that was never sent. */
+    REJECTED,
     FAILED,
     UNKNOWN;
 
@@ -17,15 +18,18 @@ enum CallOutcome {
                 || status >= HttpURLConnection.HTTP_BAD_GATEWAY && status <= HttpURLConnection.HTTP_GATEWAY_TIMEOUT) {
             return UNKNOWN;
         }
-        return status < HttpURLConnection.HTTP_INTERNAL_ERROR ? KNOWN : FAILED;
+        if (status < HttpURLConnection.HTTP_BAD_REQUEST) {
+            return ACCEPTED;
+        }
+        return status < HttpURLConnection.HTTP_INTERNAL_ERROR ? REJECTED : FAILED;
     }
 
     /** Why the transaction must not commit. The text continues the description of the call. */
     Optional<String> objection() {
         if (this == UNKNOWN && !Waiver.REPEATED_CALLS.isSet()) {
             return Optional.of(
-                    "has lost its response or still awaits it, so its effect is unknown. Wait for each call, and after"
-                            + " a timeout repeat the whole transaction. If all calls are idempotent, set "
+                    "has lost its response or failed to read it, so its effect is unknown. Repeat the whole transaction."
+                            + " If the call only reads, use Seata's propagation NOT_SUPPORTED. If all calls are idempotent, set "
                             + Waiver.REPEATED_CALLS.property());
         }
         if (this == FAILED && !Waiver.LOCAL_ROLLBACKS.isSet()) {

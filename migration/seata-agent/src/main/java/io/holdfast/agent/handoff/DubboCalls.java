@@ -78,9 +78,15 @@ public final class DubboCalls {
             Object url = Members.get(call.target(), "getUrl");
             String xid = attachment(invocation, HttpRule.XID);
             String service = String.valueOf(Members.call(url, "getServiceInterface"));
-            HttpRule.checkRpc(origin, "Dubbo", service, Members.get(url, "getAddress"), xid);
+            Caller.of(origin, !returnsFuture(invocation))
+                    .ifPresent(caller -> caller.checkRpc("Dubbo", service, Members.get(url, "getAddress"), xid));
         }
         return null;
+    }
+
+    private static boolean returnsFuture(Object invocation) {
+        return Members.has(invocation, "getInvokeMode")
+                && "FUTURE".equals(String.valueOf(Members.call(invocation, "getInvokeMode")));
     }
 
     /** Whether a call of this invoker is work of the current thread, and not exempt as a host or as infrastructure. */

@@ -22,7 +22,6 @@ final class GrpcCalls {
     /** Each check receives the xid. Its key is the call, or with credentials the call's own copy of its method descriptor. */
     private static final TaskMap<Consumer<@Nullable Object>> CHECKS = new TaskMap<>();
     /** The key is the call's own copy of its method descriptor, because a channel can delegate to another call. */
-    private static final TaskMap<WritingCall> WRITING = new TaskMap<>();
     private static final TaskMap<AtomicReference<CallOutcome>> OUTCOMES = new TaskMap<>();
 
     private GrpcCalls() {
@@ -34,25 +33,26 @@ final class GrpcCalls {
                 Hook.on(namedOneOf(INTERNAL + "ClientCallImpl", INTERNAL + "DelayedClientCall",
                         INTERNAL + "ManagedChannelImpl$ConfigSelectingClientCall"),
                         named("start"), GrpcCalls::start),
-                Hook.on(named(INTERNAL + "ClientCallImpl"), named("startInternal"), GrpcCalls::await),
-                Hook.on(named(INTERNAL + "ClientCallImpl"), named("closeObserver"), GrpcCalls::close),
+                Hook.on(named(INTERNAL + "ClientCallImpl"), named("startInternal"),
+                        call -> note(call, CallOutcome.UNKNOWN)),
+                Hook.on(named(INTERNAL + "ClientCallImpl"), named("closeObserver"),
+                        call -> note(call, outcomeOf(call.argument(1)))),
                 Hook.on(named(INTERNAL + "MetadataApplierImpl"), named("apply"), GrpcCalls::applyCredentials));
     }
 
     private static @Nullable Completion create(Call call) {
-        Origin origin = HttpRule.caller().orElse(null);
+        Caller caller = Caller.ofAsynchronousClient().orElse(null);
         Object method = call.argument(0);
-        if (origin == null || (Boolean) Members.get(method, "isSafe")) {
+        if (caller == null || (Boolean) Members.get(method, "isSafe")) {
             return null;
         }
         String service = ((String) Members.get(method, "getFullMethodName")).split("/", -1)[0];
         Object authority = Members.get(call.target(), "authority");
-        Consumer<@Nullable Object> check = xid -> HttpRule.checkRpc(origin, "gRPC", service, authority, xid);
         call.arguments()[0] = Members.get(Members.get(method, "toBuilder"), "build");
-        if (!Infrastructure.isService(service)) {
-            WritingCall.of(origin, "POST", "https://" + authority, "a gRPC call of " + service)
-                    .ifPresent(writing -> WRITING.attach(call.argument(0), writing));
-        }
+        AtomicReference<CallOutcome> outcome = OUTCOMES.attach(call.argument(0),
+                new AtomicReference<>(CallOutcome.REJECTED));
+        Consumer<@Nullable Object> check = xid -> caller.checkRpc("gRPC", service, authority, xid)
+                .ifPresent(writing -> writing.await(outcome::get));
         if (Members.call(call.argument(1), "getCredentials") == null) {
             return () -> Optional.ofNullable(call.result()).ifPresent(created -> CHECKS.attach(created, check));
         }
@@ -68,27 +68,21 @@ final class GrpcCalls {
         return null;
     }
 
-    private static @Nullable Completion await(Call call) {
-        WritingCall writing = WRITING.get(Members.field(call.target(), "method"));
-        if (writing != null && Members.has(call.target(), "closeObserver")) {
-            writing.await(OUTCOMES.attach(call.target(), new AtomicReference<>(CallOutcome.UNKNOWN))::get);
-        }
-        return null;
-    }
-
-    private static @Nullable Completion close(Call call) {
-        AtomicReference<CallOutcome> outcome = OUTCOMES.get(call.target());
-        if (outcome != null) {
-            outcome.set(outcomeOf(call.argument(1)));
+    private static @Nullable Completion note(Call call, CallOutcome outcome) {
+        AtomicReference<CallOutcome> current = OUTCOMES.get(Members.field(call.target(), "method"));
+        if (current != null && Members.has(call.target(), "closeObserver")) {
+            current.set(outcome);
         }
         return null;
     }
 
     private static CallOutcome outcomeOf(Object status) {
         switch (Members.get(status, "getCode").toString()) {
+            case "OK" :
+                return CallOutcome.ACCEPTED;
             case "UNAVAILABLE" :
                 return Members.call(status, "getCause") instanceof ConnectException
-                        ? CallOutcome.KNOWN
+                        ? CallOutcome.REJECTED
                         : CallOutcome.UNKNOWN;
             case "CANCELLED" :
             case "DEADLINE_EXCEEDED" :
@@ -98,7 +92,7 @@ final class GrpcCalls {
             case "DATA_LOSS" :
                 return CallOutcome.FAILED;
             default :
-                return CallOutcome.KNOWN;
+                return CallOutcome.REJECTED;
         }
     }
 

@@ -18,7 +18,7 @@ public final class HandoffChecks {
         return Stream
                 .of(Bindings.hooks(), ThreadTasks.hooks(), NestedTasks.hooks(), Listeners.hooks(),
                         SharedWorkers.hooks(),
-                        OutboundCalls.hooks(), AwaitedCalls.hooks(),
+                        OutboundCalls.hooks(), AwaitedCalls.hooks(), BlockingCalls.hooks(), ReactiveChains.hooks(),
                         HttpClients.hooks(), OkHttpTasks.hooks(), ReactorRequests.hooks(), Infrastructure.hooks(),
                         InProcessCalls.hooks(),
                         JettyRequests.hooks(), ApacheAsyncRequests.hooks(),

@@ -27,7 +27,7 @@ final class HttpClients {
 
     private interface Adapter {
         @Nullable
-        Completion check(Origin origin, Call call) throws IOException;
+        Completion check(Caller caller, Call call) throws IOException;
     }
 
     private HttpClients() {
@@ -44,29 +44,27 @@ final class HttpClients {
         return Stream.of(
                 client("okhttp3.internal.http.CallServerInterceptor", named("intercept"), HttpClients::checkOkHttp),
                 client("org.apache.http.protocol.HttpRequestExecutor", named("execute"),
-                        (origin, call) -> after(call, checkApache4(origin, call.argument(0), call.argument(2)),
+                        (caller, call) -> after(call, checkApache4(caller, call.argument(0), call.argument(2)),
                                 HttpClients::statusOfApache4)),
-                client("org.apache.http.impl.nio.client.AbstractClientExchangeHandler", named("requestConnection"),
+                Hook.on(named("org.apache.http.impl.nio.client.AbstractClientExchangeHandler"),
+                        named("requestConnection"),
                         HttpClients::checkApache4Async),
                 client("org.apache.hc.core5.http.impl.io.HttpRequestExecutor", named("execute").and(takesArguments(4)),
-                        (origin, call) -> after(call, checkApache5(origin, call.argument(0)),
+                        (caller, call) -> after(call, checkApache5(caller, call.argument(0)),
                                 HttpClients::statusOfApache5)));
     }
 
     private static Hook client(String className, ElementMatcher<? super MethodDescription> methods, Adapter adapter) {
         return Hook.on(named(className), methods, call -> {
-            Origin origin = ThreadOrigins.current().caller();
-            return origin == null ? null : adapter.check(origin, call);
+            Caller caller = Caller.ofBlockingClient().orElse(null);
+            return caller == null ? null : adapter.check(caller, call);
         });
     }
 
     private static @Nullable Runnable checkUrlConnection(Object target) {
-        Origin origin = ThreadOrigins.current().caller();
-        if (origin != null) {
-            HttpURLConnection connection = (HttpURLConnection) target;
-            HttpRule.check(origin, connection.getRequestMethod(), connection.getURL(),
-                    connection.getRequestProperty(XID));
-        }
+        HttpURLConnection connection = (HttpURLConnection) target;
+        Caller.ofBlockingClient().flatMap(caller -> caller.checkHttp(connection.getRequestMethod(), connection.getURL(),
+                connection.getRequestProperty(XID))).ifPresent(call -> UrlConnectionResponses.expect(connection, call));
         return null;
     }
 
@@ -79,27 +77,25 @@ final class HttpClients {
         }
     }
 
-    private static Completion checkOkHttp(Origin origin, Call call) throws ProtocolException {
+    private static Completion checkOkHttp(Caller caller, Call call) throws ProtocolException {
         Object request = Members.get(call.argument(0), "request");
         // OkHttp passes this exception to a callback, and does not retry after it.
-        HttpRule.check(origin, Members.get(request, "method"), Members.get(request, "url"),
+        Optional<WritingCall> writing = caller.checkHttp(Members.get(request, "method"), Members.get(request, "url"),
                 Members.call(request, "header", XID), ProtocolException::new);
-        RequestMarker.add(origin, Members.get(request, "url"), (name, value) -> Members.setField(call.argument(0),
-                "request",
-                Members.get(Members.get(Members.get(request, "newBuilder"), "header", name, value), "build")));
-        return after(call, WritingCall.overHttp(origin, Members.get(request, "method"), Members.get(request, "url")),
+        RequestMarker.add(caller.origin, Members.get(request, "url"),
+                (name, value) -> Members.setField(call.argument(0),
+                        "request",
+                        Members.get(Members.get(Members.get(request, "newBuilder"), "header", name, value), "build")));
+        return after(call, writing,
                 response -> (Integer) Members.get(response, "code"));
     }
 
     /** These clients can repeat an attempt on their own, and each one would commit as a branch. */
     private static Completion after(Call attempt, Optional<WritingCall> writing, ToIntFunction<Object> status) {
+        writing.ifPresent(WritingCall::begin);
         return () -> writing.ifPresent(call -> {
             Object response = attempt.result();
-            if (response != null) {
-                call.report(CallOutcome.ofStatus(status.applyAsInt(response)));
-            } else if (attempt.failure() instanceof IOException) {
-                call.report(CallOutcome.UNKNOWN);
-            }
+            call.report(response == null ? CallOutcome.UNKNOWN : CallOutcome.ofStatus(status.applyAsInt(response)));
         });
     }
 
@@ -111,12 +107,13 @@ final class HttpClients {
         return (Integer) Members.get(response, "getCode");
     }
 
-    private static @Nullable Completion checkApache4Async(Origin origin, Call call) {
+    private static @Nullable Completion checkApache4Async(Call call) {
+        Caller caller = Caller.ofAsynchronousClient().orElse(null);
         Object request = Members.call(call.target(), "getCurrentRequest");
         // A pipeline generates its requests later.
-        if (request != null) {
+        if (caller != null && request != null) {
             Object context = Objects.requireNonNull(Members.field(call.target(), "localContext"));
-            checkApache4(origin, request, context).ifPresent(writing -> writing.await(() -> outcomeOfApache4(context)));
+            checkApache4(caller, request, context).ifPresent(writing -> writing.await(() -> outcomeOfApache4(context)));
         }
         return null;
     }
@@ -127,24 +124,25 @@ final class HttpClients {
             return CallOutcome.ofStatus(statusOfApache4(response));
         }
         return Members.call(context, "getAttribute", "http.connection") == null
-                ? CallOutcome.KNOWN
+                ? CallOutcome.REJECTED
                 : CallOutcome.UNKNOWN;
     }
 
-    private static Optional<WritingCall> checkApache4(Origin origin, Object request, Object context) {
-        return checkApache(origin, request, Members.get(Members.get(request, "getRequestLine"), "getMethod"),
+    private static Optional<WritingCall> checkApache4(Caller caller, Object request, Object context) {
+        return checkApache(caller, request, Members.get(Members.get(request, "getRequestLine"), "getMethod"),
                 String.valueOf(Members.call(context, "getAttribute", "http.target_host")));
     }
 
-    static Optional<WritingCall> checkApache5(Origin origin, Object request) {
-        return checkApache(origin, request, Members.get(request, "getMethod"),
+    static Optional<WritingCall> checkApache5(Caller caller, Object request) {
+        return checkApache(caller, request, Members.get(request, "getMethod"),
                 Members.call(request, "getScheme") + "://" + Members.call(request, "getAuthority"));
     }
 
-    private static Optional<WritingCall> checkApache(Origin origin, Object request, Object method, String url) {
+    private static Optional<WritingCall> checkApache(Caller caller, Object request, Object method, String url) {
         Object header = Members.call(request, "getFirstHeader", XID);
-        HttpRule.check(origin, method, url, header == null ? null : Members.call(header, "getValue"));
-        RequestMarker.add(origin, url, (name, value) -> Members.call(request, "setHeader", name, value));
-        return WritingCall.overHttp(origin, method, url);
+        Optional<WritingCall> writing = caller.checkHttp(method, url,
+                header == null ? null : Members.call(header, "getValue"));
+        RequestMarker.add(caller.origin, url, (name, value) -> Members.call(request, "setHeader", name, value));
+        return writing;
     }
 }

@@ -8,7 +8,6 @@ import java.net.URL;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,22 +22,13 @@ final class HttpRule {
     private HttpRule() {
     }
 
-    /** The transaction of a request that is checked later, when its caller has left the stack. */
-    static Optional<Origin> caller() {
-        return Optional.ofNullable(ThreadOrigins.current().caller()).filter(origin -> !Infrastructure.isCalling());
-    }
-
-    static void check(Origin origin, Object method, Object url, @Nullable Object xid) {
-        check(origin, method, url, xid, IllegalStateException::new);
-    }
-
     /** Throws after a veto. The method, the URL and the value of the header count by their text. */
     static <E extends Exception> void check(Origin origin, Object method, Object url, @Nullable Object xid,
             Function<String, E> refusal) throws E {
         if (origin.submitter == Submitter.SUSPENDED_REQUEST) {
             refuseRejoining(origin, url, xid, refusal);
         } else if (isViolated(method, url, xid)) {
-            refuse(origin, describe(method, url), "Set the header to the xid", refusal);
+            refuse(origin, describe(method, url), "Set the header to the xid, on the thread that has it", refusal);
         } else if (joinsAnother(xid) && mayWrite(method, url)) {
             MisplacedXid.refuse(describe(method, url), refusal);
         }
@@ -91,10 +81,14 @@ final class HttpRule {
     }
 
     static boolean isViolated(Object method, Object url, @Nullable Object xid) {
-        return (xid == null || xid.toString().trim().isEmpty()) && mayWrite(method, url);
+        return isMissing(xid) && mayWrite(method, url);
     }
 
-    static boolean mayWrite(Object method, Object url) {
+    static boolean isMissing(@Nullable Object xid) {
+        return xid == null || xid.toString().trim().isEmpty();
+    }
+
+    private static boolean mayWrite(Object method, Object url) {
         return !HARMLESS.contains(method.toString().toUpperCase(Locale.ROOT)) && isManaged(url);
     }
 

@@ -1,7 +1,6 @@
 package io.holdfast.agent.handoff;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
-import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
 import io.holdfast.agent.hook.JdkHook;
 import io.holdfast.agent.hook.Members;
@@ -20,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Applies the {@link HttpRule} and the {@link RequestMarker} to the immutable requests of {@code java.net.http}, which Java 8 lacks. */
 final class JdkRequests {
 
+    private static final String FACADE = "jdk.internal.net.http.HttpClientFacade";
     private static final String REQUEST = "java.net.http.HttpRequest";
     private static final List<String> WITHOUT_BODY = Arrays.asList("GET", "DELETE", "HEAD");
     private static final ThreadLocal<@Nullable WritingCall> SENDING = new ThreadLocal<>();
@@ -29,26 +29,25 @@ final class JdkRequests {
 
     static Stream<JdkHook> jdkHooks() {
         return Stream.of(
-                JdkHook.replacingFirstArgument("jdk.internal.net.http.HttpClientFacade",
-                        namedOneOf("send", "sendAsync"),
-                        JdkRequests::check),
+                JdkHook.replacingFirstArgument(FACADE, named("send"),
+                        request -> check(Caller.ofBlockingClient(), request)),
+                JdkHook.replacingFirstArgument(FACADE, named("sendAsync"),
+                        request -> check(Caller.ofAsynchronousClient(), request)),
                 // The blocking method also calls it.
                 JdkHook.onResult("jdk.internal.net.http.HttpClientImpl", named("sendAsync"), JdkRequests::await));
     }
 
     /** Returns the request to send. */
-    private static @Nullable Object check(@Nullable Object request) {
+    private static @Nullable Object check(Optional<Caller> caller, @Nullable Object request) {
         SENDING.remove();
-        Origin origin = ThreadOrigins.current().caller();
-        if (origin == null || request == null) {
+        if (!caller.isPresent() || request == null) {
             return request;
         }
         Object uri = read(request, "uri");
         Optional<?> xid = (Optional<?>) Members.get(read(request, "headers"), "firstValue", HttpRule.XID);
-        HttpRule.check(origin, read(request, "method"), uri, xid.orElse(null));
+        caller.get().checkHttp(read(request, "method"), uri, xid.orElse(null)).ifPresent(SENDING::set);
         AtomicReference<Object> marked = new AtomicReference<>(request);
-        RequestMarker.add(origin, uri, (name, value) -> marked.set(withHeader(request, name, value)));
-        WritingCall.overHttp(origin, read(request, "method"), uri).ifPresent(SENDING::set);
+        RequestMarker.add(caller.get().origin, uri, (name, value) -> marked.set(withHeader(request, name, value)));
         return marked.get();
     }
 
@@ -69,7 +68,7 @@ final class JdkRequests {
         } catch (CompletionException | CancellationException e) {
             return e.getCause() instanceof ConnectException
                     || api("java.net.http.HttpConnectTimeoutException").isInstance(e.getCause())
-                            ? CallOutcome.KNOWN
+                            ? CallOutcome.REJECTED
                             : CallOutcome.UNKNOWN;
         }
     }

@@ -7,13 +7,14 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Applies the {@link HttpRule} to Jetty's client, whose listeners can add headers on any thread until a request is sent. */
 final class JettyRequests {
 
     private static final String CLIENT = "org.eclipse.jetty.client.";
-    private static final TaskMap<Origin> ORIGINS = new TaskMap<>();
+    private static final TaskMap<Caller> CALLERS = new TaskMap<>();
 
     private JettyRequests() {
     }
@@ -23,8 +24,11 @@ final class JettyRequests {
         return Stream.of(
                 Hook.on(namedOneOf(CLIENT + "HttpRequest", CLIENT + "transport.HttpRequest"),
                         namedOneOf("send", "sendAsync"), call -> {
-                            if (ORIGINS.get(call.target()) == null) {
-                                HttpRule.caller().ifPresent(origin -> ORIGINS.attach(call.target(), origin));
+                            if (CALLERS.get(call.target()) == null) {
+                                (call.name().equals("send") && call.arguments().length == 0
+                                        ? Caller.ofBlockingClient()
+                                        : Caller.ofAsynchronousClient())
+                                        .ifPresent(caller -> CALLERS.attach(call.target(), caller));
                             }
                             return null;
                         }),
@@ -34,8 +38,8 @@ final class JettyRequests {
 
     private static void check(Call call) {
         Object request = Members.get(call.argument(0), "getRequest");
-        Origin origin = ORIGINS.get(request);
-        if (origin == null || !Boolean.TRUE.equals(call.result())) {
+        Caller caller = CALLERS.get(request);
+        if (caller == null || !Boolean.TRUE.equals(call.result())) {
             return;
         }
         try {
@@ -45,14 +49,14 @@ final class JettyRequests {
                     ? uri
                     : "http://" + Members.get(request, "getHost") + ":" + Members.get(request, "getPort");
             // The stream of a body would throw an unchecked or I/O exception twice, and Spring would then fail to suppress it.
-            HttpRule.check(origin, Members.get(request, "getMethod"), url,
+            Optional<WritingCall> writing = caller.checkHttp(Members.get(request, "getMethod"), url,
                     Members.call(Members.get(request, "getHeaders"), "get", HttpRule.XID), Exception::new);
             // In each version, this is the mutable implementation.
-            RequestMarker.add(origin, url, (name, value) -> Members
+            RequestMarker.add(caller.origin, url, (name, value) -> Members
                     .call(Objects.requireNonNull(Members.field(request, "headers")), "put", name, value));
             Object response = Members.get(call.argument(0), "getResponse");
-            WritingCall.overHttp(origin, Members.get(request, "getMethod"), url).ifPresent(
-                    writing -> writing.await(() -> CallOutcome.ofStatus((Integer) Members.get(response, "getStatus"))));
+            writing.ifPresent(
+                    sent -> sent.await(() -> CallOutcome.ofStatus((Integer) Members.get(response, "getStatus"))));
         } catch (Exception refusal) {
             // An exception on this thread would not reach the caller.
             Members.call(request, "abort", refusal);

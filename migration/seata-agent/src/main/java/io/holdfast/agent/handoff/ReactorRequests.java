@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ReactorRequests {
 
     private static final String SPRING = "org.springframework.http.client.";
-    private static final TaskMap<Origin> ORIGINS = new TaskMap<>();
+    private static final TaskMap<Caller> CALLERS = new TaskMap<>();
 
     private ReactorRequests() {
     }
@@ -33,7 +33,7 @@ final class ReactorRequests {
                 Hook.on(named(SPRING + "reactive.ReactorClientHttpRequest"), named("applyHeaders"),
                         call -> checkAfter(call, request -> Objects.requireNonNull(Members.field(request, "request")))),
                 Hook.on(blocking, named("executeInternal"), call -> {
-                    HttpRule.caller().ifPresent(origin -> ORIGINS.attach(call.target(), origin));
+                    Caller.ofAsynchronousClient().ifPresent(caller -> CALLERS.attach(call.target(), caller));
                     return null;
                 }),
                 Hook.on(blocking, named("send").and(takesArguments(4)),
@@ -43,26 +43,25 @@ final class ReactorRequests {
     @SuppressWarnings("unchecked")
     private static @Nullable Completion connect(Call call) {
         Function<Object, Object> writer = (Function<Object, Object>) call.argument(2);
-        HttpRule.caller().ifPresent(origin -> call.arguments()[2] = writer.compose(request -> {
-            ORIGINS.attach(request, origin);
+        Caller.ofAsynchronousClient().ifPresent(caller -> call.arguments()[2] = writer.compose(request -> {
+            CALLERS.attach(request, caller);
             return request;
         }));
         return null;
     }
 
     private static @Nullable Completion checkAfter(Call call, Function<Object, Object> toNativeRequest) {
-        Origin origin = ORIGINS.get(call.target());
-        if (origin == null) {
+        Caller caller = CALLERS.get(call.target());
+        if (caller == null) {
             return null;
         }
         Object request = toNativeRequest.apply(call.target());
         return () -> {
             Object url = Members.get(request, "resourceUrl");
             Object headers = Members.get(request, "requestHeaders");
-            HttpRule.check(origin, Members.get(request, "method"), url, Members.call(headers, "get", HttpRule.XID));
-            RequestMarker.add(origin, url, (name, value) -> Members.call(headers, "set", name, value));
-            WritingCall.overHttp(origin, Members.get(request, "method"), url)
+            caller.checkHttp(Members.get(request, "method"), url, Members.call(headers, "get", HttpRule.XID))
                     .ifPresent(writing -> writing.await(() -> outcomeOf(request)));
+            RequestMarker.add(caller.origin, url, (name, value) -> Members.call(headers, "set", name, value));
         };
     }
 
@@ -71,6 +70,6 @@ final class ReactorRequests {
         if (Members.field(request, "responseState") != null) {
             return CallOutcome.ofStatus((Integer) Members.get(Members.get(request, "status"), "code"));
         }
-        return (Boolean) Members.get(request, "hasSentHeaders") ? CallOutcome.UNKNOWN : CallOutcome.KNOWN;
+        return (Boolean) Members.get(request, "hasSentHeaders") ? CallOutcome.UNKNOWN : CallOutcome.REJECTED;
     }
 }

@@ -13,12 +13,18 @@ final class UrlConnectionResponses {
 
     private static final String PARSER = "sun.net.www.http.HttpClient";
     private static final ThreadLocal<@Nullable UrlConnectionResponses> AWAITED = new ThreadLocal<>();
+    private static final TaskMap<WritingCall> CALLS = new TaskMap<>();
 
-    private final WritingCall call;
+    private final Object connection;
     private boolean isParsing;
 
-    private UrlConnectionResponses(WritingCall call) {
-        this.call = call;
+    private UrlConnectionResponses(Object connection) {
+        this.connection = connection;
+    }
+
+    /** For each request that the connection sends. */
+    static void expect(Object connection, WritingCall call) {
+        CALLS.merge(connection, call, (earlier, later) -> later);
     }
 
     static Stream<JdkHook> jdkHooks() {
@@ -34,14 +40,11 @@ final class UrlConnectionResponses {
     }
 
     /** The method calls itself to read the status. */
-    private static @Nullable Runnable await(Object target) {
-        Origin origin = ThreadOrigins.current().transaction();
-        if (origin == null || AWAITED.get() != null) {
+    private static @Nullable Runnable await(Object connection) {
+        if (ThreadOrigins.current().transaction() == null || AWAITED.get() != null) {
             return null;
         }
-        HttpURLConnection connection = (HttpURLConnection) target;
-        WritingCall.overHttp(origin, connection.getRequestMethod(), connection.getURL())
-                .ifPresent(call -> AWAITED.set(new UrlConnectionResponses(call)));
+        AWAITED.set(new UrlConnectionResponses(connection));
         return AWAITED::remove;
     }
 
@@ -52,13 +55,19 @@ final class UrlConnectionResponses {
     }
 
     private static void report(CallOutcome outcome) {
-        Optional.ofNullable(AWAITED.get()).ifPresent(request -> request.call.report(outcome));
+        call().ifPresent(call -> call.report(outcome));
+    }
+
+    private static Optional<WritingCall> call() {
+        return Optional.ofNullable(AWAITED.get()).map(request -> CALLS.get(request.connection));
     }
 
     /** The parser calls itself once it has sent the request again. */
     private Runnable parse() {
         if (isParsing) {
-            call.report(CallOutcome.UNKNOWN);
+            report(CallOutcome.UNKNOWN);
+        } else {
+            call().ifPresent(WritingCall::begin);
         }
         isParsing = true;
         return () -> isParsing = false;

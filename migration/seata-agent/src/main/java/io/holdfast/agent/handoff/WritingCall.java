@@ -1,40 +1,41 @@
 package io.holdfast.agent.handoff;
 
-import java.util.Optional;
 import java.util.function.Supplier;
 
-/** A request that can write for a transaction, which commits only if the outcome is {@linkplain CallOutcome#KNOWN known}. Immutable. */
+/** A request with the xid, whose receiver can write whatever its method. The commit depends on its {@link CallOutcome}. Thread-safe. */
 final class WritingCall {
 
     private final Origin origin;
     private final String description;
+    private volatile Supplier<CallOutcome> outcome = () -> CallOutcome.REJECTED;
 
-    private WritingCall(Origin origin, String description) {
+    WritingCall(Origin origin, String description) {
         this.origin = origin;
         this.description = description;
     }
 
-    static Optional<WritingCall> overHttp(Origin origin, Object method, Object url) {
-        return of(origin, method, url, HttpRule.describe(method, url));
-    }
-
-    /** Empty if the request only reads or is independent. */
-    static Optional<WritingCall> of(Origin origin, Object method, Object url, String description) {
-        return origin.submitter != Submitter.SUSPENDED_REQUEST && HttpRule.mayWrite(method, url)
-                ? Optional.of(new WritingCall(origin, description))
-                : Optional.empty();
-    }
-
-    void report(CallOutcome outcome) {
-        outcome.objection().ifPresent(objection -> origin.veto(description + " " + objection));
+    /** For a blocking client, until it has {@linkplain #report reported} the outcome. */
+    void begin() {
+        await(() -> CallOutcome.UNKNOWN);
     }
 
     /**
-     * For an asynchronous client. The outcome is polled, because the application can see the response before any listener does.
+     * The outcome is polled, because the application can see a response before any listener does.
      *
-     * @param outcome is called on any thread
+     * @param current is called on any thread
      */
-    void await(Supplier<CallOutcome> outcome) {
-        origin.awaitedCalls().add(this, outcome);
+    void await(Supplier<CallOutcome> current) {
+        outcome = current;
+        origin.awaitedCalls().add(this);
+    }
+
+    CallOutcome outcome() {
+        return outcome.get();
+    }
+
+    /** Vetoes the transaction unless it may commit with this outcome. */
+    void report(CallOutcome last) {
+        outcome = () -> last;
+        last.objection().ifPresent(objection -> origin.veto(description + " " + objection));
     }
 }

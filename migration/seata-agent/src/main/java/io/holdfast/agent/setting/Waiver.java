@@ -31,6 +31,7 @@ public enum Waiver {
     REACTIVE_HANDLERS("acceptReactiveHandlers"),
     UNFINISHED_RUNNERS("acceptUnfinishedRunners"),
     REPEATED_CALLS("acceptRepeatedCalls"),
+    ASYNCHRONOUS_CALLS("acceptAsynchronousCalls"),
     LEGACY_DATES("acceptLegacyDates"),
     XA_LISTENERS("acceptXaListeners"),
     SHARED_XA_BRANCHES("acceptSharedXaBranches"),

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SeataAgentHttpIT {
 
+    private static final String ASYNCHRONOUS = "holdfast.agent.acceptAsynchronousCalls=true";
     private static final byte[] TOKEN = "{\"access_token\":\"a\",\"token_type\":\"Bearer\"}"
             .getBytes(StandardCharsets.UTF_8);
 
@@ -45,14 +46,16 @@ class SeataAgentHttpIT {
     private final HttpServer unmanaged = listen();
     private final Application shop;
     private final Application service;
+    private final Application withoutWaivers;
     private String xid = "";
 
     SeataAgentHttpIT() throws Exception {
         Deployment deployment = Deployment.on(Dialect.MARIADB);
         String clients = "driver.http=" + compileClients();
-        shop = deployment.start("http-shop", Application.WITH_AGENT, "driver.mode=at", clients,
+        shop = deployment.start("http-shop", Application.WITH_AGENT, "driver.mode=at", clients, ASYNCHRONOUS,
                 "holdfast.agent.unmanagedHosts=127.0.0.1:" + unmanaged.getAddress().getPort());
-        service = deployment.start("http-service", Application.WITH_AGENT, "driver.mode=xa", clients);
+        service = deployment.start("http-service", Application.WITH_AGENT, "driver.mode=xa", clients, ASYNCHRONOUS);
+        withoutWaivers = deployment.start("http-default", Application.WITH_AGENT, "driver.mode=at", clients);
     }
 
     private static String compileClients() throws Exception {
@@ -97,6 +100,7 @@ class SeataAgentHttpIT {
     void stop() {
         shop.close();
         service.close();
+        withoutWaivers.close();
         managed.stop(0);
         unmanaged.stop(0);
     }
@@ -320,10 +324,60 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"restTemplate", "jdk", "apache4"})
+    void aGetWithTheXidCanWrite(String client) {
+        status.set(500);
+
+        run(shop, "http:" + client + ":GET:TX_XID", managed);
+
+        assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("has failed in its receiver");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"restTemplateDecoding", "restClientDecoding", "feignDecoding"})
+    void anAcceptedWriteWhoseBodyCannotBeReadPreventsTheCommit(String client) {
+        assertThat(run(shop, "http:" + client + ":POST:TX_XID", managed)).isNotEqualTo("done");
+
+        assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("failed to read it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"urlConnection", "jdk", "restTemplate", "feign", "apache4", "apache5", "restClientJdk",
+            "restClientReactor", "okHttp", "jetty", "restClientJetty"})
+    void aBlockingCallNeedsNoWaiver(String client) {
+        assertThat(run(withoutWaivers, "http:" + client + ":POST:TX_XID http:webClient:GET:Other", managed))
+                .isEqualTo("done");
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pool http:feign", "future http:jdk", "thread http:restClientJetty", "http:jdkUnawaited",
+            "http:webClient", "http:webClientJdk", "http:webClientJetty", "http:okHttpAsync", "http:apache4Async",
+            "http:apache5Async", "http:webClientLater"})
+    void anAsynchronousCallIsRefusedWithoutItsWaiver(String route) {
+        assertThat(run(withoutWaivers, route + ":POST:TX_XID", managed)).contains("acceptAsynchronousCalls");
+
+        var _ = catchThrowable(() -> shop.commit(xid));
+        assertThat(shop.status(xid)).contains("Rollback");
+        assertThat(received).hasValue(0);
+    }
+
+    @Test
+    void aLaterRequestOfAReactiveChainNeedsTheXid() {
+        assertRefused(shop, "http:webClientLater:POST:Other");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http:webClientLater:POST:TX_XID", "NOT_SUPPORTED http:webClientLater:POST:Other"})
+    void aLaterRequestOfAReactiveChainMayHaveTheXidOrBeIndependent(String route) {
+        assertAllowed(route, managed, 1);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"restTemplate", "apache4"})
     void aReadMayBeRepeated(String client) {
         dropsNextResponse.set(true);
 
-        assertAllowed("http:" + client + ":GET:TX_XID", managed, 2);
+        assertAllowed("http:" + client + ":GET:Other", managed, 2);
     }
 }

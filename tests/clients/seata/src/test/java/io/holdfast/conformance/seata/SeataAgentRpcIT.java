@@ -33,7 +33,8 @@ class SeataAgentRpcIT {
     private final Deployment deployment = Deployment.on(Dialect.POSTGRESQL);
     private final Application shop = deployment.shop();
     private final Application service = deployment.start("rpc-service", Application.WITH_AGENT, "driver.mode=at",
-            "holdfast.agent.unmanagedHosts=127.0.0.2", "--class-path=" + compileCalls());
+            "holdfast.agent.unmanagedHosts=127.0.0.2", "holdfast.agent.acceptAsynchronousCalls=true",
+            "--class-path=" + compileCalls());
     private Account account;
     private String xid;
 
@@ -272,6 +273,20 @@ class SeataAgentRpcIT {
         assertThat(run("TCC grpc:netty:seata")).isEqualTo(DONE);
         assertThat(run("NOT_SUPPORTED grpc:netty:seata")).isEqualTo(DONE);
         assertThat(run("grpc:netty:seata:context")).endsWith(xid + " AT");
+    }
+
+    @Test
+    void onlyAsynchronousCallsNeedTheirWaiver() throws Exception {
+        try (Application strict = deployment.start("rpc-default", Application.WITH_AGENT, "driver.mode=at",
+                "--class-path=" + compileCalls())) {
+            assertThat(strict.scenario(xid, "Handoffs.run", "dubbo:dubbo:seata dubbo:tri:seata grpc:netty:seata", ""))
+                    .isEqualTo(DONE);
+            for (String route : List.of("dubbo:dubbo:seata,async", "pool dubbo:dubbo:TX_XID",
+                    "pool grpc:netty:header")) {
+                assertThat(strict.scenario(shop.begin(), "Handoffs.run", route, ""))
+                        .contains("acceptAsynchronousCalls");
+            }
+        }
     }
 
     @Test

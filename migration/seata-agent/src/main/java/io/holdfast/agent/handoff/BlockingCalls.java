@@ -1,0 +1,68 @@
+package io.holdfast.agent.handoff;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The methods that wait for a response and decode it, whichever client sends their request. Confined to one thread. */
+final class BlockingCalls {
+
+    private static final String WEB = "org.springframework.web.client.";
+    private static final ThreadLocal<BlockingCalls> CURRENT = ThreadLocal.withInitial(BlockingCalls::new);
+
+    private int depth;
+    private @Nullable Caller last;
+
+    private BlockingCalls() {
+    }
+
+    static Stream<Hook> hooks() {
+        return Stream.of(
+                Hook.on(named("org.springframework.http.client.AbstractClientHttpRequest"), named("execute"),
+                        BlockingCalls::enter),
+                Hook.on(namedOneOf(WEB + "RestTemplate", WEB + "DefaultRestClient$DefaultRequestBodyUriSpec",
+                        "feign.SynchronousMethodHandler"),
+                        namedOneOf("doExecute", "exchangeInternal", "executeAndDecode"),
+                        BlockingCalls::enter),
+                Hook.on(named("io.grpc.stub.ClientCalls"), namedOneOf("blockingUnaryCall", "blockingV2UnaryCall"),
+                        BlockingCalls::enter),
+                // It can follow the end of the exchange.
+                Hook.on(named(WEB + "DefaultRestClient"), named("readWithMessageConverters"),
+                        call -> () -> CURRENT.get().conclude(call)));
+    }
+
+    static boolean isEntered() {
+        return CURRENT.get().depth > 0;
+    }
+
+    static void note(Caller caller) {
+        BlockingCalls thread = CURRENT.get();
+        if (thread.depth > 0) {
+            thread.last = caller;
+        }
+    }
+
+    private static Completion enter(Call call) {
+        BlockingCalls thread = CURRENT.get();
+        thread.depth++;
+        thread.last = null;
+        return () -> {
+            thread.depth--;
+            thread.conclude(call);
+        };
+    }
+
+    /** The application cannot tell a failure after an accepted request, as in reading its body, from one without an effect. */
+    private void conclude(Call blocking) {
+        Optional.ofNullable(last).flatMap(Caller::call).ifPresent(call -> {
+            CallOutcome outcome = call.outcome();
+            call.report(outcome == CallOutcome.ACCEPTED && blocking.failure() != null ? CallOutcome.UNKNOWN : outcome);
+        });
+    }
+}
