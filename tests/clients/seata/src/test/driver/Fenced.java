@@ -1,5 +1,6 @@
 package driver;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -238,8 +239,13 @@ public interface Fenced {
         HttpRequest request = HttpRequest.newBuilder(URI.create(arguments[0]))
                 .header(arguments[1].equals("header") ? "TX_XID" : "Other", xid)
                 .POST(HttpRequest.BodyPublishers.noBody()).build();
-        Runnable send = () -> HttpClient.newHttpClient().sendAsync(request, HttpResponse.BodyHandlers.discarding())
-                .join();
+        Runnable send = () -> {
+            try {
+                HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.discarding());
+            } catch (IOException | InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        };
         return beans.getBean(Fenced.class).reserve(() -> {
             switch (arguments[1]) {
                 case "task" -> CompletableFuture.runAsync(send).join();
