@@ -89,6 +89,11 @@ public final class Catalog {
                 || keys.contains(Collections.singletonList("branch_id"));
     }
 
+    /** Includes the partitions of the table. */
+    public boolean hasDurableTransactions(String tableInSql) throws SQLException {
+        return !TableDefect.STORAGE.affects(this, Table.resolve(this, tableInSql));
+    }
+
     /** The sorted columns of each primary or unique key, in lower case. */
     public List<List<String>> uniqueKeys(String tableInSql) throws SQLException {
         Table table = Table.resolve(this, tableInSql);

@@ -169,6 +169,24 @@ class SeataAgentFenceIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+            "the unique key|partition by range (branch_id);create table part partition of tcc_fence_log default"
+                    + ";create unique index on only tcc_fence_log (xid, branch_id)",
+            "the unique key|;create unique index on tcc_fence_log (xid, branch_id) where status = 2",
+            "SET LOGGED|partition by range (branch_id);create unlogged table part partition of tcc_fence_log default"
+                    + ";create unique index on tcc_fence_log (xid, branch_id)"})
+    void fenceNeedsAValidKeyAndLoggedPartitions(String reason, String definition) throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        account.database().execute("alter table tcc_fence_log rename to kept_fence",
+                "create table tcc_fence_log (like kept_fence) " + definition);
+        try {
+            Eventually.eventually(() -> assertRefused(reason, "Fenced.execute", account.update(0)));
+        } finally {
+            account.database().execute("drop table tcc_fence_log", "alter table kept_fence rename to tcc_fence_log");
+        }
+    }
+
     @Test
     void tryCannotWeakenItsCommit() throws Exception {
         assertRefused("without synchronous_commit", "Fenced.execute", account.update(5),
