@@ -109,6 +109,8 @@ final class DriverStatements {
             if (effect == Effect.WRITE && participation != Participation.AT && Seata.xid() != null) {
                 requireDurableCommits(connection, isPostgres);
                 RoutedActions.beforeWrite();
+            } else if (effect == Effect.WRITE && PhaseTwo.current().isPresent()) {
+                requireDurableCommits(connection, isPostgres);
             }
             if ((hidesWrite || effect == Effect.LOCK) && !isPostgres) {
                 // A streamed result would report its deadlock after this call.

@@ -61,7 +61,7 @@ final class Rollback {
     static @Nullable Completion onMissingUndoLog(Call call) throws SQLException {
         Rollback rollback = CURRENT.get();
         if (rollback != null) {
-            RollbackLocations.require(new Session(rollback.dataSource, (Connection) call.argument(3)));
+            requireUsable(new Session(rollback.dataSource, (Connection) call.argument(3)));
         }
         return null;
     }
@@ -73,7 +73,7 @@ final class Rollback {
         }
         requireValidation();
         Session session = new Session(rollback.dataSource, (Connection) call.argument(0));
-        RollbackLocations.require(session);
+        requireUsable(session);
         TimeZones.requireThoseOfWriter(session, rollback.context);
         rollback.order = null;
         requireAllColumns(session, Members.get(call.target(), "getSqlUndoLog"));
@@ -88,6 +88,11 @@ final class Rollback {
                 throw dirty(item, "the restored rows differ from the before image");
             }
         };
+    }
+
+    private static void requireUsable(Session session) throws SQLException {
+        RollbackLocations.require(session);
+        DurableCommits.require(session.connection, session.catalog.isPostgres());
     }
 
     /** The client skips rows that equal the before image, which loses the write that has made them so. */

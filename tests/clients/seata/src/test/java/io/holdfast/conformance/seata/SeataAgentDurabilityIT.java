@@ -1,0 +1,103 @@
+package io.holdfast.conformance.seata;
+
+import static io.holdfast.conformance.seata.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** A PostgreSQL server whose commits stop being durable while a transaction is in progress. */
+@Tag("nightly")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SeataAgentDurabilityIT {
+
+    private final Database database = Dialect.POSTGRESQL.database("orders");
+    private final Server server = Server.launch("seata.acceptedRisks: []");
+    private final Application shop = new Application(ClientVersion.SELECTED, "durable", Dialect.POSTGRESQL,
+            List.of(server), Application.WITH_AGENT, "driver.mode=at", "driver.actions=Fenced");
+
+    SeataAgentDurabilityIT() throws Exception {
+        database.execute(Database.FENCE_TABLE, "create table tally (id int)");
+    }
+
+    @AfterEach
+    void restoreSettings() throws SQLException {
+        configure("synchronous_standby_names", "");
+        configure("synchronous_commit", "on");
+    }
+
+    @AfterAll
+    void stop() throws SQLException {
+        shop.close();
+        server.close();
+        database.execute("drop table tcc_fence_log", "drop table tally");
+    }
+
+    private void configure(String setting, String value) throws SQLException {
+        database.execute("alter system set " + setting + " = '" + value + "'", "select pg_reload_conf()");
+        eventually(() -> assertThat(database.column("show " + setting)).containsExactly(value));
+    }
+
+    /** The checkpointer applies the setting later than the sessions. */
+    private void withoutStandby(Supplier<String> work) throws SQLException {
+        configure("synchronous_standby_names", "absent");
+        database.execute("checkpoint");
+        CompletableFuture<String> done = CompletableFuture.supplyAsync(work);
+        eventually(() -> {
+            database.execute("select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'");
+            assertThat(done).isCompleted();
+        });
+        restoreSettings();
+    }
+
+    @Test
+    void branchThatMissesTheStandbyIsVetoed() throws Exception {
+        Account account = database.newAccount();
+        String xid = shop.begin();
+
+        withoutStandby(() -> shop.scenario(xid, "Handoffs.run", "write", account.update(5)));
+
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("has not reached the synchronous standby");
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    @Test
+    void rollbackThatMissesTheStandbyIsAnIncident() throws Exception {
+        String xid = shop.begin(database.newAccount().add(5));
+
+        withoutStandby(() -> shop.rollback(xid));
+
+        eventually(() -> assertThat(server.output()).contains(xid + ":late:refused"));
+    }
+
+    @Test
+    void phaseTwoWaitsForDurableCommits() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5"), "older clients have no fence");
+        Account account = database.newAccount();
+        String undone = shop.begin(account.add(5));
+        String confirmed = shop.begin();
+        shop.scenario(confirmed, "Fenced.confirming", "insert into tally values (1)", "insert into tally values (2)");
+        configure("synchronous_commit", "off");
+        // The agent remembers a durable database for a few seconds.
+        eventually(() -> assertThatThrownBy(
+                () -> shop.scenario(shop.begin(), "Fenced.execute", "insert into tally values (3)"))
+                .hasMessageContaining("a crash loses"));
+
+        shop.commit(confirmed);
+        assertThat(shop.rollback(undone)).isEqualTo("RollbackRetrying");
+
+        assertThat(database.column("select id from tally where id = 2")).isEmpty();
+        assertThat(account.balance()).isEqualTo(105);
+        restoreSettings();
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+}
