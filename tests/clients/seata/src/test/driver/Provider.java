@@ -134,6 +134,14 @@ public record Provider(Databases databases, String steps) {
                 })).andReturn().getResponse().getStatus() + " " + outcome;
     }
 
+    /** Takes the xid, the status of the response, and the steps that precede it. */
+    static Object callRejecting(ApplicationContext beans, String... arguments) throws Exception {
+        return MockMvcBuilders.standaloneSetup(new Provider(beans.getBean(Databases.class), arguments[2])).build()
+                .perform(MockMvcRequestBuilders.post("/rejecting").header("TX_XID", arguments[0]).header("Status",
+                        arguments[1]))
+                .andReturn().getResponse().getStatus();
+    }
+
     /** Dispatches a request within the current one. */
     static void include() throws Exception {
         MockMvcBuilders.standaloneSetup(new Provider(null, "")).build()
@@ -151,6 +159,13 @@ public record Provider(Databases databases, String steps) {
     @PostMapping("/")
     public String handle() throws Exception {
         return Sessions.run(databases.source("orders"), steps.split("\n"));
+    }
+
+    @PostMapping("/rejecting")
+    public ResponseEntity<String> reject(@RequestHeader("TX_XID") String xid, @RequestHeader("Status") int status)
+            throws Exception {
+        RootContext.bind(xid);
+        return ResponseEntity.status(status).body(handle());
     }
 
     @PostMapping("/deferred")

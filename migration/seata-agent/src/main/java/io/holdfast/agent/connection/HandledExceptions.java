@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class HandledExceptions {
 
     private static final String MVC = "org.springframework.web.servlet.";
+    static final String BODY_WRITER = MVC + "mvc.method.annotation.AbstractMessageConverterMethodProcessor";
     private static final int FIRST_ERROR_STATUS = 400;
     /** The check of the handler that this thread is running. */
     private static final ThreadLocal<@Nullable Runnable> PENDING = new ThreadLocal<>();
@@ -33,7 +34,7 @@ final class HandledExceptions {
                                 ? enter(call, "an error")
                                 : null),
                 // The caller can commit as soon as the body is flushed.
-                Hook.on(named(MVC + "mvc.method.annotation.AbstractMessageConverterMethodProcessor"),
+                Hook.on(named(BODY_WRITER),
                         named("writeWithMessageConverters"), call -> {
                             Optional.ofNullable(PENDING.get()).ifPresent(Runnable::run);
                             return null;

@@ -8,9 +8,10 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the checks for the beginning and the end of a servlet request, around its outermost filter or servlet. */
@@ -22,7 +23,10 @@ final class ServletRequests {
     }
 
     static List<Hook> hooks() {
-        return Arrays.asList(UndeliveredVetoes.hookOnControllers(), ServletEntries.hook(ServletRequests::serve));
+        return Stream
+                .concat(RejectedRequests.hooks(),
+                        Stream.of(UndeliveredVetoes.hookOnControllers(), ServletEntries.hook(ServletRequests::serve)))
+                .collect(Collectors.toList());
     }
 
     private static @Nullable Completion serve(Call call) {
@@ -35,6 +39,7 @@ final class ServletRequests {
         Runnable stopFollowing = received == null
                 ? null
                 : MisplacedXid.followResponse(received, () -> (Boolean) Members.get(call.argument(1), "isCommitted"));
+        Runnable checkStatus = received == null ? null : RejectedRequests.serve(call, received);
         IS_SERVING.set(true);
         return () -> {
             IS_SERVING.set(false);
@@ -42,6 +47,9 @@ final class ServletRequests {
                 stopFollowing.run();
             }
             try {
+                if (checkStatus != null) {
+                    checkStatus.run();
+                }
                 String xid = hadXid ? null : Seata.xid();
                 // ForwardedXid unbinds that of the request.
                 if (xid != null && !ForwardedXid.received().equals(Optional.of(xid))) {

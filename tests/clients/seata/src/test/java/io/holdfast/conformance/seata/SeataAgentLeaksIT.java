@@ -147,6 +147,22 @@ class SeataAgentLeaksIT {
     }
 
     @Test
+    void requestMayBeRejectedOnlyBeforeItsWrite() throws Exception {
+        Account account = database.newAccount();
+        String allowed = shop.begin();
+        assertThat(shop.scenario("", "Provider.callRejecting", allowed, "409",
+                "begin\n" + account.select() + " for update\ncommit"))
+                .isEqualTo("409");
+        assertThat(shop.commit(allowed)).isEqualTo("Committed");
+
+        String xid = shop.begin();
+        assertThat(shop.scenario("", "Provider.callRejecting", xid, "429", account.update(5))).isEqualTo("429");
+
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("after it has committed a branch");
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    @Test
     void waitingWorkerRunsNoTaskWithinItsTransaction() {
         assertThat(shop.scenario("", "OwnExecutors.xidOfAwaitedTask", shop.begin())).isEqualTo("null");
     }

@@ -1,0 +1,73 @@
+package io.holdfast.agent.connection;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import java.net.HttpURLConnection;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Vetoes a servlet request that responds with an error after it has committed a branch. Its caller, or an HTTP client on its own, can repeat
+ * it as if it had no effect. Confined to its thread.
+ */
+final class RejectedRequests {
+
+    private static final ThreadLocal<@Nullable RejectedRequests> CURRENT = new ThreadLocal<>();
+
+    private final String xid;
+    private final Object response;
+    private boolean hasWritten;
+
+    private RejectedRequests(String xid, Object response) {
+        this.xid = xid;
+        this.response = response;
+    }
+
+    static Stream<Hook> hooks() {
+        return Stream.of(
+                Hook.onSeata("rm.datasource.undo.AbstractUndoLogManager", "flushUndoLogs",
+                        call -> (Boolean) Members.get(Members.get(call.argument(0), "getContext"), "hasUndoLog")
+                                ? noteWrite()
+                                : null),
+                Hook.onSeata("rm.AbstractResourceManager", "branchRegister",
+                        call -> call.argument(0).toString().equals("XA") ? noteWrite() : null),
+                // The caller can commit as soon as the body is flushed.
+                Hook.on(named(HandledExceptions.BODY_WRITER), named("writeWithMessageConverters"), call -> {
+                    Optional.ofNullable(CURRENT.get()).ifPresent(RejectedRequests::check);
+                    return null;
+                }));
+    }
+
+    /** Returns the code that ends the request. */
+    static Runnable serve(Call call, String xid) {
+        RejectedRequests request = new RejectedRequests(xid, call.argument(1));
+        CURRENT.set(request);
+        return () -> {
+            CURRENT.remove();
+            request.check();
+        };
+    }
+
+    private static @Nullable Completion noteWrite() {
+        RejectedRequests request = CURRENT.get();
+        if (request != null && request.xid.equals(Seata.xid())) {
+            request.hasWritten = true;
+        }
+        return null;
+    }
+
+    private void check() {
+        int status = hasWritten ? (Integer) Members.get(response, "getStatus") : HttpURLConnection.HTTP_OK;
+        if (status >= HttpURLConnection.HTTP_BAD_REQUEST) {
+            hasWritten = false;
+            LocalRollbacks.preventCommit(xid,
+                    "a request has responded with the HTTP status " + status + " after it has committed a branch");
+        }
+    }
+}
