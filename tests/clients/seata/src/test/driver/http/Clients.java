@@ -132,6 +132,11 @@ public final class Clients {
             case "restClientDecoding" ->
                 RestClient.builder().requestFactory(new JdkClientHttpRequestFactory()).build().post()
                         .uri(url).header(header, value).retrieve().body(Integer.class);
+            case "nestedDecoding" -> RestClient.builder().requestInterceptor((request, body, next) -> {
+                var response = next.execute(request, body);
+                new RestTemplate().getForObject(url, String.class);
+                return response;
+            }).build().post().uri(url).header(header, value).retrieve().body(Integer.class);
             case "feignDecoding" -> Feign.builder().requestInterceptor(request -> request.header(header, value))
                     .target(Service.class, url).count("body");
             case "webClientLater" -> Mono.delay(Duration.ofMillis(1))

@@ -6,9 +6,9 @@ import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The methods that wait for a response and decode it, whichever client sends their request. Confined to one thread. */
 final class BlockingCalls {
@@ -16,8 +16,9 @@ final class BlockingCalls {
     private static final String WEB = "org.springframework.web.client.";
     private static final ThreadLocal<BlockingCalls> CURRENT = ThreadLocal.withInitial(BlockingCalls::new);
 
+    /** Those of the outermost method. An interceptor can make further calls. */
+    private final List<Caller> callers = new ArrayList<>();
     private int depth;
-    private @Nullable Caller last;
 
     private BlockingCalls() {
     }
@@ -34,7 +35,7 @@ final class BlockingCalls {
                         BlockingCalls::enter),
                 // It can follow the end of the exchange.
                 Hook.on(named(WEB + "DefaultRestClient"), named("readWithMessageConverters"),
-                        call -> () -> CURRENT.get().conclude(call)));
+                        call -> () -> CURRENT.get().conclude(call, 0)));
     }
 
     static boolean isEntered() {
@@ -44,25 +45,30 @@ final class BlockingCalls {
     static void note(Caller caller) {
         BlockingCalls thread = CURRENT.get();
         if (thread.depth > 0) {
-            thread.last = caller;
+            thread.callers.add(caller);
         }
     }
 
     private static Completion enter(Call call) {
         BlockingCalls thread = CURRENT.get();
-        thread.depth++;
-        thread.last = null;
+        if (thread.depth++ == 0) {
+            thread.callers.clear();
+        }
+        int first = thread.callers.size();
         return () -> {
             thread.depth--;
-            thread.conclude(call);
+            thread.conclude(call, first);
         };
     }
 
     /** The application cannot tell a failure after an accepted request, as in reading its body, from one without an effect. */
-    private void conclude(Call blocking) {
-        Optional.ofNullable(last).flatMap(Caller::call).ifPresent(call -> {
-            CallOutcome outcome = call.outcome();
-            call.report(outcome == CallOutcome.ACCEPTED && blocking.failure() != null ? CallOutcome.UNKNOWN : outcome);
-        });
+    private void conclude(Call blocking, int first) {
+        for (Caller caller : new ArrayList<>(callers.subList(first, callers.size()))) {
+            caller.call().ifPresent(call -> {
+                CallOutcome outcome = call.outcome();
+                call.report(
+                        outcome == CallOutcome.ACCEPTED && blocking.failure() != null ? CallOutcome.UNKNOWN : outcome);
+            });
+        }
     }
 }

@@ -9,32 +9,42 @@ import org.jspecify.annotations.Nullable;
 /** The transaction that makes one request. A client can check that request later, on another thread. Thread-safe. */
 final class Caller {
 
+    /** How the transaction learns the outcome. */
+    enum Style {
+        /** Its own thread is blocked until the response, so that it cannot give up unnoticed. */
+        BLOCKING,
+        /** A task is blocked until the response. */
+        IN_TASK,
+        /** Through a future or callback, which can run on a thread that is not followed. */
+        ASYNCHRONOUS
+    }
+
     final Origin origin;
-    /** Whether the thread of the transaction is blocked until the response, so that it cannot give up unnoticed. */
-    private final boolean isWaiting;
+    private final Style style;
     private volatile @Nullable WritingCall call;
 
-    Caller(Origin origin, boolean isWaiting) {
+    Caller(Origin origin, Style style) {
         this.origin = origin;
-        this.isWaiting = isWaiting;
+        this.style = style;
     }
 
     static Optional<Caller> ofBlockingClient() {
-        return of(ThreadOrigins.current().caller(), true);
+        return of(ThreadOrigins.current().caller(), Style.BLOCKING);
     }
 
     /** The stack of the caller is gone by the time of the check. */
     static Optional<Caller> ofAsynchronousClient() {
-        return of(ThreadOrigins.current().caller(), BlockingCalls.isEntered())
+        return of(ThreadOrigins.current().caller(), BlockingCalls.isEntered() ? Style.BLOCKING : Style.ASYNCHRONOUS)
                 .filter(caller -> !Infrastructure.isCalling());
     }
 
-    static Optional<Caller> of(@Nullable Origin origin, boolean isBlocking) {
+    static Optional<Caller> of(@Nullable Origin origin, Style client) {
         if (origin == null) {
             return Optional.empty();
         }
         ThreadOrigins thread = ThreadOrigins.current();
-        Caller caller = new Caller(origin, isBlocking && (thread.lost() == null || !thread.isInTask()));
+        boolean isInTask = thread.lost() != null && thread.isInTask();
+        Caller caller = new Caller(origin, client == Style.BLOCKING && isInTask ? Style.IN_TASK : client);
         BlockingCalls.note(caller);
         return Optional.of(caller);
     }
@@ -66,19 +76,21 @@ final class Caller {
 
     private <E extends Exception> Optional<WritingCall> admit(String description, Object url, @Nullable Object xid,
             Function<String, E> refusal) throws E {
-        if (HttpRule.isMissing(xid) || origin.submitter == Submitter.SUSPENDED_REQUEST || !HttpRule.isManaged(url)) {
+        boolean joins = !HttpRule.isMissing(xid);
+        if (!joins && style != Style.ASYNCHRONOUS || origin.submitter == Submitter.SUSPENDED_REQUEST
+                || !HttpRule.isManaged(url)) {
             return Optional.empty();
         }
-        if (!isWaiting && !Waiver.ASYNCHRONOUS_CALLS.isSet()) {
+        if (style != Style.BLOCKING && !Waiver.ASYNCHRONOUS_CALLS.isSet()) {
             String reason = description
-                    + " is asynchronous, so its transaction can stop waiting and commit with any part of its work."
+                    + " is asynchronous, so its transaction can miss its outcome or the work of its callbacks."
                     + " Use a blocking client on the thread of the transaction, or review such calls and set "
                     + Waiver.ASYNCHRONOUS_CALLS.property();
             if (origin.veto(reason)) {
                 throw refusal.apply(Veto.refuse(reason));
             }
         }
-        call = new WritingCall(origin, description);
+        call = joins ? new WritingCall(origin, description) : null;
         return call();
     }
 }

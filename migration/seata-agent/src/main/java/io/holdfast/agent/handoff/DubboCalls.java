@@ -78,7 +78,7 @@ public final class DubboCalls {
             Object url = Members.get(call.target(), "getUrl");
             String xid = attachment(invocation, HttpRule.XID);
             String service = String.valueOf(Members.call(url, "getServiceInterface"));
-            Caller.of(origin, !returnsFuture(invocation))
+            Caller.of(origin, returnsFuture(invocation) ? Caller.Style.ASYNCHRONOUS : Caller.Style.BLOCKING)
                     .ifPresent(caller -> caller.checkRpc("Dubbo", service, Members.get(url, "getAddress"), xid));
         }
         return null;

@@ -4,6 +4,7 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 
 import io.holdfast.agent.hook.JdkHook;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.protocol.Veto;
 import java.net.ConnectException;
 import java.util.Arrays;
 import java.util.List;
@@ -33,6 +34,8 @@ final class JdkRequests {
                         request -> check(Caller.ofBlockingClient(), request)),
                 JdkHook.replacingFirstArgument(FACADE, named("sendAsync"),
                         request -> check(Caller.ofAsynchronousClient(), request)),
+                JdkHook.onFirstArgument("jdk.internal.net.http.MultiExchange", named("canRetryRequest"),
+                        JdkRequests::loseResponse),
                 // The blocking method also calls it.
                 JdkHook.onResult("jdk.internal.net.http.HttpClientImpl", named("sendAsync"), JdkRequests::await));
     }
@@ -44,7 +47,7 @@ final class JdkRequests {
             return request;
         }
         Object uri = read(request, "uri");
-        Optional<?> xid = (Optional<?>) Members.get(read(request, "headers"), "firstValue", HttpRule.XID);
+        Optional<?> xid = header(request, HttpRule.XID);
         caller.get().checkHttp(read(request, "method"), uri, xid.orElse(null)).ifPresent(SENDING::set);
         AtomicReference<Object> marked = new AtomicReference<>(request);
         RequestMarker.add(caller.get().origin, uri, (name, value) -> marked.set(withHeader(request, name, value)));
@@ -57,6 +60,20 @@ final class JdkRequests {
         if (call != null && response != null) {
             call.await(() -> outcomeOf((CompletableFuture<?>) response));
         }
+    }
+
+    /** The client repeats a {@code GET} whose connection closes, on a thread of its own. */
+    private static void loseResponse(@Nullable Object request) {
+        if (request == null || !header(request, HttpRule.XID).isPresent()) {
+            return;
+        }
+        header(request, RequestMarker.HEADER)
+                .ifPresent(xid -> CallOutcome.UNKNOWN.objection().ifPresent(objection -> Veto.cast((String) xid,
+                        HttpRule.describe(read(request, "method"), read(request, "uri")) + " " + objection)));
+    }
+
+    private static Optional<?> header(Object request, String name) {
+        return (Optional<?>) Members.get(read(request, "headers"), "firstValue", name);
     }
 
     private static CallOutcome outcomeOf(CompletableFuture<?> future) {

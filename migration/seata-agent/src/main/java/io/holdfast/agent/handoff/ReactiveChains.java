@@ -65,7 +65,7 @@ final class ReactiveChains {
         Object request = call.argument(0);
         call.returnInstead(Members.get(mono, "deferContextual", (Function<Object, Object>) context -> {
             ((Optional<?>) Members.get(context, "getOrEmpty", KEY))
-                    .ifPresent(origin -> new Caller((Origin) origin, false)
+                    .ifPresent(origin -> new Caller((Origin) origin, Caller.Style.ASYNCHRONOUS)
                             .checkHttp(Members.get(request, "method"), Members.get(request, "url"),
                                     Members.call(Members.get(request, "headers"), "getFirst", HttpRule.XID)));
             return response;

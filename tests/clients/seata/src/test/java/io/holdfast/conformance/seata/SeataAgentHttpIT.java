@@ -334,7 +334,7 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"restTemplateDecoding", "restClientDecoding", "feignDecoding"})
+    @ValueSource(strings = {"restTemplateDecoding", "restClientDecoding", "feignDecoding", "nestedDecoding"})
     void anAcceptedWriteWhoseBodyCannotBeReadPreventsTheCommit(String client) {
         assertThat(run(shop, "http:" + client + ":POST:TX_XID", managed)).isNotEqualTo("done");
 
@@ -345,7 +345,7 @@ class SeataAgentHttpIT {
     @ValueSource(strings = {"urlConnection", "jdk", "restTemplate", "feign", "apache4", "apache5", "restClientJdk",
             "restClientReactor", "okHttp", "jetty", "restClientJetty"})
     void aBlockingCallNeedsNoWaiver(String client) {
-        assertThat(run(withoutWaivers, "http:" + client + ":POST:TX_XID http:webClient:GET:Other", managed))
+        assertThat(run(withoutWaivers, "http:" + client + ":POST:TX_XID pool http:restClientJdk:GET:Other", managed))
                 .isEqualTo("done");
         assertThat(shop.commit(xid)).isEqualTo("Committed");
     }
@@ -360,6 +360,21 @@ class SeataAgentHttpIT {
         var _ = catchThrowable(() -> shop.commit(xid));
         assertThat(shop.status(xid)).contains("Rollback");
         assertThat(received).hasValue(0);
+    }
+
+    @Test
+    void anAsynchronousReadIsRefusedBecauseOfItsCallbacks() {
+        assertThat(run(withoutWaivers, "http:webClient:GET:Other", managed)).contains("acceptAsynchronousCalls");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdk", "restClientJdk", "restClientReactor", "restTemplate", "apache4"})
+    void aGetWithTheXidMustNotBeRepeated(String client) {
+        dropsNextResponse.set(true);
+
+        run(shop, "http:" + client + ":GET:TX_XID", managed);
+
+        assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("has lost its response");
     }
 
     @Test
