@@ -102,8 +102,7 @@ final class DriverStatements {
             if (effect == Effect.WRITE && !isPostgres && FencedWork.isOn(connection) && !Tables.areUnmanaged(sql)) {
                 requireTransactionalEngine(connection, sql);
             }
-            if (participation == Participation.AT || participation == Participation.XA
-                    || effect == Effect.WRITE && Seata.xid() != null) {
+            if (participation != Participation.NONE || FencedWork.isOn(connection) || LostXid.isPresent()) {
                 refuseDiagnostics(sql);
             }
             if (effect == Effect.WRITE && participation != Participation.AT && Seata.xid() != null) {
@@ -112,7 +111,7 @@ final class DriverStatements {
             } else if (effect == Effect.WRITE && PhaseTwo.current().isPresent()) {
                 requireDurableCommits(connection, isPostgres);
             }
-            if ((hidesWrite || effect == Effect.LOCK) && !isPostgres) {
+            if ((effect == Effect.WRITE || effect == Effect.LOCK) && !isPostgres) {
                 // A streamed result would report its deadlock after this call.
                 ((Statement) call.target()).setFetchSize(0);
             }
@@ -132,14 +131,20 @@ final class DriverStatements {
             if (session != null) {
                 session.afterStatement(connection, failure);
             }
-            if (failure instanceof SQLException && ABORTING_ERRORS.contains(((SQLException) failure).getErrorCode())
-                    && !connection.getAutoCommit()) {
+            if (!isPostgres && mayHaveAborted(call) && !connection.getAutoCommit()) {
                 LocalTransaction.markAborted(connection);
             }
             for (Completion resultCheck : resultChecks) {
                 resultCheck.run();
             }
         });
+    }
+
+    /** A batch continues after an error, and reports only one. */
+    private static boolean mayHaveAborted(Call call) {
+        Throwable failure = call.failure();
+        return failure instanceof SQLException
+                && (call.name().endsWith("Batch") || ABORTING_ERRORS.contains(((SQLException) failure).getErrorCode()));
     }
 
     private static @Nullable Completion checkOutside(Call call, Connection connection) throws Exception {

@@ -276,9 +276,10 @@ final class FencedWork {
             }
             boolean isChange = RowCounts.indicateChange(call, statements);
             current.hasChangedRows |= isChange;
-            current.hasMissedRows |= !isChange && statements.get(0).is(0, "update", "delete");
+            current.hasMissedRows |= !isChange
+                    && statements.stream().anyMatch(sql -> sql.is(0, "update", "delete", "merge", "with"));
             // An ambiguous count can stand for an inserted row, which a repetition would find.
-            if (isChange || RowCounts.of(call).anyMatch(count -> count != 0)) {
+            if (isChange || statements.size() > 1 || RowCounts.of(call).anyMatch(count -> count != 0)) {
                 current.advice.noteWrite();
             }
         };

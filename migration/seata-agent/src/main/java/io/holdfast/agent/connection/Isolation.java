@@ -54,13 +54,19 @@ final class Isolation {
         Completion leave = Scope.INTERNAL.enter();
         try {
             List<Tokens> statements = Tokens.split(text, isPostgres);
-            Completion afterwards = null;
+            List<Completion> resultChecks = new ArrayList<>();
             for (Tokens sql : statements) {
-                // Among several statements, a result cannot be attributed to one.
-                afterwards = new Isolation(connection, sql, isPostgres).before(call,
-                        statements.size() == 1 ? text : null);
+                Optional.ofNullable(new Isolation(connection, sql, isPostgres).before(call,
+                        statements.size() == 1 ? text : null)).ifPresent(resultChecks::add);
             }
-            return statements.size() == 1 ? afterwards : null;
+            return () -> {
+                // Among several statements, a result cannot be attributed to one, so a failure counts for each.
+                if (statements.size() == 1 || call.failure() != null) {
+                    for (Completion resultCheck : resultChecks) {
+                        resultCheck.run();
+                    }
+                }
+            };
         } finally {
             leave.run();
         }

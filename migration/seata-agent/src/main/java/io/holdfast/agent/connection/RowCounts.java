@@ -1,6 +1,7 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -39,13 +40,14 @@ final class RowCounts {
         return LongStream.of(result instanceof Number ? ((Number) result).longValue() : 0);
     }
 
-    /** For a successful write. The count of a routine, or of several statements, does not cover all their rows, so they pass. */
+    /** For a successful write. The count of a routine does not cover all its rows, so it passes. Of statements with semicolons, only the first counts. */
     static boolean indicateChange(Call write, List<Tokens> statements) throws SQLException {
-        Tokens sql = statements.get(0);
-        if (statements.size() > 1 || !sql.is(0, "insert", "update", "delete", "replace", "merge", "with")) {
+        if (statements.stream().anyMatch(sql -> Effect.of(sql) == Effect.WRITE
+                && !sql.is(0, "insert", "update", "delete", "replace", "merge", "with"))
+                || statements.stream().noneMatch(sql -> Effect.of(sql) == Effect.WRITE)) {
             return true;
         }
-        long ambiguous = keepsDuplicate(sql) ? 1 : 0;
+        long ambiguous = keepsDuplicate(statements.get(0)) ? 1 : 0;
         return of(write).anyMatch(count -> count != 0 && count != ambiguous);
     }
 

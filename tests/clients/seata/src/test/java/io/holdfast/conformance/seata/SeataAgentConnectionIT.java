@@ -283,6 +283,13 @@ class SeataAgentConnectionIT {
         assertThat(run("", "begin", error, "commit")).doesNotContain("Holdfast");
     }
 
+    /** The driver would report only the duplicate if a later row had a deadlock. */
+    @Test
+    void commitAfterAFailedBatchThrows() {
+        assumeTrue(dialect == Dialect.MARIADB);
+        assertRefused("has aborted", "mode: TCC", "begin", "batch: insert into reserved values (71), (71)", "commit");
+    }
+
     @Test
     void commitAfterADeadlockThrows() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
@@ -441,7 +448,9 @@ class SeataAgentConnectionIT {
     }
 
     @Test
-    void writeOfAnActionCannotUseTheRowCount() {
+    void actionCannotUseTheRowCount() throws Exception {
+        assertRefused("can describe a query", "mode: TCC", "select row_count()");
+        assertThat(errorsOfConfirm("select row_count()")).contains("Holdfast agent: ROW_COUNT()");
         assertRefused("can describe a query", "mode: TCC", "insert into reserved values (row_count())");
     }
 

@@ -110,6 +110,13 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void severalStatementsDoNotHideADeclinedTry() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        assertRefused("has changed no row", "Fenced.reserving",
+                "update tally set id = 1 where id = 0; delete from tally where id = 0");
+    }
+
+    @Test
     void confirmThatMissesItsReservationIsRepeated() throws Exception {
         String refusal = "has found no row to change";
         String miss = "update account set balance = 0 where id = 'of another tenant'";
@@ -121,7 +128,10 @@ class SeataAgentFenceIT {
             assertThat(strict.commit(xid)).isEqualTo("Committed");
             assertThat(strict.output()).doesNotContain(refusal);
 
-            for (String statement : List.of(miss, "select id from account where id = 'of another tenant' for update")) {
+            for (String statement : List.of(miss, "select id from account where id = 'of another tenant' for update",
+                    dialect == Dialect.POSTGRESQL
+                            ? "with fee as (select 1) update tally set id = id where id = 0"
+                            : miss)) {
                 int logged = strict.output().length();
                 xid = strict.begin();
                 strict.scenario(xid, "Fenced.confirming", account.update(5), statement);

@@ -568,6 +568,14 @@ class SeataAgentIsolationIT {
     }
 
     @Test
+    void violationAmongSeveralStatementsCounts() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        start("xa");
+        String insert = withId("insert into receipt (id, code) values (ID, ID)");
+        assertRefused("has rejected a write", "begin", "plain: " + insert + "; " + insert, "commit");
+    }
+
+    @Test
     void overflowCountsAsAViolation() throws Exception {
         start("at");
         assertRefused("has rejected a write", account.update(Integer.MAX_VALUE));
