@@ -231,6 +231,10 @@ final class Handoffs {
                 }
             }, 0);
             case "delayed" -> SCHEDULER.schedule(task, 10, TimeUnit.MILLISECONDS);
+            case "scheduledFork" ->
+                ((ScheduledExecutorService) ForkJoinPool.commonPool()).schedule(task, 10, TimeUnit.MILLISECONDS);
+            case "scheduledCallable" -> ((ScheduledExecutorService) ForkJoinPool.commonPool())
+                    .schedule(Executors.callable(task), 10, TimeUnit.MILLISECONDS);
             case "delayedExecutor" -> CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS).execute(task);
             case "ownSequence" -> MoreExecutors.newSequentialExecutor(POOL).execute(task);
             case "prototype" -> createBean("prototype", new Thread(task)::start);

@@ -58,6 +58,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 import reactor.netty.http.HttpProtocol;
 import reactor.netty.http.server.HttpServer;
 import zipkin2.reporter.urlconnection.URLConnectionSender;
@@ -155,6 +156,8 @@ public final class Clients {
                 });
                 sent.join();
             }
+            case "boundedElastic" ->
+                Mono.fromRunnable(() -> send("jdk")).subscribeOn(Schedulers.boundedElastic()).block();
             case "sinkOne" -> {
                 Sinks.One<String> sink = Sinks.one();
                 sendOnSignal(sink.asMono(), () -> sink.tryEmitValue(""));

@@ -1,5 +1,6 @@
 package io.holdfast.agent.handoff;
 
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a task with the origin of the thread that has created this wrapper. */
@@ -10,6 +11,18 @@ final class FollowedTask implements Runnable {
 
     FollowedTask(Runnable task) {
         this.task = task;
+    }
+
+    static Callable<?> of(Callable<?> task) {
+        Origin origin = ThreadOrigins.current().forNewTask();
+        return () -> {
+            Runnable leave = ThreadOrigins.current().enterNested(origin);
+            try {
+                return task.call();
+            } finally {
+                leave.run();
+            }
+        };
     }
 
     @Override

@@ -2,10 +2,12 @@ package io.holdfast.agent.handoff;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+import static net.bytebuddy.matcher.ElementMatchers.takesArgument;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import io.holdfast.agent.hook.JdkHook;
 import io.holdfast.agent.hook.Seata;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.ForkJoinPool;
@@ -36,7 +38,8 @@ final class ForkJoinTasks {
         ElementMatcher<MethodDescription> help = named("helpAsyncBlocker");
         Stream<JdkHook> waits = Stream.of(ForkJoinPool.class).filter(pool -> declares(pool, help))
                 .map(pool -> JdkHook.replacingFirstArgument(pool.getName(), help, ForkJoinTasks::poolToHelp));
-        return Stream.of(stages, waits,
+        return Stream.of(stages, waits, onSchedule(Runnable.class, FollowedTask::new),
+                onSchedule(Callable.class, FollowedTask::of),
                 Stream.of(JdkHook.onConstruction(ForkJoinTask.class.getName(), ForkJoinTasks::follow),
                         // A task can be older than the transaction that submits it.
                         JdkHook.onFirstArgument(ForkJoinPool.class.getName(),
@@ -47,6 +50,14 @@ final class ForkJoinTasks {
                             return null;
                         }), JdkHook.around(ForkJoinTask.class.getName(), named("doExec"), ForkJoinTasks::enter)))
                 .flatMap(Function.identity());
+    }
+
+    /** Since Java 25, the pool is also a scheduler. */
+    private static <T> Stream<JdkHook> onSchedule(Class<T> type, Function<T, Object> follow) {
+        ElementMatcher<MethodDescription> schedule = named("schedule").and(takesArgument(0, type));
+        return Stream.of(ForkJoinPool.class).filter(pool -> declares(pool, schedule))
+                .map(pool -> JdkHook.replacingFirstArgument(
+                        pool.getName(), schedule, task -> task == null ? null : follow.apply(type.cast(task))));
     }
 
     private static boolean declares(Class<?> type, ElementMatcher<MethodDescription> methods) {

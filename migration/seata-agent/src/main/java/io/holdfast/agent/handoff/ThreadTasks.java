@@ -1,6 +1,8 @@
 package io.holdfast.agent.handoff;
 
+import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.takesArgument;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import io.holdfast.agent.hook.ApplicationCode;
@@ -34,7 +36,10 @@ final class ThreadTasks {
 
     static Stream<Hook> hooks() {
         return Stream.of(Hook.on(named(SPRING + "SimpleAsyncTaskExecutor"), named("doExecute"), ThreadTasks::wrap),
-                Hook.on(named(SPRING + "VirtualThreadTaskExecutor"), named("execute"), ThreadTasks::wrap));
+                Hook.on(named(SPRING + "VirtualThreadTaskExecutor"), named("execute"), ThreadTasks::wrap),
+                // With Spring Boot's virtual threads, it replaces the pools of boundedElastic().
+                Hook.on(nameStartsWith("reactor.core.scheduler.BoundedElasticThreadPerTaskScheduler"),
+                        named("schedule").and(takesArgument(0, Runnable.class)), ThreadTasks::wrap));
     }
 
     /** Libraries name their background threads, so a named thread is a task only if the application starts it. */

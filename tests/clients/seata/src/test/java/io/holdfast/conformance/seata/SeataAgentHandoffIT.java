@@ -89,7 +89,7 @@ class SeataAgentHandoffIT {
             "pool REQUIRED write", "thread begin write", "pool rest:POST:Other", "pool feign:PUT:Other",
             "named write", "namedList write", "namedVirtual write", "pool named write", "pool response write",
             "timer write", "delayed write", "delayedExecutor write", "ownSequence write", "consumer write",
-            "prototype write", "startup write"})
+            "scheduledFork write", "scheduledCallable write", "prototype write", "startup write"})
     void workWithoutTheXidIsRefused(String route) throws Exception {
         assertThat(run(shop, route)).contains(REFUSED);
         assertVetoed();
