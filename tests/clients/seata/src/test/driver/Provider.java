@@ -142,6 +142,16 @@ public record Provider(Databases databases, String steps) {
                 .andReturn().getResponse().getStatus();
     }
 
+    /** Takes the xid, and a route of {@link Handoffs} after which a filter responds with the status 429. */
+    static Object relayRejecting(ApplicationContext beans, String... arguments) throws Exception {
+        return MockMvcBuilders.standaloneSetup(new Provider(null, ""))
+                .addFilters(new CharacterEncodingFilter("UTF-8"), (request, response, chain) -> {
+                    Handoffs.run(beans, arguments[1], arguments[0]);
+                    ((HttpServletResponse) response).setStatus(429);
+                }).build().perform(MockMvcRequestBuilders.post("/").header("TX_XID", arguments[0])).andReturn()
+                .getResponse().getStatus();
+    }
+
     /** Dispatches a request within the current one. */
     static void include() throws Exception {
         MockMvcBuilders.standaloneSetup(new Provider(null, "")).build()

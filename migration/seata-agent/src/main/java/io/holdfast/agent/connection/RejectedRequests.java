@@ -2,6 +2,7 @@ package io.holdfast.agent.connection;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
+import io.holdfast.agent.handoff.SentCalls;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Vetoes a servlet request that responds with an error after it has committed a branch. Its caller, or an HTTP client on its own, can repeat
+ * Vetoes a servlet request that responds with an error after it, or a service that it has called, may have written. Its caller, or an HTTP client on its own, can repeat
  * it as if it had no effect. Confined to its thread.
  */
 final class RejectedRequests {
@@ -22,11 +23,14 @@ final class RejectedRequests {
 
     private final String xid;
     private final Object response;
+    private final SentCalls calls;
     private boolean hasWritten;
+    private boolean isVetoed;
 
     private RejectedRequests(String xid, Object response) {
         this.xid = xid;
         this.response = response;
+        calls = SentCalls.record(xid);
     }
 
     static Stream<Hook> hooks() {
@@ -36,7 +40,7 @@ final class RejectedRequests {
                                 ? noteWrite()
                                 : null),
                 Hook.onSeata("rm.AbstractResourceManager", "branchRegister",
-                        call -> call.argument(0).toString().equals("XA") ? noteWrite() : null),
+                        call -> call.argument(0).toString().equals("AT") ? null : noteWrite()),
                 // The caller can commit as soon as the body is flushed.
                 Hook.on(named(HandledExceptions.BODY_WRITER), named("writeWithMessageConverters"), call -> {
                     Optional.ofNullable(CURRENT.get()).ifPresent(RejectedRequests::check);
@@ -50,6 +54,7 @@ final class RejectedRequests {
         CURRENT.set(request);
         return () -> {
             CURRENT.remove();
+            request.calls.stop();
             request.check();
         };
     }
@@ -63,11 +68,14 @@ final class RejectedRequests {
     }
 
     private void check() {
-        int status = hasWritten ? (Integer) Members.get(response, "getStatus") : HttpURLConnection.HTTP_OK;
-        if (status >= HttpURLConnection.HTTP_BAD_REQUEST) {
-            hasWritten = false;
-            LocalRollbacks.preventCommit(xid,
-                    "a request has responded with the HTTP status " + status + " after it has committed a branch");
+        if (isVetoed || !hasWritten && !calls.mayHaveWritten()) {
+            return;
+        }
+        int status = (Integer) Members.get(response, "getStatus");
+        isVetoed = status >= HttpURLConnection.HTTP_BAD_REQUEST;
+        if (isVetoed) {
+            LocalRollbacks.preventCommit(xid, "a request has responded with the HTTP status " + status
+                    + " after it has committed a branch, or called another service with its xid");
         }
     }
 }

@@ -46,6 +46,7 @@ final class Caller {
         boolean isInTask = thread.lost() != null && thread.isInTask();
         Caller caller = new Caller(origin, client == Style.BLOCKING && isInTask ? Style.IN_TASK : client);
         BlockingCalls.note(caller);
+        SentCalls.note(caller);
         return Optional.of(caller);
     }
 

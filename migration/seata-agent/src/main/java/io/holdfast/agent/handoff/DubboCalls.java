@@ -79,7 +79,9 @@ public final class DubboCalls {
             String xid = attachment(invocation, HttpRule.XID);
             String service = String.valueOf(Members.call(url, "getServiceInterface"));
             Caller.of(origin, returnsFuture(invocation) ? Caller.Style.ASYNCHRONOUS : Caller.Style.BLOCKING)
-                    .ifPresent(caller -> caller.checkRpc("Dubbo", service, Members.get(url, "getAddress"), xid));
+                    .flatMap(caller -> caller.checkRpc("Dubbo", service, Members.get(url, "getAddress"), xid))
+                    // Its failures have checks of their own, and a provider that throws can have written.
+                    .ifPresent(writing -> writing.report(CallOutcome.ACCEPTED));
         }
         return null;
     }

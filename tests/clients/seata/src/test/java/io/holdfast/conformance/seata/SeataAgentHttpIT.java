@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -55,7 +56,8 @@ class SeataAgentHttpIT {
         shop = deployment.start("http-shop", Application.WITH_AGENT, "driver.mode=at", clients, ASYNCHRONOUS,
                 "holdfast.agent.unmanagedHosts=127.0.0.1:" + unmanaged.getAddress().getPort());
         service = deployment.start("http-service", Application.WITH_AGENT, "driver.mode=xa", clients, ASYNCHRONOUS);
-        withoutWaivers = deployment.start("http-default", Application.WITH_AGENT, "driver.mode=at", clients);
+        withoutWaivers = deployment.start("http-default", Application.WITH_AGENT, "driver.mode=at", clients,
+                "reactor.schedulers.defaultBoundedElasticOnVirtualThreads=true");
     }
 
     private static String compileClients() throws Exception {
@@ -182,6 +184,26 @@ class SeataAgentHttpIT {
     @Test
     void aNamedVirtualThreadOfSpringIsFollowed() {
         assertRefused(shop, "http:namedVirtualThread:POST:Other");
+    }
+
+    @Test
+    void aSchedulerOfReactorIsFollowedOnPoolsAndVirtualThreads() {
+        assertRefused(shop, "http:boundedElastic:POST:Other");
+        xid = shop.begin();
+        assertRefused(withoutWaivers, "http:boundedElastic:POST:Other");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200,false", "409,true"})
+    void aServiceMayRejectARequestUnlessItsOwnCallWasAccepted(int downstream, boolean commits) {
+        status.set(downstream);
+
+        withoutWaivers.scenario("", "Provider.relayRejecting", xid,
+                "bind:" + xid + " http:restTemplate:POST:TX_XID:" + managed.getAddress().getPort());
+
+        var _ = catchThrowable(() -> shop.commit(xid));
+        assertThat(shop.status(xid).contains("Rollback")).isNotEqualTo(commits);
+        assertThat(received).hasValue(1);
     }
 
     @Test
