@@ -273,6 +273,19 @@ public interface Fenced {
         return steps.get(0, TimeUnit.SECONDS);
     }
 
+    /** Runs one step of {@link Mappings} directly in a Try, which then succeeds. */
+    static Object mappedStep(ApplicationContext beans, String... arguments) throws Exception {
+        DataSource source = beans.getBean(Databases.class).source("orders");
+        configure(source, new TransactionTemplate(new DataSourceTransactionManager(source)));
+        Mappings mappings = Mappings.of(beans);
+        FutureTask<Object> step = new FutureTask<>(() -> mappings.step(arguments[1], arguments[0]));
+        beans.getBean(Fenced.class).reserve(() -> {
+            step.run();
+            return true;
+        });
+        return step.get(0, TimeUnit.SECONDS);
+    }
+
     /** Takes an account and the steps of each local transaction of a Try; see {@link Entities}. Returns the last result. */
     static Object merge(ApplicationContext beans, String... arguments) throws Exception {
         Entities entities = Entities.of(beans);

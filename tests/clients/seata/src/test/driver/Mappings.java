@@ -14,6 +14,7 @@ import org.apache.ibatis.annotations.CacheNamespace;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
 import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.SqlSession;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.tm.api.GlobalTransaction;
 import org.apache.seata.tm.api.GlobalTransactionContext;
@@ -101,13 +102,17 @@ final class Mappings {
         scope.setPropagationBehavior(TransactionDefinition.PROPAGATION_SUPPORTS);
     }
 
-    /** Takes an account and its steps. Returns a line with the result or the error of each step. */
-    static synchronized Object run(ApplicationContext beans, String... arguments) throws Exception {
+    static synchronized Mappings of(ApplicationContext beans) throws Exception {
         if (instance == null) {
             instance = new Mappings(beans.getBean(Databases.class).source("orders"), beans.getBean(Boundaries.class));
         }
+        return instance;
+    }
+
+    /** Takes an account and its steps. Returns a line with the result or the error of each step. */
+    static synchronized Object run(ApplicationContext beans, String... arguments) throws Exception {
         List<String> results = new ArrayList<>();
-        instance.scope.executeWithoutResult(status -> {
+        of(beans).scope.executeWithoutResult(status -> {
             for (String step : arguments[1].split(" ")) {
                 try {
                     results.add(step + "=" + instance.step(step, arguments[0]));
@@ -119,7 +124,7 @@ final class Mappings {
         return String.join("\n", results);
     }
 
-    private Object step(String name, String id) throws Exception {
+    Object step(String name, String id) throws Exception {
         return switch (name) {
             case "begin" -> {
                 global = GlobalTransactionContext.createNew();
@@ -137,6 +142,13 @@ final class Mappings {
             case "read" -> simple.getMapper(Plain.class).read(id);
             case "queue" -> batch.getMapper(Plain.class).write(id);
             case "queueLocked" -> boundaries.locked(() -> step("queue", id).toString());
+            case "discard" -> {
+                try (SqlSession session = simple.getSqlSessionFactory().openSession(false)) {
+                    session.getMapper(Plain.class).write(id);
+                    session.rollback(true);
+                }
+                yield "";
+            }
             case "flush" -> batch.flushStatements().size();
             case "readCached" -> simple.getMapper(Cached.class).read();
             case "lockCached" -> simple.getMapper(Cached.class).lock();

@@ -40,6 +40,7 @@ public final class ConnectionChecks {
                 // A data source can be created within a transaction, and then looks for its undo log.
                 Hook.onSeata("rm.datasource.DataSourceProxy", "init", call -> Scope.INTERNAL.enter()),
                 Reconnects.hook(),
+                IsolationChanges.hook(),
                 ApplicationStatement.hook(),
                 FencedAdvice.hook(),
                 ParticipantDecisions.hook(),

@@ -82,6 +82,7 @@ final class DriverConnections {
             PendingTables.beforeEnd(connection, commits && Scope.PROXY.isInnermost());
             FencedWork.beforeEnd(connection, commits);
             Reconnects.endLocalTransaction(connection);
+            IsolationChanges.endLocalTransaction(connection);
         }
         if (transaction != null && call.name().equals("rollback") && (!isPartial || isByClient)) {
             LocalRollbacks.ofWrites();

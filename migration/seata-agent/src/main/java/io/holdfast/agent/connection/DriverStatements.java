@@ -18,6 +18,7 @@ import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.WritingFunctions;
+import io.holdfast.agent.table.Catalog;
 import io.holdfast.agent.table.DurableCommits;
 import io.holdfast.agent.table.StorageEngines;
 import java.sql.Connection;
@@ -89,6 +90,12 @@ final class DriverStatements {
             Effect effect = hidesWrite ? Effect.WRITE : Effect.of(sql);
             if (participation != Participation.NONE) {
                 DurableCommits.requireUnchanged(sql, text);
+                if (!isPostgres) {
+                    IsolationChanges.check(connection, sql, effect);
+                } else if (sql.contains("set_config", "(")) {
+                    // A parameter can name the setting.
+                    resultChecks.add(() -> recheckDurability(call, connection));
+                }
             }
             check(connection, sql, effect, participation);
             if (participation == Participation.XA) {
@@ -311,6 +318,17 @@ final class DriverStatements {
                     Waiver.UNMANAGED_TABLES::lists);
             if (objection != null) {
                 throw new SQLException(Veto.refuse(objection));
+            }
+        } finally {
+            leave.run();
+        }
+    }
+
+    private static void recheckDurability(Call call, Connection connection) throws Exception {
+        Completion leave = Scope.INTERNAL.enter();
+        try {
+            if (call.failure() == null) {
+                DurableCommits.require(Catalog.of(connection, true));
             }
         } finally {
             leave.run();

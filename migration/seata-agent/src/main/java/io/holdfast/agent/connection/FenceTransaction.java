@@ -6,6 +6,7 @@ import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 
 /**
  * Keeps a fenced method from ending the local transaction of its fence. The client writes the fence row first, so an early commit records work that can
@@ -42,12 +43,22 @@ final class FenceTransaction {
         }
     }
 
+    /** For a rollback that a framework skips within a Spring transaction. Returns why the fence must then not commit. */
+    Optional<String> ignoreRollback() {
+        return state == State.OPEN
+                ? Optional.of(
+                        "the action " + action + " has rolled back a MyBatis session, or closed it without a commit,"
+                                + " but its fence would keep the writes. Throw instead")
+                : Optional.empty();
+    }
+
     void check(Tokens sql, Effect effect, boolean isPostgres) throws SQLException {
         if (effect == Effect.END && !(sql.is(0, "rollback") && sql.contains("to"))
                 || effect == Effect.WRITE && state == State.LOST) {
             throw refuseEnd();
         }
-        if (effect == Effect.WRITE && !isPostgres && mayCommit(sql)) {
+        if (!isPostgres && (effect == Effect.WRITE && mayCommit(sql) || sql.is(0, "reset")
+                || sql.is(0, "set") && sql.is(1, "password", "default"))) {
             throw new SQLException(Veto.refuse("a statement of the action " + action
                     + " may commit its fence early. Run DDL and LOCK TABLES elsewhere,"
                     + " and list a procedure that never begins or ends a transaction in "

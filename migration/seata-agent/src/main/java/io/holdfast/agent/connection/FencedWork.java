@@ -99,6 +99,15 @@ final class FencedWork {
                     }
                     return null;
                 }));
+        hooks.add(Hook.on(ElementMatchers.named("org.mybatis.spring.transaction.SpringManagedTransaction"),
+                ElementMatchers.named("rollback"), call -> {
+                    FencedWork current = running();
+                    if (current != null && current.joined == 0
+                            && Boolean.TRUE.equals(Members.field(call.target(), "isConnectionTransactional"))) {
+                        current.transaction.ignoreRollback().ifPresent(reason -> current.failure = reason);
+                    }
+                    return null;
+                }));
         return hooks;
     }
 

@@ -61,7 +61,7 @@ final class TableAccess {
     private void requireNoSnapshot(String table) throws SQLException {
         if (!isWaived(table) && connection.getTransactionIsolation() != Connection.TRANSACTION_READ_COMMITTED) {
             throw new SQLException(Veto.refuse("a read of " + table
-                    + " can return a snapshot from before the lock of its owner. Use READ COMMITTED"));
+                    + " can return a snapshot from before the lock of its owner. Use READ COMMITTED, which for a fence or XA is a setting of the pool"));
         }
     }
 

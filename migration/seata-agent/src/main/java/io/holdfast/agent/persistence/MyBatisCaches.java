@@ -9,14 +9,16 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses writes and cached locking reads in the namespaces that have a second-level cache. */
+/** Refuses writes and cached locking reads in the namespaces that have a second-level cache, and bypasses it for other reads. */
 final class MyBatisCaches {
 
     private MyBatisCaches() {
@@ -39,11 +41,18 @@ final class MyBatisCaches {
 
     private static @Nullable Completion query(Call call) {
         Object statement = call.argument(0);
-        if (Members.call(statement, "getCache") != null && CacheRules.reliesOnLocks()
-                && (Boolean) Members.get(statement, "isUseCache")
-                && locks((String) Members.get(call.argument(5), "getSql"))) {
+        if (Members.call(statement, "getCache") == null || !CacheRules.reliesOnLocks()
+                || !(Boolean) Members.get(statement, "isUseCache")) {
+            return null;
+        }
+        if (locks((String) Members.get(call.argument(5), "getSql"))) {
             throw new IllegalStateException(Veto.refuse("a second-level cache would answer the locking read "
                     + Members.get(statement, "getId") + " without a lock. Set useCache=false"));
+        }
+        // Only a statement that reaches the driver is checked for unlocked reads. After a flush, this one does.
+        if (!Waiver.UNLOCKED_TABLES.listsAll() && !(Boolean) Members.get(statement, "isFlushCacheRequired")) {
+            call.returnInstead(Members.call(Objects.requireNonNull(Members.field(call.target(), "delegate")), "query",
+                    call.arguments()));
         }
         return null;
     }

@@ -38,7 +38,8 @@ public final class DurableCommits {
         }
     }
 
-    static void require(Catalog catalog) throws SQLException {
+    /** Reads the current settings of its session. */
+    public static void require(Catalog catalog) throws SQLException {
         if (Waiver.NON_DURABLE_COMMITS.isSet()) {
             return;
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -203,6 +204,10 @@ class SeataAgentFenceIT {
                 "set local synchronous_commit = off");
         assertRefused("without synchronous_commit", "Fenced.execute", account.update(5),
                 "select set_config('synchronous_commit', 'off', true)");
+        if (dialect == Dialect.POSTGRESQL) {
+            assertRefused("a crash loses", "Fenced.execute", account.update(5),
+                    "select set_config('synchronous' || '_commit', 'off', true)");
+        }
     }
 
     @Test
@@ -269,6 +274,33 @@ class SeataAgentFenceIT {
         assertThat(shop.scenario(xid, "Fenced.mapped", account.id(), "lockCached"))
                 .contains("second-level cache would answer");
         shop.rollback(xid);
+    }
+
+    @Test
+    void secondLevelCacheCannotHideAnUnlockedRead() throws Exception {
+        account.database().execute("create table tariff (id int primary key, price int)",
+                "insert into tariff values (1, 7)");
+        try {
+            assertThat(shop.scenario("", "Mappings.run", account.id(), "readCached")).isEqualTo("readCached=7");
+            assertRefused("is read without a lock", "Fenced.mappedStep", account.id(), "readCached");
+        } finally {
+            account.database().execute("drop table tariff");
+        }
+    }
+
+    @Test
+    void rollbackOfAMyBatisSessionIsNotIgnored() throws Exception {
+        assertRefused("has rolled back a MyBatis session", "Fenced.mappedStep", account.id(), "discard");
+    }
+
+    @Test
+    void isolationLevelCannotChangeAfterTheFenceRow() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        for (String step : List.of("isolation: " + Connection.TRANSACTION_READ_UNCOMMITTED,
+                "set session transaction isolation level read committed",
+                "set @@session.tx_isolation = 'READ-COMMITTED'")) {
+            assertRefused("would not apply to the running", "Fenced.onConnection", step, account.update(5));
+        }
     }
 
     @Test
@@ -398,7 +430,7 @@ class SeataAgentFenceIT {
         account.database().execute("create or replace procedure credit() " + account.update(5),
                 "create or replace procedure checkpoint() commit");
         for (String step : List.of("call checkpoint()", "call: {call checkpoint()}",
-                "create table if not exists allotment (id int)", "lock tables account write")) {
+                "create table if not exists allotment (id int)", "lock tables account write", "reset query cache")) {
             assertRefused("may commit its fence", "Fenced.onConnection", account.update(5), step);
         }
         commit("Fenced.onConnection", "call orders.credit()", "call: {call credit()}");

@@ -575,6 +575,15 @@ class SeataAgentIsolationIT {
         assertRefused("has rejected a write", "begin", "plain: " + insert + "; " + insert, "commit");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"at", "xa"})
+    void levelCannotChangeWithinALocalTransaction(String mode) throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        start(mode);
+        String change = mode.equals("at") ? READ_COMMITTED : "set session transaction isolation level read committed";
+        assertRefused("would not apply to the running", "begin", "select count(*) from region", change, lock, "commit");
+    }
+
     @Test
     void overflowCountsAsAViolation() throws Exception {
         start("at");
