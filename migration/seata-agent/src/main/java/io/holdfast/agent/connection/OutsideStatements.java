@@ -202,7 +202,7 @@ final class OutsideStatements {
         if (table.effect == Effect.WRITE) {
             // A rollback notices a foreign write only in the columns that it restores.
             return "a write outside a global transaction" + path + " depends on rows of the AT table " + table.name
-                    + ", which a transaction may have locked or roll back. Lock them under @GlobalLock or in a global transaction. If no AT branch uses"
+                    + ", which a transaction may have locked or roll back. Lock them under @GlobalLock or in a global transaction, which in a task needs the propagation REQUIRES_NEW. If no AT branch uses"
                     + " those rows, list the table in " + Waiver.SHARED_TABLES.property();
         }
         String read = "the AT table " + table.name + " is read outside a global transaction" + path;
