@@ -158,6 +158,10 @@ public final class Clients {
             }
             case "boundedElastic" ->
                 Mono.fromRunnable(() -> send("jdk")).subscribeOn(Schedulers.boundedElastic()).block();
+            case "afterEventLoop" ->
+                WebClient.create().get().uri("http://127.0.0.1:" + Integer.getInteger("driver.unmanagedPort"))
+                        .retrieve().toBodilessEntity().publishOn(Schedulers.boundedElastic())
+                        .doOnNext(response -> send("jdk")).block();
             case "sinkOne" -> {
                 Sinks.One<String> sink = Sinks.one();
                 sendOnSignal(sink.asMono(), () -> sink.tryEmitValue(""));

@@ -2,7 +2,7 @@ package io.holdfast.agent.connection;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
-import io.holdfast.agent.handoff.SentCalls;
+import io.holdfast.agent.handoff.RequestEffects;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Vetoes a servlet request that responds with an error after it, or a service that it has called, may have written. Its caller, or an HTTP client on its own, can repeat
+ * Vetoes a servlet request that responds with an error or a redirect after it, or a service that it has called, may have written. Its caller, or an HTTP client on its own, can repeat
  * it as if it had no effect. Confined to its thread.
  */
 final class RejectedRequests {
@@ -23,14 +23,13 @@ final class RejectedRequests {
 
     private final String xid;
     private final Object response;
-    private final SentCalls calls;
-    private boolean hasWritten;
+    private final RequestEffects effects;
     private boolean isVetoed;
 
     private RejectedRequests(String xid, Object response) {
         this.xid = xid;
         this.response = response;
-        calls = SentCalls.record(xid);
+        effects = RequestEffects.record(xid);
     }
 
     static Stream<Hook> hooks() {
@@ -54,25 +53,22 @@ final class RejectedRequests {
         CURRENT.set(request);
         return () -> {
             CURRENT.remove();
-            request.calls.stop();
+            request.effects.stop();
             request.check();
         };
     }
 
     private static @Nullable Completion noteWrite() {
-        RejectedRequests request = CURRENT.get();
-        if (request != null && request.xid.equals(Seata.xid())) {
-            request.hasWritten = true;
-        }
+        Optional.ofNullable(Seata.xid()).ifPresent(RequestEffects::noteBranch);
         return null;
     }
 
     private void check() {
-        if (isVetoed || !hasWritten && !calls.mayHaveWritten()) {
+        if (isVetoed || !effects.mayIncludeWrites()) {
             return;
         }
         int status = (Integer) Members.get(response, "getStatus");
-        isVetoed = status >= HttpURLConnection.HTTP_BAD_REQUEST;
+        isVetoed = status >= HttpURLConnection.HTTP_MULT_CHOICE;
         if (isVetoed) {
             LocalRollbacks.preventCommit(xid, "a request has responded with the HTTP status " + status
                     + " after it has committed a branch, or called another service with its xid");

@@ -46,7 +46,7 @@ final class Caller {
         boolean isInTask = thread.lost() != null && thread.isInTask();
         Caller caller = new Caller(origin, client == Style.BLOCKING && isInTask ? Style.IN_TASK : client);
         BlockingCalls.note(caller);
-        SentCalls.note(caller);
+        RequestEffects.noteCall(caller);
         return Optional.of(caller);
     }
 
@@ -64,6 +64,11 @@ final class Caller {
             Function<String, E> refusal) throws E {
         HttpRule.check(origin, method, url, xid, refusal);
         return admit(HttpRule.describe(method, url), url, xid, refusal);
+    }
+
+    /** Applies the part of {@link #checkHttp} that needs neither the headers nor a connection. */
+    void checkStyle(Object method, Object url) {
+        admit(HttpRule.describe(method, url), url, null, IllegalStateException::new);
     }
 
     /** Like {@link #checkHttp}. */

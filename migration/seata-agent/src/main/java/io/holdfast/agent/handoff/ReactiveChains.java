@@ -1,5 +1,7 @@
 package io.holdfast.agent.handoff;
 
+import static net.bytebuddy.matcher.ElementMatchers.nameMatches;
+import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
@@ -13,14 +15,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a request of {@code WebClient} that a chain of a transaction sends from an event loop or timer, as a retry or a later operator does.
- * The origin travels in Reactor's context.
+ * Follows a chain of a transaction that continues on an event loop or timer, as a retry or a later operator does. The origin travels in
+ * Reactor's context, to the requests of {@code WebClient} and to the tasks of schedulers.
  */
 final class ReactiveChains {
 
     private static final String MONO = "reactor.core.publisher.Mono";
+    private static final String SCHEDULED = ".*\\.(Mono|Flux)(PublishOn|SubscribeOn|Delay|Interval)\\w*\\$.+";
     private static final String KEY = ReactiveChains.class.getName();
     private static final ThreadLocal<Boolean> IS_REPEATING = ThreadLocal.withInitial(() -> false);
+    /** Spares purely reactive applications the lookup. */
+    private static volatile boolean isUsed;
 
     private ReactiveChains() {
     }
@@ -31,6 +36,8 @@ final class ReactiveChains {
                         namedOneOf("block", "blockOptional", "blockFirst", "blockLast", "toFuture", "toIterable",
                                 "toStream"),
                         ReactiveChains::await),
+                Hook.on(nameStartsWith("reactor.core.publisher.").and(nameMatches(SCHEDULED)), named("run"),
+                        ReactiveChains::resume),
                 Hook.on(named(
                         "org.springframework.web.reactive.function.client.ExchangeFunctions$DefaultExchangeFunction"),
                         named("exchange"), call -> () -> checkOnSubscription(call)));
@@ -46,6 +53,7 @@ final class ReactiveChains {
         }
         Object context = Members.get(load(call, "reactor.util.context.Context"), "of", KEY, origin);
         Object chain = Members.get(call.target(), "contextWrite", context);
+        isUsed = true;
         IS_REPEATING.set(true);
         try {
             call.returnInstead(Members.call(chain, call.name(), call.arguments()));
@@ -55,19 +63,35 @@ final class ReactiveChains {
         return null;
     }
 
+    private static @Nullable Completion resume(Call call) {
+        Object subscriber = isUsed && Members.has(call.target(), "actual")
+                ? Members.field(call.target(), "actual")
+                : null;
+        Origin origin = subscriber == null ? null : originIn(Members.get(subscriber, "currentContext")).orElse(null);
+        return origin == null ? null : ThreadOrigins.current().enterNested(origin)::run;
+    }
+
+    private static Optional<Origin> originIn(Object context) {
+        return ((Optional<?>) Members.get(context, "getOrEmpty", KEY)).map(Origin.class::cast);
+    }
+
     private static void checkOnSubscription(Call call) throws ClassNotFoundException {
         Object response = call.result();
         Class<?> mono = load(call, MONO);
-        // The check of its connector sees more headers.
-        if (response == null || !Members.has(mono, "deferContextual") || ThreadOrigins.current().caller() != null) {
+        if (response == null || !Members.has(mono, "deferContextual")) {
             return;
         }
-        Object request = call.argument(0);
+        Object method = Members.get(call.argument(0), "method");
+        Object url = Members.get(call.argument(0), "url");
+        if (ThreadOrigins.current().caller() != null) {
+            // Its connector sees more headers, but would run the operators for an error on an event loop.
+            Caller.ofAsynchronousClient().ifPresent(caller -> caller.checkStyle(method, url));
+            return;
+        }
+        Object xid = Members.call(Members.get(call.argument(0), "headers"), "getFirst", HttpRule.XID);
         call.returnInstead(Members.get(mono, "deferContextual", (Function<Object, Object>) context -> {
-            ((Optional<?>) Members.get(context, "getOrEmpty", KEY))
-                    .ifPresent(origin -> new Caller((Origin) origin, Caller.Style.ASYNCHRONOUS)
-                            .checkHttp(Members.get(request, "method"), Members.get(request, "url"),
-                                    Members.call(Members.get(request, "headers"), "getFirst", HttpRule.XID)));
+            originIn(context)
+                    .ifPresent(origin -> new Caller(origin, Caller.Style.ASYNCHRONOUS).checkHttp(method, url, xid));
             return response;
         }));
     }

@@ -54,6 +54,7 @@ class SeataAgentHttpIT {
         Deployment deployment = Deployment.on(Dialect.MARIADB);
         String clients = "driver.http=" + compileClients();
         shop = deployment.start("http-shop", Application.WITH_AGENT, "driver.mode=at", clients, ASYNCHRONOUS,
+                "driver.unmanagedPort=" + unmanaged.getAddress().getPort(),
                 "holdfast.agent.unmanagedHosts=127.0.0.1:" + unmanaged.getAddress().getPort());
         service = deployment.start("http-service", Application.WITH_AGENT, "driver.mode=xa", clients, ASYNCHRONOUS);
         withoutWaivers = deployment.start("http-default", Application.WITH_AGENT, "driver.mode=at", clients,
@@ -203,6 +204,30 @@ class SeataAgentHttpIT {
 
         var _ = catchThrowable(() -> shop.commit(xid));
         assertThat(shop.status(xid).contains("Rollback")).isNotEqualTo(commits);
+        assertThat(received).hasValue(1);
+    }
+
+    @Test
+    void aChainIsFollowedFromAnEventLoopToAScheduler() {
+        assertThat(run(shop, "http:afterEventLoop:POST:Other", managed)).contains("no TX_XID header");
+        assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("no TX_XID header");
+        assertThat(received).as("only the request to the unmanaged host").hasValue(1);
+    }
+
+    @Test
+    void aRequestOfWebClientIsRefusedBeforeItConnects() throws IOException {
+        HttpServer stopped = listen();
+        stopped.stop(0);
+        assertThat(run(withoutWaivers, "http:webClient:GET:Other", stopped)).contains("acceptAsynchronousCalls");
+    }
+
+    @Test
+    void aServiceCannotRejectARequestAfterTheCallOfItsTask() {
+        service.scenario("", "Provider.relayRejecting", xid,
+                "bind:" + xid + " decorated http:restTemplate:POST:TX_XID:" + managed.getAddress().getPort());
+
+        var _ = catchThrowable(() -> shop.commit(xid));
+        assertThat(shop.status(xid)).contains("Rollback");
         assertThat(received).hasValue(1);
     }
 

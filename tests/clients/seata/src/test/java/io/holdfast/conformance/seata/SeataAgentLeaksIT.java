@@ -146,8 +146,9 @@ class SeataAgentLeaksIT {
         assertThat(account.balance()).isEqualTo(100);
     }
 
-    @Test
-    void requestMayBeRejectedOnlyBeforeItsWrite() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"303", "429"})
+    void requestMayBeRejectedOrRedirectedOnlyBeforeItsWrite(String status) throws Exception {
         Account account = database.newAccount();
         String allowed = shop.begin();
         assertThat(shop.scenario("", "Provider.callRejecting", allowed, "409",
@@ -156,7 +157,7 @@ class SeataAgentLeaksIT {
         assertThat(shop.commit(allowed)).isEqualTo("Committed");
 
         String xid = shop.begin();
-        assertThat(shop.scenario("", "Provider.callRejecting", xid, "429", account.update(5))).isEqualTo("429");
+        assertThat(shop.scenario("", "Provider.callRejecting", xid, status, account.update(5))).isEqualTo(status);
 
         assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("after it has committed a branch");
         eventually(() -> assertThat(account.balance()).isEqualTo(100));

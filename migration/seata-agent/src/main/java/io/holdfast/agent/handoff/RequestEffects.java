@@ -1,0 +1,59 @@
+package io.holdfast.agent.handoff;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** What a transaction does in this process while one of its requests is served, on any thread. Thread-safe. */
+public final class RequestEffects {
+
+    /** The requests in progress, by xid. A list is never changed. */
+    private static final Map<String, List<RequestEffects>> ACTIVE = new ConcurrentHashMap<>();
+
+    private final String xid;
+    /** Guarded by this. */
+    private final List<Caller> callers = new ArrayList<>();
+    private volatile boolean hasBranch;
+
+    private RequestEffects(String xid) {
+        this.xid = xid;
+    }
+
+    /** Records them until {@link #stop}. */
+    public static RequestEffects record(String xid) {
+        RequestEffects effects = new RequestEffects(xid);
+        ACTIVE.compute(xid, (key, earlier) -> {
+            List<RequestEffects> all = earlier == null ? new ArrayList<>() : new ArrayList<>(earlier);
+            all.add(effects);
+            return all;
+        });
+        return effects;
+    }
+
+    public void stop() {
+        ACTIVE.computeIfPresent(xid, (key, all) -> {
+            List<RequestEffects> others = new ArrayList<>(all);
+            others.remove(this);
+            return others.isEmpty() ? null : others;
+        });
+    }
+
+    public static void noteBranch(String xid) {
+        ACTIVE.getOrDefault(xid, Collections.emptyList()).forEach(effects -> effects.hasBranch = true);
+    }
+
+    static void noteCall(Caller caller) {
+        ACTIVE.getOrDefault(caller.origin.xid, Collections.emptyList()).forEach(effects -> effects.add(caller));
+    }
+
+    private synchronized void add(Caller caller) {
+        callers.add(caller);
+    }
+
+    public synchronized boolean mayIncludeWrites() {
+        return hasBranch || callers.stream()
+                .anyMatch(caller -> caller.call().filter(call -> call.outcome() != CallOutcome.REJECTED).isPresent());
+    }
+}
