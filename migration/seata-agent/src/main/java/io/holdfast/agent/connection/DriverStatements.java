@@ -15,6 +15,7 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.AbortingErrors;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.WritingFunctions;
@@ -34,11 +35,6 @@ import org.jspecify.annotations.Nullable;
 /** Checks statements where they reach the driver, so that no pool, wrapper or JDBC method can avoid the check. */
 final class DriverStatements {
 
-    /**
-     * After these errors, InnoDB accepts further statements although it may have rolled back the whole transaction: a changed snapshot, a
-     * lock timeout, a full lock table and a deadlock.
-     */
-    private static final List<Integer> ABORTING_ERRORS = Arrays.asList(1020, 1205, 1206, 1213);
     private static final String SELECT = "select";
 
     private DriverStatements() {
@@ -138,20 +134,13 @@ final class DriverStatements {
             if (session != null) {
                 session.afterStatement(connection, failure);
             }
-            if (!isPostgres && mayHaveAborted(call) && !connection.getAutoCommit()) {
+            if (!isPostgres && AbortingErrors.include(failure) && !connection.getAutoCommit()) {
                 LocalTransaction.markAborted(connection);
             }
             for (Completion resultCheck : resultChecks) {
                 resultCheck.run();
             }
         });
-    }
-
-    /** A batch continues after an error, and reports only one. */
-    private static boolean mayHaveAborted(Call call) {
-        Throwable failure = call.failure();
-        return failure instanceof SQLException
-                && (call.name().endsWith("Batch") || ABORTING_ERRORS.contains(((SQLException) failure).getErrorCode()));
     }
 
     private static @Nullable Completion checkOutside(Call call, Connection connection) throws Exception {

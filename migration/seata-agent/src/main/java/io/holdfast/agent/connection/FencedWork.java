@@ -42,6 +42,7 @@ final class FencedWork {
 
     private final FencedSessions sessions = FencedSessions.enter();
     private final Map<String, Set<Optional<String>>> selections = new HashMap<>();
+    private final Set<String> insertedTables = new HashSet<>();
     private final FenceTransaction transaction;
     private final Runnable stopObserving;
     /** Why the fence must not commit, even if the method or an aspect has caught the exception. */
@@ -134,6 +135,14 @@ final class FencedWork {
     /** The statements that have locked rows of a table. One that was sent together with others has no text. */
     Set<Optional<String>> selectionsOf(String table) {
         return selections.computeIfAbsent(table, key -> new HashSet<>());
+    }
+
+    void noteInsertion(String table) {
+        insertedTables.add(table);
+    }
+
+    boolean hasInserted(String table) {
+        return insertedTables.contains(table);
     }
 
     private static Completion enterPhaseTwo(Call call, PhaseTwo phase) {
@@ -235,13 +244,14 @@ final class FencedWork {
         if (submitter == Submitter.FENCED_TRY) {
             throw new IllegalStateException(Veto.refuse("the Try of " + action
                     + " has changed no row, but would still be confirmed or cancelled. Throw or return false for a decline or a"
-                    + " duplicate. If it never reserves anything, as for a credit, list it in "
+                    + " duplicate. A batch needs a driver that counts its rows. If it never reserves anything, as for a credit, list it in "
                     + Waiver.EMPTY_TRY.property()));
         }
         if (hasMissedRows && !Waiver.EMPTY_PHASE_TWO.lists(action)) {
             throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
                     + " has found no row to change, so the reservation of its Try may remain. Pass all keys and the tenant in the"
-                    + " context. If that is expected, list it in " + Waiver.EMPTY_PHASE_TWO.property()));
+                    + " context. A batch needs a driver that counts its rows. If that is expected, list it in "
+                    + Waiver.EMPTY_PHASE_TWO.property()));
         }
     }
 

@@ -154,7 +154,13 @@ final class Isolation {
                 }
             }
         }
-        if (!isInsertion() && !access.isCovered(target)) {
+        if (isInsertion()) {
+            fence.noteInsertion(target);
+        } else if (!access.isCovered(target)) {
+            if (effect == Effect.LOCK && fence.hasInserted(target) && (text == null || !access.selectsByKey(text))) {
+                throw access.refuse(target, "is searched after an insertion, which misses the insertions of others",
+                        "Select one row by a unique key, without a function");
+            }
             fence.selectionsOf(target).add(Optional.ofNullable(text));
         }
         return () -> {

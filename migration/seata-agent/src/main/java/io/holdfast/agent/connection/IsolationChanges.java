@@ -37,7 +37,7 @@ final class IsolationChanges {
         boolean isInXaBranch = Scope.XA_TEMPLATE.isEntered();
         if (sql.is(0, "set")) {
             if ((isInXaBranch || BEGUN.contains(connection)) && (sql.contains("isolation", "level")
-                    || sql.contains("tx_isolation") || sql.contains("transaction_isolation"))) {
+                    || sql.mentions("tx_isolation") || sql.mentions("transaction_isolation"))) {
                 throw refusal();
             }
         } else if (effect == Effect.END && !sql.contains("to")) {

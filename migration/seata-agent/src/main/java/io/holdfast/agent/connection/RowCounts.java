@@ -47,8 +47,11 @@ final class RowCounts {
                 || statements.stream().noneMatch(sql -> Effect.of(sql) == Effect.WRITE)) {
             return true;
         }
-        long ambiguous = keepsDuplicate(statements.get(0)) ? 1 : 0;
-        return of(write).anyMatch(count -> count != 0 && count != ambiguous);
+        Tokens first = statements.get(0);
+        long ambiguous = keepsDuplicate(first) ? 1 : 0;
+        boolean alwaysInserts = first.is(0, "insert", "replace") && ambiguous == 0 && !first.skipsDuplicates()
+                && !first.contains("select");
+        return of(write).anyMatch(count -> count > ambiguous || count == Statement.SUCCESS_NO_INFO && alwaysInserts);
     }
 
     /** For {@code ON DUPLICATE KEY UPDATE id = id} or {@code id = VALUES(id)}, drivers count a duplicate like a new row. */

@@ -15,7 +15,7 @@ public enum Effect {
             return WRITE;
         }
         if (sql.is(0, "commit", "rollback", "begin", "start", "end", "abort", "xa")
-                || sql.is(0, "prepare") && sql.is(1, "transaction") || sql.is(0, "set") && sql.contains("autocommit")) {
+                || sql.is(0, "prepare") && sql.is(1, "transaction") || sql.is(0, "set") && sql.mentions("autocommit")) {
             return END;
         }
         if (sql.is(0, "show", "use", "savepoint", "release", "reset", "discard", "deallocate", "fetch", "close", "kill")

@@ -75,6 +75,11 @@ public final class Tokens {
         return Collections.indexOfSubList(tokens, Arrays.asList(sequence)) >= 0;
     }
 
+    /** With or without quotes. */
+    public boolean mentions(String name) {
+        return contains(name) || contains("`" + name);
+    }
+
     public boolean isName(int index) {
         return index < size() && (tokens.get(index).startsWith("`") || tokens.get(index).chars()
                 .anyMatch(each -> Character.isJavaIdentifierStart(each) || each > Byte.MAX_VALUE));

@@ -29,7 +29,7 @@ public final class DurableCommits {
     /** @param text that of the statement, because tokens omit strings */
     public static void requireUnchanged(Tokens sql, String text) throws SQLException {
         boolean weakens = sql.is(0, "set")
-                ? sql.contains(SYNCHRONOUS_COMMIT) && !sql.is(sql.size() - 1, "on", "default", "remote_apply")
+                ? sql.mentions(SYNCHRONOUS_COMMIT) && !sql.is(sql.size() - 1, "on", "default", "remote_apply")
                 : sql.contains("set_config", "(") && text.toLowerCase(Locale.ROOT).contains(SYNCHRONOUS_COMMIT);
         if (weakens && !Waiver.NON_DURABLE_COMMITS.isSet()) {
             throw new SQLException(Veto

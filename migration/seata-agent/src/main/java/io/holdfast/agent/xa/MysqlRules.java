@@ -1,5 +1,6 @@
 package io.holdfast.agent.xa;
 
+import io.holdfast.agent.sql.AbortingErrors;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Queries;
 import io.holdfast.agent.sql.RecentVerdicts;
@@ -77,6 +78,11 @@ final class MysqlRules implements DatabaseRules {
         if (connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE) {
             throw new SQLException("the locks of SERIALIZABLE can end before the global commit. Use FOR UPDATE");
         }
+    }
+
+    @Override
+    public boolean mayLoseWorkBy(Throwable failure) {
+        return AbortingErrors.include(failure);
     }
 
     /** The client decides by the version number, and so mistakes MariaDB for a recent MySQL. */

@@ -82,6 +82,9 @@ final class Session {
         } catch (Throwable e) {
             if (isAutoCommit) {
                 e.addSuppressed(fail("an auto-commit statement has failed, which rolls back its XA branch"));
+            } else if (lease.rules.mayLoseWorkBy(e)) {
+                e.addSuppressed(fail(
+                        "a batch, a lock timeout or a deadlock has left a part of an XA branch undone. Repeat the whole transaction"));
             }
             throw e;
         }

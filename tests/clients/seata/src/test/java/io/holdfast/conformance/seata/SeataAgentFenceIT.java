@@ -329,6 +329,7 @@ class SeataAgentFenceIT {
         for (String write : List.of(insert, "update allotment set owner = 'a' where id = ''")) {
             assertRefused("is searched before a write", "Fenced.execute", account.update(5), search, write);
         }
+        assertRefused("is searched after an insertion", "Fenced.execute", account.update(5), insert, search);
         commit("Fenced.execute", "select id from allotment where id = '" + account.id() + "' for update", insert);
         commit("Fenced.execute", search, "delete from allotment where owner = 'a'", account.update(5));
         assertThat(account.balance()).isEqualTo(105);
@@ -433,6 +434,7 @@ class SeataAgentFenceIT {
                 "create table if not exists allotment (id int)", "lock tables account write", "reset query cache")) {
             assertRefused("may commit its fence", "Fenced.onConnection", account.update(5), step);
         }
+        assertRefused("ends the local transaction", "Fenced.onConnection", account.update(5), "set `autocommit` = 1");
         commit("Fenced.onConnection", "call orders.credit()", "call: {call credit()}");
         assertThat(account.balance()).isEqualTo(110);
     }

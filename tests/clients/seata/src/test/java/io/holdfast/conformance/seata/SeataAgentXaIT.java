@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +102,20 @@ class SeataAgentXaIT {
     private void assertRolledBack() throws Exception {
         eventually(() -> assertThat(bank.status(xid)).isIn("Rollbacked", "Finished"));
         assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void caughtLockTimeoutPreventsTheCommit() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        Account other = database.newAccount();
+        try (Connection rival = DriverManager.getConnection(database.url());
+                Statement statement = rival.createStatement()) {
+            rival.setAutoCommit(false);
+            statement.execute(other.update(1));
+            assertThat(run("open", "begin", add, other.select() + " for update nowait", "commit", "close"))
+                    .contains("Lock wait timeout");
+        }
+        assertVetoed("has left a part of an XA branch undone");
     }
 
     @Test
