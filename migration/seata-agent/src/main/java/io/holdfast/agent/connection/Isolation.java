@@ -10,6 +10,7 @@ import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.ReadingRoutines;
 import io.holdfast.agent.sql.TableReferences;
 import io.holdfast.agent.sql.Tokens;
+import io.holdfast.agent.sql.Views;
 import io.holdfast.agent.table.ImplicitRoutines;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -145,6 +146,9 @@ final class Isolation {
             return null;
         }
         access.requireOwner(target, effect);
+        if (!access.isCovered(target) && Views.namedIn(sql, connection).contains(target)) {
+            throw access.refuse(target, "is a view, which can read rows that it does not lock", "Use its base tables");
+        }
         if (isInsertion() || sql.is(0, "update") && !PhaseTwo.current().isPresent()) {
             for (Optional<String> selection : fence.selectionsOf(target)) {
                 if (!selection.isPresent() || !access.selectsByKey(selection.get())) {
@@ -170,10 +174,11 @@ final class Isolation {
         };
     }
 
-    /** A shared lock does not exclude another reader that is about to write. */
+    /** A shared lock does not exclude another reader that is about to write, and no lock extends to a nested query. */
     private boolean locksFirstOf(List<String> tables) {
         return effect == Effect.LOCK
-                ? tables.size() == 1 && (sql.contains("for", "update") || sql.contains("key", "update"))
+                ? tables.size() == 1 && sql.is(0, "select") && sql.count("select") == 1
+                        && (sql.contains("for", "update") || sql.contains("key", "update"))
                 : !tables.isEmpty() && (isInsertion() || sql.is(0, "update", "delete"));
     }
 

@@ -6,6 +6,7 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.persistence.BoundSessions;
+import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
@@ -116,8 +117,14 @@ public final class LocalRollbacks {
 
     /** The branches that have followed the savepoint would remain. */
     static void toSavepoint() {
-        preventCommit(RunningState.xid().orElse(Seata.xid()),
-                "a local transaction was rolled back to a savepoint, or by a statement");
+        String event = "a local transaction was rolled back to a savepoint, or by a statement";
+        preventCommit(RunningState.xid().orElse(Seata.xid()), event);
+        if (PhaseTwo.current().isPresent() && Seata.xid() == null && !Waiver.LOCAL_ROLLBACKS.isSet()) {
+            // A fence then fails, so that its call is repeated. Without one, the mark raises an incident.
+            Veto.refuse(event + " in phase 2. Throw instead. If such work is optional, set "
+                    + Waiver.LOCAL_ROLLBACKS.property());
+            MARKS.set(MARKS.get() + 1);
+        }
     }
 
     /** For a driver's rollback of writes. */

@@ -16,7 +16,8 @@ import java.util.stream.LongStream;
 final class RowCounts {
 
     private static final Pattern SELF_ASSIGNMENTS = Pattern
-            .compile("duplicate key update(?: (\\S+) = (?:\\1|values? \\( \\1 \\))(?: ,)?)+$");
+            .compile("duplicate key update(?: (\\S+) = (?:\\1|(?:values?|last_insert_id) \\( \\1 \\))(?: ,)?)+$"
+                    + "|on conflict \\([^)]*?\\b(\\S+) [^)]*\\) do update set \\2 = \\S+ \\. \\2(?: returning .*)?$");
 
     private RowCounts() {
     }
@@ -54,9 +55,9 @@ final class RowCounts {
         return of(write).anyMatch(count -> count > ambiguous || count == Statement.SUCCESS_NO_INFO && alwaysInserts);
     }
 
-    /** For {@code ON DUPLICATE KEY UPDATE id = id} or {@code id = VALUES(id)}, drivers count a duplicate like a new row. */
+    /** For {@code ON DUPLICATE KEY UPDATE id = id} or a similar assignment of the key to itself, drivers count a duplicate like a new row. */
     private static boolean keepsDuplicate(Tokens sql) {
-        return sql.contains("duplicate", "key")
+        return (sql.contains("duplicate", "key") || sql.contains("on", "conflict"))
                 && SELF_ASSIGNMENTS
                         .matcher(IntStream.range(0, sql.size()).mapToObj(sql::name).collect(Collectors.joining(" ")))
                         .find();

@@ -75,6 +75,10 @@ public final class Tokens {
         return Collections.indexOfSubList(tokens, Arrays.asList(sequence)) >= 0;
     }
 
+    public int count(String keyword) {
+        return Collections.frequency(tokens, keyword);
+    }
+
     /** With or without quotes. */
     public boolean mentions(String name) {
         return contains(name) || contains("`" + name);

@@ -2,23 +2,17 @@ package io.holdfast.agent.xa;
 
 import io.holdfast.agent.sql.AbortingErrors;
 import io.holdfast.agent.sql.Effect;
-import io.holdfast.agent.sql.Queries;
-import io.holdfast.agent.sql.RecentVerdicts;
 import io.holdfast.agent.sql.Tokens;
+import io.holdfast.agent.sql.Views;
 import io.holdfast.agent.table.StorageEngines;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** MariaDB and MySQL refuse DDL and commits within a branch, but accept writes to engines without transactions. */
@@ -26,7 +20,6 @@ final class MysqlRules implements DatabaseRules {
 
     private static final int NO_SAVEPOINTS = 1178;
     private static final int INCOMPLETE_ROLLBACK = 1196;
-    private static final RecentVerdicts<Set<String>> VIEWS = new RecentVerdicts<>();
     /** One entry for each data source. */
     private static final Map<String, Boolean> DETACHES = new ConcurrentHashMap<>();
 
@@ -46,7 +39,8 @@ final class MysqlRules implements DatabaseRules {
                     + " Use FOR UPDATE in each query block";
         }
         for (Tokens statement : statements) {
-            if (statement.is(0, "call", "execute") || Effect.of(statement) != Effect.NONE && namesView(statement)) {
+            if (statement.is(0, "call", "execute")
+                    || Effect.of(statement) != Effect.NONE && !Views.namedIn(statement, connection).isEmpty()) {
                 return "a view or procedure can hide shared locks, which end before the global commit. Lock and write base tables directly";
             }
             // An outdated result only defers the refusal to hasIrreversibleWrites.
@@ -58,19 +52,6 @@ final class MysqlRules implements DatabaseRules {
             }
         }
         return DatabaseRules.objectionToEnd(statements);
-    }
-
-    private boolean namesView(Tokens sql) throws SQLException {
-        Set<String> views = VIEWS.get(Collections.singletonList(resourceId), this::readViews);
-        String schema = views.isEmpty() ? "" : String.valueOf(connection.getCatalog()).toLowerCase(Locale.ROOT);
-        return IntStream.range(1, sql.size()).anyMatch(i -> sql.isName(i)
-                && views.contains((i > 1 && sql.is(i - 1, ".") ? sql.name(i - 2) : schema) + "." + sql.name(i)));
-    }
-
-    private Set<String> readViews() throws SQLException {
-        return new HashSet<>(Queries.column(connection,
-                "select lower(concat(table_schema, '.', table_name)) from information_schema.tables"
-                        + " where table_type = 'VIEW' and table_schema not in ('sys', 'mysql')"));
     }
 
     @Override

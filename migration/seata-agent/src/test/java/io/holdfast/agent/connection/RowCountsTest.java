@@ -23,4 +23,17 @@ class RowCountsTest {
 
         assertThat(RowCounts.indicateChange(batch, Tokens.split(sql, false))).isEqualTo(isChange);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"on duplicate key update id = last_insert_id(id) | false",
+            "on conflict (ref) do update set ref = excluded.ref | false",
+            "on conflict (owner, ref) do update set ref = entry.ref returning id | false",
+            "on conflict (ref) do update set amount = excluded.amount | true", "on conflict do nothing | true"})
+    void upsertThatKeepsADuplicateProvesNoChange(String clause, boolean isChange) throws SQLException {
+        Call upsert = new Call(null, Statement.class, "executeUpdate", "", new Object[0]);
+        upsert.returnInstead(1);
+
+        assertThat(RowCounts.indicateChange(upsert, Tokens.split("insert into entry values (?) " + clause, true)))
+                .isEqualTo(isChange);
+    }
 }

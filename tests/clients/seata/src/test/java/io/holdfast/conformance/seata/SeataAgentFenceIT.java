@@ -323,6 +323,35 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void lockMustReachTheTable() throws Exception {
+        for (String query : List.of("with own as (%s) select balance from own for update", "select (%s) for update",
+                "select balance from (%s limit 1) own for update")) {
+            assertRefused("is read without a lock", "Fenced.execute", query.formatted(account.select()),
+                    account.update(5));
+        }
+        account.database().execute(
+                "create view available as select id, balance - (select count(*) from allotment) as amount from account");
+        try {
+            Eventually.eventually(() -> assertRefused("is a view", "Fenced.execute",
+                    "select amount from available where id = '" + account.id() + "' for update", account.update(0)));
+        } finally {
+            account.database().execute("drop view available");
+        }
+    }
+
+    @Test
+    void confirmThatReturnsToASavepointIsRepeated() throws Exception {
+        int logged = shop.output().length();
+        String xid = shop.begin();
+        shop.scenario(xid, "Fenced.confirming", account.update(5), "savepoint optional", account.update(1),
+                "rollback to savepoint optional");
+
+        shop.commit(xid);
+
+        assertThat(shop.output().substring(logged)).contains("in phase 2. Throw instead");
+    }
+
+    @Test
     void searchDoesNotProtectAWrite() throws Exception {
         String insert = "insert into allotment values ('" + account.id() + "', 'a')";
         String search = "select id from allotment where owner = 'a' for update";
