@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import javax.servlet.DispatcherType;
 import javax.servlet.http.HttpServlet;
 import javax.servlet.http.HttpServletRequest;
@@ -142,12 +143,13 @@ public record Provider(Databases databases, String steps) {
                 .andReturn().getResponse().getStatus();
     }
 
-    /** Takes the xid, and a route of {@link Handoffs} after which a filter responds with the status 429. */
+    /** Takes the xid, and a route of {@link Handoffs} after which a filter responds with the status 429. Its caller commits at once. */
     static Object relayRejecting(ApplicationContext beans, String... arguments) throws Exception {
         return MockMvcBuilders.standaloneSetup(new Provider(null, ""))
                 .addFilters(new CharacterEncodingFilter("UTF-8"), (request, response, chain) -> {
                     Handoffs.run(beans, arguments[1], arguments[0]);
                     ((HttpServletResponse) response).setStatus(429);
+                    new FutureTask<>(() -> TransactionManagerHolder.get().commit(arguments[0])).run();
                 }).build().perform(MockMvcRequestBuilders.post("/").header("TX_XID", arguments[0])).andReturn()
                 .getResponse().getStatus();
     }

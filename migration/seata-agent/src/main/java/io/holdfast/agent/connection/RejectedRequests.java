@@ -1,6 +1,10 @@
 package io.holdfast.agent.connection;
 
+import static net.bytebuddy.matcher.ElementMatchers.failSafe;
+import static net.bytebuddy.matcher.ElementMatchers.hasSuperType;
+import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
 import io.holdfast.agent.handoff.RequestEffects;
 import io.holdfast.agent.hook.Call;
@@ -8,6 +12,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.setting.Waiver;
 import java.net.HttpURLConnection;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -44,7 +49,11 @@ final class RejectedRequests {
                 Hook.on(named(HandledExceptions.BODY_WRITER), named("writeWithMessageConverters"), call -> {
                     Optional.ofNullable(CURRENT.get()).ifPresent(RejectedRequests::check);
                     return null;
-                }));
+                }),
+                Hook.on(nameEndsWith("Response").or(nameEndsWith("ResponseImpl"))
+                        .and(failSafe(hasSuperType(nameEndsWith(".servlet.http.HttpServletResponse")))),
+                        namedOneOf("setStatus", "sendError", "sendRedirect"),
+                        call -> () -> Optional.ofNullable(CURRENT.get()).ifPresent(RejectedRequests::check)));
     }
 
     /** Returns the code that ends the request. */
@@ -64,14 +73,15 @@ final class RejectedRequests {
     }
 
     private void check() {
-        if (isVetoed || !effects.mayIncludeWrites()) {
+        if (isVetoed || Waiver.REPEATED_CALLS.isSet() || !effects.mayIncludeWrites()) {
             return;
         }
         int status = (Integer) Members.get(response, "getStatus");
         isVetoed = status >= HttpURLConnection.HTTP_MULT_CHOICE;
         if (isVetoed) {
-            LocalRollbacks.preventCommit(xid, "a request has responded with the HTTP status " + status
-                    + " after it has committed a branch, or called another service with its xid");
+            GlobalBoundaries.preventCommit(xid, "a request has responded with the HTTP status " + status
+                    + " after it has committed a branch, or called another service with its xid. Reject it before that work."
+                    + " If that work is idempotent and may remain, set " + Waiver.REPEATED_CALLS.property());
         }
     }
 }

@@ -34,7 +34,7 @@ enum CallOutcome {
         }
         if (this == FAILED && !Waiver.LOCAL_ROLLBACKS.isSet()) {
             return Optional.of("has failed in its receiver, which can have done a part of its work."
-                    + " If such work is optional or retried, set " + Waiver.LOCAL_ROLLBACKS.property());
+                    + " If that call is optional, set " + Waiver.LOCAL_ROLLBACKS.property());
         }
         return Optional.empty();
     }

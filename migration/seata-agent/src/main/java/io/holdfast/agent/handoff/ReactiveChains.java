@@ -10,6 +10,7 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -88,11 +89,24 @@ final class ReactiveChains {
             Caller.ofAsynchronousClient().ifPresent(caller -> caller.checkStyle(method, url));
             return;
         }
-        Object xid = Members.call(Members.get(call.argument(0), "headers"), "getFirst", HttpRule.XID);
+        Class<?> requests = load(call, "org.springframework.web.reactive.function.client.ClientRequest");
+        Object headers = Members.get(call.argument(0), "headers");
         call.returnInstead(Members.get(mono, "deferContextual", (Function<Object, Object>) context -> {
-            originIn(context)
-                    .ifPresent(origin -> new Caller(origin, Caller.Style.ASYNCHRONOUS).checkHttp(method, url, xid));
-            return response;
+            Origin origin = originIn(context).orElse(null);
+            if (origin == null) {
+                return response;
+            }
+            new Caller(origin, Caller.Style.ASYNCHRONOUS).checkHttp(method, url,
+                    Members.call(headers, "getFirst", HttpRule.XID));
+            AtomicReference<Object> marked = new AtomicReference<>(response);
+            if (Members.call(headers, "getFirst", RequestMarker.HEADER) == null) {
+                RequestMarker.add(origin, url, (name, value) -> {
+                    Object builder = Members.get(Members.get(requests, "from", call.argument(0)), "header", name,
+                            new String[]{value});
+                    marked.set(Members.get(call.target(), "exchange", Members.get(builder, "build")));
+                });
+            }
+            return marked.get();
         }));
     }
 

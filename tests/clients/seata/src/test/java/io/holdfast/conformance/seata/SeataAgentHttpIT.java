@@ -433,6 +433,7 @@ class SeataAgentHttpIT {
     @ValueSource(strings = {"http:webClientLater:POST:TX_XID", "NOT_SUPPORTED http:webClientLater:POST:Other"})
     void aLaterRequestOfAReactiveChainMayHaveTheXidOrBeIndependent(String route) {
         assertAllowed(route, managed, 1);
+        assertThat(markers).isEqualTo(route.endsWith("TX_XID") ? List.of(xid) : List.of());
     }
 
     @ParameterizedTest
