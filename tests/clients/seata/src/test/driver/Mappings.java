@@ -66,6 +66,9 @@ final class Mappings {
         @Select("select price from tariff")
         int read();
 
+        @Select("select balance from account where id = #{id}")
+        int readBalance(String id);
+
         @Select("select price from tariff where id = 1 for update")
         int lock();
 
@@ -151,6 +154,7 @@ final class Mappings {
             }
             case "flush" -> batch.flushStatements().size();
             case "readCached" -> simple.getMapper(Cached.class).read();
+            case "readCachedBalance" -> simple.getMapper(Cached.class).readBalance(id);
             case "lockCached" -> simple.getMapper(Cached.class).lock();
             case "writeCached" -> simple.getMapper(Cached.class).write();
             case "find" -> shared.find(Account.class, id).balance;

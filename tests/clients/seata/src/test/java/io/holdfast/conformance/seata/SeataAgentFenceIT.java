@@ -278,14 +278,9 @@ class SeataAgentFenceIT {
 
     @Test
     void secondLevelCacheCannotHideAnUnlockedRead() throws Exception {
-        account.database().execute("create table tariff (id int primary key, price int)",
-                "insert into tariff values (1, 7)");
-        try {
-            assertThat(shop.scenario("", "Mappings.run", account.id(), "readCached")).isEqualTo("readCached=7");
-            assertRefused("is read without a lock", "Fenced.mappedStep", account.id(), "readCached");
-        } finally {
-            account.database().execute("drop table tariff");
-        }
+        assertThat(shop.scenario("", "Mappings.run", account.id(), "readCachedBalance"))
+                .isEqualTo("readCachedBalance=100");
+        assertRefused("is read without a lock", "Fenced.mappedStep", account.id(), "readCachedBalance");
     }
 
     @Test
