@@ -6,6 +6,7 @@ import com.alibaba.nacos.common.http.param.Query;
 import com.alibaba.nacos.common.model.RestResult;
 import feign.Feign;
 import feign.RequestLine;
+import io.github.resilience4j.retry.Retry;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -17,7 +18,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import okhttp3.Call;
 import okhttp3.Callback;
 import okhttp3.Dispatcher;
@@ -47,6 +50,7 @@ import org.springframework.http.client.reactive.HttpComponentsClientHttpConnecto
 import org.springframework.http.client.reactive.JdkClientHttpConnector;
 import org.springframework.http.client.reactive.JettyClientHttpConnector;
 import org.springframework.http.client.reactive.ReactorClientHttpConnector;
+import org.springframework.retry.support.RetryTemplate;
 import org.springframework.security.oauth2.client.endpoint.OAuth2ClientCredentialsGrantRequest;
 import org.springframework.security.oauth2.client.endpoint.RestClientClientCredentialsTokenResponseClient;
 import org.springframework.security.oauth2.client.endpoint.WebClientReactiveClientCredentialsTokenResponseClient;
@@ -102,6 +106,18 @@ public final class Clients {
         CompletableFuture<String> sent = Mono.from(shared).doOnNext(value -> send("jdk")).toFuture();
         signal.run();
         sent.join();
+    }
+
+    private Runnable failingOnce(boolean sendsFirst) {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        return () -> {
+            if (sendsFirst || !isFirst.get()) {
+                send("jdk");
+            }
+            if (isFirst.getAndSet(false)) {
+                throw new IllegalStateException("planned failure of an attempt");
+            }
+        };
     }
 
     private void sendWith(String client) throws Exception {
@@ -162,6 +178,12 @@ public final class Clients {
                 WebClient.create().get().uri("http://127.0.0.1:" + Integer.getInteger("driver.unmanagedPort"))
                         .retrieve().toBodilessEntity().publishOn(Schedulers.boundedElastic())
                         .doOnNext(response -> send("jdk")).block();
+            case "springRetryAfter", "springRetryBefore" -> {
+                Runnable attempt = failingOnce(client.endsWith("After"));
+                new RetryTemplate().execute(context -> Executors.callable(attempt).call());
+            }
+            case "resilienceAfter", "resilienceBefore" ->
+                Retry.ofDefaults("call").executeRunnable(failingOnce(client.endsWith("After")));
             case "sinkOne" -> {
                 Sinks.One<String> sink = Sinks.one();
                 sendOnSignal(sink.asMono(), () -> sink.tryEmitValue(""));

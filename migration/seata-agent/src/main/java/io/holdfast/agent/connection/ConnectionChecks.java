@@ -21,7 +21,7 @@ public final class ConnectionChecks {
                 .of(scopes(), DriverStatements.hooks(), DriverConnections.hooks(), ProxyConnections.hooks(),
                         LocalRollbacks.hooks(), FencedWork.hooks(), RoutedActions.hooks(), FenceLocations.hooks(),
                         ClientReads.hooks(),
-                        KeyGenerators.hooks(), XaParameters.hooks(), UnreplicatedCommits.hooks(),
+                        KeyGenerators.hooks(), XaParameters.hooks(), UnreplicatedCommits.hooks(), RetriedWork.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), XaListeners.hooks(), ForwardedXid.hooks(),
                         HandledExceptions.hooks(), HiddenRpcFailures.hooks(), SubstitutedRpcResults.hooks(),
                         SubstitutedRpcResponses.hooks(), ServletRequests.hooks(), RpcHandler.hooks())

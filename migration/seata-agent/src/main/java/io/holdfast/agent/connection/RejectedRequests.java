@@ -6,7 +6,7 @@ import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
-import io.holdfast.agent.handoff.RequestEffects;
+import io.holdfast.agent.handoff.RecordedEffects;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -28,13 +28,13 @@ final class RejectedRequests {
 
     private final String xid;
     private final Object response;
-    private final RequestEffects effects;
+    private final RecordedEffects effects;
     private boolean isVetoed;
 
     private RejectedRequests(String xid, Object response) {
         this.xid = xid;
         this.response = response;
-        effects = RequestEffects.record(xid);
+        effects = RecordedEffects.record(xid);
     }
 
     static Stream<Hook> hooks() {
@@ -68,7 +68,7 @@ final class RejectedRequests {
     }
 
     private static @Nullable Completion noteWrite() {
-        Optional.ofNullable(Seata.xid()).ifPresent(RequestEffects::noteBranch);
+        Optional.ofNullable(Seata.xid()).ifPresent(RecordedEffects::noteBranch);
         return null;
     }
 

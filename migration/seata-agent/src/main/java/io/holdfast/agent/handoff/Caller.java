@@ -46,7 +46,7 @@ final class Caller {
         boolean isInTask = thread.lost() != null && thread.isInTask();
         Caller caller = new Caller(origin, client == Style.BLOCKING && isInTask ? Style.IN_TASK : client);
         BlockingCalls.note(caller);
-        RequestEffects.noteCall(caller);
+        RecordedEffects.noteCall(caller);
         return Optional.of(caller);
     }
 

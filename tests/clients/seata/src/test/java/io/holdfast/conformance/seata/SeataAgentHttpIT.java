@@ -231,6 +231,16 @@ class SeataAgentHttpIT {
         assertThat(received).hasValue(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"springRetry", "resilience"})
+    void aRetryMustNotRepeatAnAcceptedCall(String library) {
+        assertAllowed("http:" + library + "Before:POST:TX_XID", managed, 1);
+
+        xid = shop.begin();
+        assertThat(run(shop, "http:" + library + "After:POST:TX_XID", managed)).isEqualTo("done");
+        assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("an attempt of a retry has failed");
+    }
+
     @Test
     void anIndependentTaskCannotForwardTheXid() {
         assertThat(handle("pool NOT_SUPPORTED http:feign:POST:TX_XID:" + managed.getAddress().getPort()))

@@ -6,26 +6,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What a transaction does in this process while one of its requests is served, on any thread. Thread-safe. */
-public final class RequestEffects {
+/** What a transaction does in this process during a request or a retry, on any thread. Thread-safe. */
+public final class RecordedEffects {
 
-    /** The requests in progress, by xid. A list is never changed. */
-    private static final Map<String, List<RequestEffects>> ACTIVE = new ConcurrentHashMap<>();
+    /** The recordings in progress, by xid. A list is never changed. */
+    private static final Map<String, List<RecordedEffects>> ACTIVE = new ConcurrentHashMap<>();
 
     private final String xid;
     /** Guarded by this. */
     private final List<Caller> callers = new ArrayList<>();
     private volatile boolean hasBranch;
 
-    private RequestEffects(String xid) {
+    private RecordedEffects(String xid) {
         this.xid = xid;
     }
 
     /** Records them until {@link #stop}. */
-    public static RequestEffects record(String xid) {
-        RequestEffects effects = new RequestEffects(xid);
+    public static RecordedEffects record(String xid) {
+        RecordedEffects effects = new RecordedEffects(xid);
         ACTIVE.compute(xid, (key, earlier) -> {
-            List<RequestEffects> all = earlier == null ? new ArrayList<>() : new ArrayList<>(earlier);
+            List<RecordedEffects> all = earlier == null ? new ArrayList<>() : new ArrayList<>(earlier);
             all.add(effects);
             return all;
         });
@@ -34,7 +34,7 @@ public final class RequestEffects {
 
     public void stop() {
         ACTIVE.computeIfPresent(xid, (key, all) -> {
-            List<RequestEffects> others = new ArrayList<>(all);
+            List<RecordedEffects> others = new ArrayList<>(all);
             others.remove(this);
             return others.isEmpty() ? null : others;
         });

@@ -1,0 +1,69 @@
+package io.holdfast.agent.connection;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+
+import io.holdfast.agent.handoff.RecordedEffects;
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.setting.Waiver;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Vetoes an AT or XA transaction in which Spring Retry or Resilience4j could repeat work that has taken effect. Confined to its thread. */
+final class RetriedWork {
+
+    private static final String SPRING = "org.springframework.retry.support.RetryTemplate";
+    private static final String RESILIENCE = "io.github.resilience4j.retry.";
+    private static final ThreadLocal<@Nullable RetriedWork> CURRENT = new ThreadLocal<>();
+
+    private final String xid;
+    private final RecordedEffects effects;
+
+    private RetriedWork(String xid) {
+        this.xid = xid;
+        effects = RecordedEffects.record(xid);
+    }
+
+    static List<Hook> hooks() {
+        return Arrays.asList(
+                Hook.on(named(SPRING), named("doExecute"), RetriedWork::enter),
+                Hook.on(named(SPRING), named("registerThrowable"), RetriedWork::failAttempt),
+                Hook.on(named(RESILIENCE + "Retry"),
+                        namedOneOf("executeCheckedSupplier", "executeSupplier", "executeCallable", "executeRunnable"),
+                        RetriedWork::enter),
+                Hook.on(named(RESILIENCE + "internal.RetryImpl$ContextImpl"), namedOneOf("onError", "onRuntimeError"),
+                        RetriedWork::failAttempt));
+    }
+
+    private static Completion enter(Call call) {
+        String xid = Seata.xid();
+        Seata.Mode mode = Seata.mode();
+        RetriedWork outer = CURRENT.get();
+        RetriedWork work = xid != null && (mode == Seata.Mode.AT || mode == Seata.Mode.XA)
+                && !Waiver.REPEATED_CALLS.isSet()
+                        ? new RetriedWork(xid)
+                        : null;
+        CURRENT.set(work);
+        return () -> {
+            CURRENT.set(outer);
+            if (work != null) {
+                work.effects.stop();
+            }
+        };
+    }
+
+    private static @Nullable Completion failAttempt(Call call) {
+        RetriedWork work = CURRENT.get();
+        if (work != null && work.effects.mayIncludeWrites()) {
+            GlobalBoundaries.preventCommit(work.xid,
+                    "an attempt of a retry has failed after it has committed a branch, or called"
+                            + " another service with its xid. Retry the whole transaction. If that work is idempotent, set "
+                            + Waiver.REPEATED_CALLS.property());
+        }
+        return null;
+    }
+}
