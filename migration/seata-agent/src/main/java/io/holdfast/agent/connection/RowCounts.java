@@ -49,6 +49,9 @@ final class RowCounts {
             return true;
         }
         Tokens first = statements.get(0);
+        if (Effect.of(first) != Effect.WRITE) {
+            return false;
+        }
         long ambiguous = keepsDuplicate(first) ? 1 : 0;
         boolean alwaysInserts = first.is(0, "insert", "replace") && ambiguous == 0 && !first.skipsDuplicates()
                 && !first.contains("select");

@@ -104,6 +104,9 @@ class SeataAgentFenceIT {
                 ? "with fee as (select 1) update tally set id = id where id = 0"
                 : "insert into account (id, balance) values ('" + account.id()
                         + "', 0) on duplicate key update id = values(id), balance = balance");
+        if (dialect == Dialect.POSTGRESQL) {
+            assertRefused("has changed no row", "Fenced.reserving", "select 1; " + declined);
+        }
         commit("Fenced.reserving", declined, account.update(-5));
         commit("Fenced.reserving", "batch: " + account.update(-5));
         commit("Fenced.onConnection", declined);
