@@ -89,6 +89,12 @@ final class XaScripts {
             case "rollbackUnwrapped" -> connection.unwrap(Connection.class).rollback();
             case "setSavepoint" -> connection.setSavepoint();
             case "sqlCommitUnwrapped" -> connection.unwrap(Connection.class).createStatement().execute("commit");
+            case "timeOut" -> {
+                try (Statement statement = connection.createStatement()) {
+                    statement.setQueryTimeout(1);
+                    statement.executeQuery("select sleep(30), 1 union select 2, 3");
+                }
+            }
             case "ping" -> {
                 try (Connection next = ((DataSourceProxyXA) source).getTargetDataSource().getConnection()) {
                     next.createStatement().execute("select 1");

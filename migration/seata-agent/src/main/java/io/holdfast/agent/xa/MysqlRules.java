@@ -8,8 +8,10 @@ import io.holdfast.agent.table.StorageEngines;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +22,8 @@ final class MysqlRules implements DatabaseRules {
 
     private static final int NO_SAVEPOINTS = 1178;
     private static final int INCOMPLETE_ROLLBACK = 1196;
+    /** A killed statement, and the statement timeouts of MariaDB and MySQL. */
+    private static final List<Integer> INTERRUPTIONS = Arrays.asList(1317, 1969, 3024);
     /** One entry for each data source. */
     private static final Map<String, Boolean> DETACHES = new ConcurrentHashMap<>();
 
@@ -63,7 +67,8 @@ final class MysqlRules implements DatabaseRules {
 
     @Override
     public boolean mayLoseWorkBy(Throwable failure) {
-        return AbortingErrors.include(failure);
+        return AbortingErrors.include(failure) || failure instanceof SQLTimeoutException
+                || failure instanceof SQLException && INTERRUPTIONS.contains(((SQLException) failure).getErrorCode());
     }
 
     /** The client decides by the version number, and so mistakes MariaDB for a recent MySQL. */

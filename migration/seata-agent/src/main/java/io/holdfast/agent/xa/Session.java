@@ -84,7 +84,7 @@ final class Session {
                 e.addSuppressed(fail("an auto-commit statement has failed, which rolls back its XA branch"));
             } else if (lease.rules.mayLoseWorkBy(e)) {
                 e.addSuppressed(fail(
-                        "a batch, a lock timeout or a deadlock has left a part of an XA branch undone. Repeat the whole transaction"));
+                        "a batch, a timeout or a deadlock has left a part of an XA branch undone. Repeat the whole transaction"));
             }
             throw e;
         }

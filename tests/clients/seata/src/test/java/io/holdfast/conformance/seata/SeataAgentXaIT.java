@@ -119,6 +119,13 @@ class SeataAgentXaIT {
     }
 
     @Test
+    void caughtStatementTimeoutPreventsTheCommit() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        assertThat(run("open", "begin", add, "timeOut", "commit", "close")).contains("due to timeout");
+        assertVetoed("has left a part of an XA branch undone");
+    }
+
+    @Test
     void localCommitPrepares() throws Exception {
         assertThat(run("open", "begin", add, "select '; commit'", "commit")).isEmpty();
         assertThat(dialect.preparedTransactions()).hasSize(1);
