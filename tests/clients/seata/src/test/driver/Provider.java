@@ -3,6 +3,7 @@ package driver;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import javax.servlet.DispatcherType;
@@ -26,6 +27,9 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.filter.CharacterEncodingFilter;
 import org.springframework.web.servlet.FrameworkServlet;
+import org.springframework.web.servlet.function.RouterFunctions;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
 
 /** A controller without Seata's interceptor. */
 @RestController
@@ -133,6 +137,22 @@ public record Provider(Databases databases, String steps) {
                             arguments[2].equals("/error") ? DispatcherType.ERROR : DispatcherType.REQUEST);
                     return request;
                 })).andReturn().getResponse().getStatus() + " " + outcome;
+    }
+
+    /** Takes the xid, and the status with which a router responds to the failure of its handler. */
+    static Object route(ApplicationContext beans, String... arguments) throws Exception {
+        MockHttpServletRequest request = new MockHttpServletRequest("POST", "/");
+        ServerRequest routed = ServerRequest.create(request, List.of());
+        RootContext.bind(arguments[0]);
+        try {
+            return RouterFunctions.route().POST("/", received -> {
+                throw new ArithmeticException("insufficient funds");
+            }).onError(ArithmeticException.class,
+                    (failure, received) -> ServerResponse.status(Integer.parseInt(arguments[1])).build())
+                    .build().route(routed).orElseThrow().handle(routed).statusCode().value();
+        } finally {
+            RootContext.unbind();
+        }
     }
 
     /** Takes the xid, the status of the response, and the steps that precede it. */

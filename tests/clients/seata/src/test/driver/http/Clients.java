@@ -96,8 +96,13 @@ public final class Clients {
 
     void send(String client) {
         try {
-            sendWith(client);
-        } catch (Exception e) {
+            String[] fallback = client.split("Returning|Throwing");
+            if (fallback[0].equals(client)) {
+                sendWith(client);
+            } else {
+                new Fallbacks(client.endsWith("Throwing")).runWith(fallback[0], url);
+            }
+        } catch (Throwable e) {
             throw new IllegalStateException(e);
         }
     }
@@ -160,6 +165,19 @@ public final class Clients {
                     .flatMap(tick -> webClient(WebClient.builder().defaultHeader(header, value)).retrieve()
                             .toBodilessEntity())
                     .block();
+            case "webClientDecoding" -> webClient(WebClient.builder().defaultHeader(header, value)).retrieve()
+                    .bodyToMono(Integer.class).block();
+            case "webClientDecodingLater" -> Mono.delay(Duration.ofMillis(1))
+                    .flatMap(tick -> webClient(WebClient.builder().defaultHeader(header, value))
+                            .exchangeToMono(response -> response.bodyToMono(Integer.class)))
+                    .block();
+            case "webClientMono" -> webClient(WebClient.builder().defaultHeader(header, value))
+                    .exchangeToMono(response -> response.bodyToMono(Map.class)).block();
+            case "webClientFlux" -> webClient(WebClient.builder().defaultHeader(header, value)).retrieve()
+                    .bodyToFlux(Map.class).blockLast();
+            case "webClientVoid" -> webClient(WebClient.builder().defaultHeader(header, value)).retrieve()
+                    .bodyToMono(Void.class).block();
+            case "nestedBlock" -> Mono.fromRunnable(() -> send("webClientLater")).hide().block();
             case "namedVirtualThread" -> {
                 CompletableFuture<Void> sent = new CompletableFuture<>();
                 new VirtualThreadTaskExecutor("order-").execute(() -> {

@@ -111,7 +111,7 @@ public final class DubboCalls {
     }
 
     static void call(String protocol, String propagation, Callable<String> work) throws Exception {
-        handler = work;
+        handler = !propagation.endsWith("rejecting") ? work : () -> work.call() + new Provider().decline();
         if (PORTS.isEmpty()) {
             export();
         }

@@ -9,6 +9,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -62,7 +63,13 @@ final class GrpcCalls {
         Server server = serve(isDirect
                 ? InProcessServerBuilder.forName(name).directExecutor()
                 : NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).executor(SERVER_THREAD), method,
-                options.endsWith("failing") ? () -> String.valueOf(Integer.parseInt("")) : handler,
+                options.endsWith("failing") ? () -> String.valueOf(Integer.parseInt("")) : () -> {
+                    String result = handler.call();
+                    if (options.endsWith("rejecting")) {
+                        throw Status.FAILED_PRECONDITION.withDescription("business failure").asException();
+                    }
+                    return result;
+                },
                 options.endsWith("async") ? task -> new Thread(task).start() : Runnable::run);
         ManagedChannelBuilder<?> builder = isDirect
                 ? InProcessChannelBuilder.forName(name).directExecutor()

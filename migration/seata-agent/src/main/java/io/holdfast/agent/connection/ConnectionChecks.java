@@ -24,7 +24,8 @@ public final class ConnectionChecks {
                         KeyGenerators.hooks(), XaParameters.hooks(), UnreplicatedCommits.hooks(), RetriedWork.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), XaListeners.hooks(), ForwardedXid.hooks(),
                         HandledExceptions.hooks(), HiddenRpcFailures.hooks(), SubstitutedRpcResults.hooks(),
-                        SubstitutedRpcResponses.hooks(), ServletRequests.hooks(), RpcHandler.hooks())
+                        SubstitutedRpcResponses.hooks(), ServletRequests.hooks(), RpcHandler.hooks(),
+                        RejectedRpcs.hooks(), Fallbacks.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());
     }

@@ -11,6 +11,7 @@ import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps Spring MVC's handlers of exceptions and errors from hiding the failure of a service behind a successful response. */
@@ -33,6 +34,8 @@ final class HandledExceptions {
                         call -> Members.get(call.argument(0), "getDispatcherType").toString().equals("ERROR")
                                 ? enter(call, "an error")
                                 : null),
+                Hook.on(named(MVC + "function.HandlerFilterFunction"), named("ofErrorHandler"),
+                        HandledExceptions::watchRouter),
                 // The caller can commit as soon as the body is flushed.
                 Hook.on(named(BODY_WRITER),
                         named("writeWithMessageConverters"), call -> {
@@ -42,19 +45,11 @@ final class HandledExceptions {
     }
 
     private static @Nullable Completion enter(Call call, String failure) {
-        // A request can fail before Seata's interceptor has bound its xid, or after an aspect has unbound it.
-        String xid = ForwardedXid.received().orElse(Seata.xid());
+        String xid = xidOfRequest();
         if (xid == null) {
             return null;
         }
-        Runnable check = () -> {
-            int status = (Integer) Members.get(call.argument(1), "getStatus");
-            if (status < FIRST_ERROR_STATUS) {
-                LocalRollbacks.preventCommit(xid,
-                        "a handler has responded to " + failure + " with the HTTP status " + status);
-                Veto.requireDelivered(xid);
-            }
-        };
+        Runnable check = () -> check(xid, failure, (Integer) Members.get(call.argument(1), "getStatus"));
         Runnable outer = PENDING.get();
         PENDING.set(check);
         return () -> {
@@ -63,5 +58,35 @@ final class HandledExceptions {
                 check.run();
             }
         };
+    }
+
+    @SuppressWarnings("unchecked")
+    private static @Nullable Completion watchRouter(Call call) {
+        BiFunction<Object, Object, Object> handler = (BiFunction<Object, Object, Object>) call.arguments()[1];
+        if (handler != null) {
+            call.arguments()[1] = (BiFunction<Object, Object, Object>) (failure, request) -> {
+                Object response = handler.apply(failure, request);
+                String xid = xidOfRequest();
+                if (xid != null && response != null) {
+                    check(xid, failure.getClass().getName(),
+                            (Integer) Members.get(Members.get(response, "statusCode"), "value"));
+                }
+                return response;
+            };
+        }
+        return null;
+    }
+
+    /** A request can fail before Seata's interceptor has bound its xid, or after an aspect has unbound it. */
+    private static @Nullable String xidOfRequest() {
+        return ForwardedXid.received().orElse(Seata.xid());
+    }
+
+    private static void check(String xid, String failure, int status) {
+        if (status < FIRST_ERROR_STATUS) {
+            LocalRollbacks.preventCommit(xid,
+                    "a handler has responded to " + failure + " with the HTTP status " + status);
+            Veto.requireDelivered(xid);
+        }
     }
 }

@@ -73,13 +73,18 @@ final class RejectedRequests {
     }
 
     private void check() {
-        if (isVetoed || Waiver.REPEATED_CALLS.isSet() || !effects.mayIncludeWrites()) {
-            return;
+        if (!isVetoed && effects.mayIncludeWrites()) {
+            int status = (Integer) Members.get(response, "getStatus");
+            isVetoed = status >= HttpURLConnection.HTTP_MULT_CHOICE;
+            if (isVetoed) {
+                vetoIfWritten(xid, effects, "a request has responded with the HTTP status " + status);
+            }
         }
-        int status = (Integer) Members.get(response, "getStatus");
-        isVetoed = status >= HttpURLConnection.HTTP_MULT_CHOICE;
-        if (isVetoed) {
-            GlobalBoundaries.preventCommit(xid, "a request has responded with the HTTP status " + status
+    }
+
+    static void vetoIfWritten(String xid, RecordedEffects effects, String rejection) {
+        if (!Waiver.REPEATED_CALLS.isSet() && effects.mayIncludeWrites()) {
+            GlobalBoundaries.preventCommit(xid, rejection
                     + " after it has committed a branch, or called another service with its xid. Reject it before that work."
                     + " If that work is idempotent and may remain, set " + Waiver.REPEATED_CALLS.property());
         }

@@ -20,7 +20,7 @@ public final class HandoffChecks {
                         SharedWorkers.hooks(),
                         OutboundCalls.hooks(), AwaitedCalls.hooks(), BlockingCalls.hooks(), ReactiveChains.hooks(),
                         HttpClients.hooks(), OkHttpTasks.hooks(), ReactorRequests.hooks(), Infrastructure.hooks(),
-                        InProcessCalls.hooks(),
+                        InProcessCalls.hooks(), ReactiveBodies.hooks(),
                         JettyRequests.hooks(), ApacheAsyncRequests.hooks(),
                         GrpcCalls.hooks(), DubboCalls.hooks(), BrokerMessages.hooks(), ReactiveHandlers.hooks())
                 .flatMap(Function.identity()).collect(Collectors.toList());

@@ -24,7 +24,8 @@ final class ReactiveChains {
     private static final String MONO = "reactor.core.publisher.Mono";
     private static final String SCHEDULED = ".*\\.(Mono|Flux)(PublishOn|SubscribeOn|Delay|Interval)\\w*\\$.+";
     private static final String KEY = ReactiveChains.class.getName();
-    private static final ThreadLocal<Boolean> IS_REPEATING = ThreadLocal.withInitial(() -> false);
+    /** The chain that this thread is waiting for, which already has its origin. */
+    private static final ThreadLocal<@Nullable Object> MARKED = new ThreadLocal<>();
     /** Spares purely reactive applications the lookup. */
     private static volatile boolean isUsed;
 
@@ -44,8 +45,10 @@ final class ReactiveChains {
                         named("exchange"), call -> () -> checkOnSubscription(call)));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static @Nullable Completion await(Call call) throws ClassNotFoundException {
-        if (IS_REPEATING.get()) {
+        Object outer = MARKED.get();
+        if (outer == call.target()) {
             return null;
         }
         Origin origin = ThreadOrigins.current().caller();
@@ -55,11 +58,11 @@ final class ReactiveChains {
         Object context = Members.get(load(call, "reactor.util.context.Context"), "of", KEY, origin);
         Object chain = Members.get(call.target(), "contextWrite", context);
         isUsed = true;
-        IS_REPEATING.set(true);
+        MARKED.set(chain);
         try {
             call.returnInstead(Members.call(chain, call.name(), call.arguments()));
         } finally {
-            IS_REPEATING.set(false);
+            MARKED.set(outer);
         }
         return null;
     }
@@ -85,8 +88,11 @@ final class ReactiveChains {
         Object method = Members.get(call.argument(0), "method");
         Object url = Members.get(call.argument(0), "url");
         if (ThreadOrigins.current().caller() != null) {
-            // Its connector sees more headers, but would run the operators for an error on an event loop.
-            Caller.ofAsynchronousClient().ifPresent(caller -> caller.checkStyle(method, url));
+            Caller.ofAsynchronousClient().ifPresent(caller -> {
+                // Its connector sees more headers, but would run the operators for an error on an event loop.
+                caller.checkStyle(method, url);
+                call.returnInstead(ReactiveBodies.watch(caller.origin, call.argument(0), response));
+            });
             return;
         }
         Class<?> requests = load(call, "org.springframework.web.reactive.function.client.ClientRequest");
@@ -106,7 +112,7 @@ final class ReactiveChains {
                     marked.set(Members.get(call.target(), "exchange", Members.get(builder, "build")));
                 });
             }
-            return marked.get();
+            return ReactiveBodies.watch(origin, call.argument(0), marked.get());
         }));
     }
 

@@ -397,6 +397,17 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void routerCannotHideAFailure() throws Exception {
+        String reported = shop.begin();
+        assertThat(shop.scenario("", "Provider.route", reported, "409")).isEqualTo("409");
+        assertThat(shop.commit(reported)).isEqualTo("Committed");
+
+        String hidden = shop.begin();
+        assertThat(shop.scenario("", "Provider.route", hidden, "200")).isEqualTo("200");
+        assertVetoed(hidden, "with the HTTP status 200");
+    }
+
+    @Test
     void failureBeforeTheFirstWritePreventsTheCommit() throws Exception {
         String reading = shop.begin();
         shop.scenario(reading, "Sessions.caughtFailure", "true");

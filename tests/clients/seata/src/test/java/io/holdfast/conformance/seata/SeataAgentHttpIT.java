@@ -66,6 +66,7 @@ class SeataAgentHttpIT {
         String libraries = Libraries.resolve("http/clients.xml", classes.resolve("classpath.txt"));
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-proc:none", "-d",
                 classes.toString(), "-cp", libraries, Workspace.DRIVER.resolve("http/Clients.java").toString(),
+                Workspace.DRIVER.resolve("http/Fallbacks.java").toString(),
                 Workspace.DRIVER.resolve("http/WebFluxServer.java").toString()))
                 .isZero();
         return classes + File.pathSeparator + libraries;
@@ -391,7 +392,8 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"restTemplateDecoding", "restClientDecoding", "feignDecoding", "nestedDecoding"})
+    @ValueSource(strings = {"restTemplateDecoding", "restClientDecoding", "feignDecoding", "nestedDecoding",
+            "webClientDecoding", "webClientDecodingLater"})
     void anAcceptedWriteWhoseBodyCannotBeReadPreventsTheCommit(String client) {
         assertThat(run(shop, "http:" + client + ":POST:TX_XID", managed)).isNotEqualTo("done");
 
@@ -434,9 +436,36 @@ class SeataAgentHttpIT {
         assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("has lost its response");
     }
 
-    @Test
-    void aLaterRequestOfAReactiveChainNeedsTheXid() {
-        assertRefused(shop, "http:webClientLater:POST:Other");
+    @ParameterizedTest
+    @ValueSource(strings = {"webClientLater", "nestedBlock"})
+    void aLaterRequestOfAReactiveChainNeedsTheXid(String chain) {
+        assertRefused(shop, "http:" + chain + ":POST:Other");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"webClientMono", "webClientFlux", "webClientVoid"})
+    void aReactiveBodyThatIsReadAllowsTheCommit(String client) {
+        assertAllowed("http:" + client + ":POST:TX_XID", managed, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"resilience", "springRetry", "circuitBreaker", "sentinelFallback", "sentinelBlock",
+            "sentinelRestTemplate", "feign"})
+    void aFallbackThatReplacesAFailurePreventsTheCommit(String library) {
+        String call = "http:" + library + "Returning:POST:TX_XID";
+        assertAllowed("NOT_SUPPORTED " + call, managed, 0);
+
+        xid = shop.begin();
+        assertThat(run(shop, call, managed)).isEqualTo("done");
+        assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("has replaced a failure");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"resilience", "springRetry", "circuitBreaker", "sentinelFallback", "sentinelBlock"})
+    void aFallbackThatThrowsLeavesTheDecisionToItsCaller(String library) {
+        assertThat(run(shop, "http:" + library + "Throwing:POST:TX_XID", managed)).isNotEqualTo("done");
+
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
     }
 
     @ParameterizedTest

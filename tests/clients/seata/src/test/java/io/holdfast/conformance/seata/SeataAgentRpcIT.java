@@ -295,6 +295,17 @@ class SeataAgentRpcIT {
         eventually(this::assertVetoed);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"dubbo:dubbo", "dubbo:tri", "grpc:netty"})
+    void aHandlerMayRejectACallOnlyBeforeItsWrite(String transport) throws Exception {
+        assertThat(run(transport + ":seata,rejecting")).contains("business failure");
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+
+        xid = shop.begin();
+        assertThat(run(transport + ":seata,rejecting:write")).contains("business failure");
+        eventually(this::assertVetoed);
+    }
+
     @Test
     void aCaughtGrpcDeadlinePreventsTheCommit() throws Exception {
         assertThat(run("write grpc:netty:header,deadline:gate")).contains("DEADLINE_EXCEEDED");
