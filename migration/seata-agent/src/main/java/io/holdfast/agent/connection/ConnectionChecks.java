@@ -21,7 +21,7 @@ public final class ConnectionChecks {
                 .of(scopes(), DriverStatements.hooks(), DriverConnections.hooks(), ProxyConnections.hooks(),
                         LocalRollbacks.hooks(), FencedWork.hooks(), RoutedActions.hooks(), FenceLocations.hooks(),
                         ClientReads.hooks(),
-                        KeyGenerators.hooks(), XaParameters.hooks(), UnreplicatedCommits.hooks(), RetriedWork.hooks(),
+                        KeyGenerators.hooks(), XaParameters.hooks(), RetriedWork.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), XaListeners.hooks(), ForwardedXid.hooks(),
                         HandledExceptions.hooks(), HiddenRpcFailures.hooks(), SubstitutedRpcResults.hooks(),
                         SubstitutedRpcResponses.hooks(), ServletRequests.hooks(), RpcHandler.hooks(),
@@ -40,7 +40,8 @@ public final class ConnectionChecks {
                         call -> Scope.AT_MAINTENANCE.enter()),
                 // A data source can be created within a transaction, and then looks for its undo log.
                 Hook.onSeata("rm.datasource.DataSourceProxy", "init", call -> Scope.INTERNAL.enter()),
-                Reconnects.hook(),
+                BranchDecision.hook(),
+                UnreplicatedCommits.hook(),
                 IsolationChanges.hook(),
                 ApplicationStatement.hook(),
                 FencedAdvice.hook(),

@@ -55,7 +55,7 @@ final class DriverStatements {
         if (connection == null || Scope.INTERNAL.isInnermost() || Scope.PROXY.isInnermost()) {
             return null;
         }
-        if (Reconnects.isUndoing()) {
+        if (BranchDecision.isAtRollback()) {
             Reconnects undoing = Reconnects.requireSameSession(connection, Driver.of(call.type()));
             return undoing == null
                     ? null

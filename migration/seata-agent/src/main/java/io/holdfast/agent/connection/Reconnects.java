@@ -1,6 +1,5 @@
 package io.holdfast.agent.connection;
 
-import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import java.sql.Connection;
@@ -21,9 +20,6 @@ final class Reconnects {
     private static final String REASON = "the driver has lost the session of a connection, and would continue on another one. Retry the transaction";
     private static final Map<Connection, Reconnects> LATEST = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** The client binds no xid while it undoes an AT branch. */
-    private static final ThreadLocal<@Nullable String> UNDONE_XID = new ThreadLocal<>();
-
     /** Null under {@code @GlobalLock}. */
     private final @Nullable String xid;
     private final Driver driver;
@@ -36,23 +32,13 @@ final class Reconnects {
         this.sessionId = sessionId;
     }
 
-    static Hook hook() {
-        return Hook.onSeata("rm.datasource.DataSourceManager", "branchRollback", call -> {
-            UNDONE_XID.set((String) call.argument(1));
-            return UNDONE_XID::remove;
-        });
-    }
-
-    static boolean isUndoing() {
-        return UNDONE_XID.get() != null;
-    }
-
     /** Call this before each statement and commit. Returns null if the connection needs no check. */
     static @Nullable Reconnects requireSameSession(Connection connection, Driver driver) throws SQLException {
         if (driver == Driver.POSTGRESQL) {
             return null;
         }
-        String xid = PhaseTwo.current().map(phase -> phase.xid).orElse(isUndoing() ? UNDONE_XID.get() : Seata.xid());
+        String xid = PhaseTwo.current().map(phase -> phase.xid).orElse(
+                BranchDecision.xid().filter(decided -> BranchDecision.isAtRollback()).orElse(Seata.xid()));
         if (xid == null && !Seata.requiresGlobalLock() || connection.isClosed()
                 || Seata.mode() != Seata.Mode.XA && connection.getAutoCommit()) {
             return null;

@@ -10,8 +10,6 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
-import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** PostgreSQL reports a commit as successful, with a mere warning, if its wait for a synchronous standby is cancelled. */
@@ -19,20 +17,13 @@ final class UnreplicatedCommits {
 
     private static final String REASON = "a local commit has not reached the synchronous standby, because its wait was cancelled."
             + " A failover can lose it. Check the data once the standby has caught up or taken over";
-    /** The xid of the branch that this thread commits or rolls back, in any mode. */
-    private static final ThreadLocal<@Nullable String> DECIDED_XID = new ThreadLocal<>();
 
     private UnreplicatedCommits() {
     }
 
-    static List<Hook> hooks() {
-        return Arrays.asList(
-                Hook.onSeata("rm.AbstractRMHandler", namedOneOf("doBranchCommit", "doBranchRollback"), call -> {
-                    DECIDED_XID.set((String) Members.call(call.argument(0), "getXid"));
-                    return DECIDED_XID::remove;
-                }),
-                Hook.on(namedOneOf("org.postgresql.jdbc.PgConnection", "org.postgresql.jdbc.PgStatement"),
-                        named("addWarning"), UnreplicatedCommits::warn));
+    static Hook hook() {
+        return Hook.on(namedOneOf("org.postgresql.jdbc.PgConnection", "org.postgresql.jdbc.PgStatement"),
+                named("addWarning"), UnreplicatedCommits::warn);
     }
 
     private static @Nullable Completion warn(Call call) {
@@ -43,11 +34,8 @@ final class UnreplicatedCommits {
                         .equals(Members.call(Members.get(warning, "getServerErrorMessage"), "getRoutine"))) {
             return null;
         }
-        String decided = DECIDED_XID.get();
         String undecided = RunningState.xid().orElse(Seata.xid());
-        if (decided != null) {
-            Veto.raiseIncident(decided, REASON);
-        }
+        BranchDecision.xid().ifPresent(decided -> Veto.raiseIncident(decided, REASON));
         if (undecided != null) {
             Veto.cast(undecided, REASON);
         }
