@@ -36,6 +36,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
+import org.springframework.retry.support.RetryTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
@@ -442,6 +443,9 @@ public interface Fenced {
             }
             if (variant.equals("marked")) {
                 new SimpleTransactionStatus().setRollbackOnly();
+            }
+            if (variant.equals("recovered")) {
+                new RetryTemplate().execute(attempt -> Integer.parseInt(variant), attempt -> 0);
             }
             if (variant.equals("unlocked")) {
                 String waiver = System.setProperty("holdfast.agent.unlockedTables", "");

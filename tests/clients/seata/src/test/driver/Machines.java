@@ -36,6 +36,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.lookup.IsolationLevelDataSourceRouter;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.retry.support.RetryTemplate;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -342,6 +343,10 @@ public final class Machines {
     public boolean marked(String order, Item item) {
         new SimpleTransactionStatus().setRollbackOnly();
         return true;
+    }
+
+    public boolean recovered(String order, Item item) {
+        return new RetryTemplate().execute(attempt -> Integer.parseInt("unavailable") > 0, attempt -> true);
     }
 
     public boolean routed(String order, Item item) throws SQLException {

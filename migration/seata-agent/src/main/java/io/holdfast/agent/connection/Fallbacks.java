@@ -52,7 +52,7 @@ final class Fallbacks {
     @SuppressWarnings("unchecked")
     private static @Nullable Completion runInCircuitBreaker(Call call) {
         Function<Object, Object> fallback = (Function<Object, Object>) call.arguments()[1];
-        if (fallback != null && Seata.xid() != null) {
+        if (fallback != null) {
             call.arguments()[1] = fallback.andThen(result -> {
                 veto("a circuit breaker");
                 return result;
@@ -62,6 +62,6 @@ final class Fallbacks {
     }
 
     private static void veto(String owner) {
-        LocalRollbacks.preventCommitOutsideState(Seata.xid(), "a fallback of " + owner + " has replaced a failure");
+        LocalRollbacks.mark(Seata.xid(), "a fallback of " + owner + " has replaced a failure");
     }
 }

@@ -36,7 +36,7 @@ public final class LocalRollbacks {
                         LocalRollbacks::completeInSpring));
     }
 
-    /** Returns a test of whether this thread has since called {@code setRollbackOnly()} on a writing transaction or discarded queued writes, without the waiver. */
+    /** Returns a test of whether this thread has since called {@code setRollbackOnly()} on a writing transaction, discarded queued writes or run a fallback, without the waiver. */
     public static BooleanSupplier watchMarks() {
         long before = MARKS.get();
         return () -> MARKS.get() > before && !Waiver.LOCAL_ROLLBACKS.isSet();
@@ -142,7 +142,8 @@ public final class LocalRollbacks {
         mark(Seata.xid(), "setRollbackOnly() has rolled back a local transaction");
     }
 
-    private static void mark(@Nullable String xid, String event) {
+    /** A veto, which a state or phase 2 replaces by a check of its own result. */
+    static void mark(@Nullable String xid, String event) {
         MARKS.set(MARKS.get() + 1);
         preventCommitOutsideState(xid, event);
     }

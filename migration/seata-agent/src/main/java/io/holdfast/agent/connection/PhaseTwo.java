@@ -40,7 +40,7 @@ final class PhaseTwo {
                 CURRENT.remove();
                 if (hasRolledBack.getAsBoolean() && COMPLETED.contains(String.valueOf(call.result()))) {
                     Veto.raiseIncident((String) call.argument(1),
-                            "phase 2 has reported success after setRollbackOnly() or a rollback to a savepoint, or after a session has discarded queued writes. Throw an exception instead");
+                            "phase 2 has reported success after setRollbackOnly(), a fallback or a rollback to a savepoint, or after a session has discarded queued writes. Throw an exception instead");
                 }
                 restoreContext.run();
             };

@@ -74,7 +74,7 @@ final class ServiceCall {
             }
             Object result = call.result();
             step.require(!hasRolledBack.getAsBoolean() || call.failure() != null || Objects.equals(result, false),
-                    "it has returned normally after setRollbackOnly(), or a session has discarded its queued writes. Throw an exception, or return false");
+                    "it has returned normally after setRollbackOnly() or a fallback, or a session has discarded its queued writes. Throw an exception, or return false");
             if (result != null) {
                 checkResult(result);
             } else if (call.failure() == null) {

@@ -292,7 +292,7 @@ class SeataAgentDeclarationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"afterCommit, a fence skips it", "marked, success after setRollbackOnly"})
+    @CsvSource({"afterCommit, a fence skips it", "marked, success after setRollbackOnly", "recovered, a fallback"})
     void confirmThatMayHaveLostWorkIsAnIncident(String usage, String message) throws Exception {
         assumeTrue(HAS_FENCE);
         int start = server.output().length();

@@ -86,7 +86,8 @@ class SeataAgentMachineIT {
     @CsvSource({"pay, fraction, changes its Input 2, reserve", "overloaded, item, ParameterTypes, reserve",
             "text, item, another type, reserve pay", "modify, item, modified an argument, reserve pay",
             "discount, item, modified an argument, reserve pay",
-            "marked, item, after setRollbackOnly, reserve", "later, item, Remove @Async, reserve",
+            "marked, item, after setRollbackOnly, reserve", "recovered, item, or a fallback, reserve",
+            "later, item, Remove @Async, reserve",
             "error, item, planned error, reserve pay"})
     void refusedStateIsCompensated(String method, String kind, String reason, String effects) throws Exception {
         deploy("database", SALE.replace("pay", method));
