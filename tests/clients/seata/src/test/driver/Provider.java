@@ -5,6 +5,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import javax.servlet.DispatcherType;
 import javax.servlet.http.HttpServlet;
@@ -20,6 +21,7 @@ import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.test.web.servlet.request.MockMvcRequestBuilders;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
+import org.springframework.test.web.servlet.setup.StandaloneMockMvcBuilder;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -27,6 +29,7 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.filter.CharacterEncodingFilter;
 import org.springframework.web.servlet.FrameworkServlet;
+import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
@@ -48,7 +51,8 @@ public record Provider(Databases databases, String steps) {
         return MockMvcBuilders.standaloneSetup(provider)
                 .addFilters(new CharacterEncodingFilter("UTF-8"), (request, response, chain) -> {
                     try {
-                        response.getWriter().write(provider.handle());
+                        String errors = provider.handle();
+                        response.getWriter().write(errors);
                     } catch (Exception e) {
                         throw new IllegalStateException(e);
                     }
@@ -108,8 +112,10 @@ public record Provider(Databases databases, String steps) {
     /** Takes a header, its value, and the route and statement of {@link Handoffs}, which a filter follows. */
     static Object relay(ApplicationContext beans, String... arguments) throws Exception {
         return MockMvcBuilders.standaloneSetup(new Provider(null, ""))
-                .addFilters(new CharacterEncodingFilter("UTF-8"), (request, response, chain) -> response.getWriter()
-                        .print(Handoffs.run(beans, arguments[2], arguments[3])))
+                .addFilters(new CharacterEncodingFilter("UTF-8"), (request, response, chain) -> {
+                    Object result = Handoffs.run(beans, arguments[2], arguments[3]);
+                    response.getWriter().print(result);
+                })
                 .build().perform(MockMvcRequestBuilders.post("/").header(arguments[0], arguments[1])).andReturn()
                 .getResponse().getContentAsString();
     }
@@ -137,6 +143,45 @@ public record Provider(Databases databases, String steps) {
                             arguments[2].equals("/error") ? DispatcherType.ERROR : DispatcherType.REQUEST);
                     return request;
                 })).andReturn().getResponse().getStatus() + " " + outcome;
+    }
+
+    /**
+     * Takes the xid, whether a {@code filter} or an {@code interceptor} responds, its status, and whether it writes a body. Its caller commits as
+     * soon as it has the response. Returns that outcome.
+     */
+    static Object callBlocked(ApplicationContext beans, String... arguments) throws Exception {
+        FutureTask<?> commit = new FutureTask<>(() -> TransactionManagerHolder.get().commit(arguments[0]));
+        HandlerInterceptor blocking = new HandlerInterceptor() {
+            @Override
+            public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
+                    throws IOException {
+                response.setStatus(Integer.parseInt(arguments[2]));
+                if (Boolean.parseBoolean(arguments[3])) {
+                    response.getWriter().append("busy").close();
+                    commit.run();
+                }
+                return false;
+            }
+        };
+        StandaloneMockMvcBuilder mvc = MockMvcBuilders.standaloneSetup(new Provider(null, ""));
+        if (arguments[1].equals("filter")) {
+            mvc.addFilters(new CharacterEncodingFilter("UTF-8"), (request, response, chain) -> {
+                try {
+                    blocking.preHandle((HttpServletRequest) request, (HttpServletResponse) response, chain);
+                } catch (Exception e) {
+                    throw new IOException(e);
+                }
+            });
+        } else {
+            mvc.addInterceptors(blocking);
+        }
+        mvc.build().perform(MockMvcRequestBuilders.post("/").header("TX_XID", arguments[0]));
+        commit.run();
+        try {
+            return commit.get();
+        } catch (ExecutionException e) {
+            return e.getMessage();
+        }
     }
 
     /** Takes the xid, and the status with which a router responds to the failure of its handler. */

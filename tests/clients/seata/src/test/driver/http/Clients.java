@@ -7,6 +7,7 @@ import com.alibaba.nacos.common.model.RestResult;
 import feign.Feign;
 import feign.RequestLine;
 import io.github.resilience4j.retry.Retry;
+import io.github.resilience4j.retry.RetryConfig;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -202,6 +203,27 @@ public final class Clients {
             }
             case "resilienceAfter", "resilienceBefore" ->
                 Retry.ofDefaults("call").executeRunnable(failingOnce(client.endsWith("After")));
+            case "decoratedAfter", "decoratedBefore" ->
+                Retry.decorateRunnable(Retry.ofDefaults("call"), failingOnce(client.endsWith("After"))).run();
+            case "byResultAfter", "byResultBefore" -> {
+                Runnable attempt = failingOnce(client.endsWith("After"));
+                Retry.of("call", RetryConfig.custom().retryOnResult(Boolean.FALSE::equals).build())
+                        .executeSupplier(() -> {
+                            try {
+                                attempt.run();
+                                return true;
+                            } catch (IllegalStateException e) {
+                                return false;
+                            }
+                        });
+            }
+            case "jdkFollowing" -> restClient(new JdkClientHttpRequestFactory(
+                    HttpClient.newBuilder().followRedirects(HttpClient.Redirect.NORMAL).build()), header);
+            case "reactorFollowing" ->
+                restClient(new ReactorClientHttpRequestFactory(reactor().followRedirect(true)), header);
+            case "feignDismissing" ->
+                Feign.builder().dismiss404().requestInterceptor(request -> request.header(header, value))
+                        .target(Service.class, url).count("body");
             case "sinkOne" -> {
                 Sinks.One<String> sink = Sinks.one();
                 sendOnSignal(sink.asMono(), () -> sink.tryEmitValue(""));

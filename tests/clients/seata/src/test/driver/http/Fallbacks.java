@@ -8,6 +8,7 @@ import com.alibaba.csp.sentinel.annotation.aspectj.SentinelResourceAspect;
 import com.alibaba.csp.sentinel.slots.block.BlockException;
 import com.alibaba.csp.sentinel.slots.block.flow.FlowRule;
 import com.alibaba.csp.sentinel.slots.block.flow.FlowRuleManager;
+import io.github.resilience4j.core.SupplierUtils;
 import io.github.resilience4j.spring6.fallback.DefaultFallbackDecorator;
 import io.github.resilience4j.spring6.fallback.FallbackMethod;
 import java.util.List;
@@ -36,6 +37,7 @@ public class Fallbacks {
             case "resilience" -> new DefaultFallbackDecorator().decorate(
                     FallbackMethod.create("recover", getClass().getMethod("fail"), new Object[0], this, this),
                     this::fail).get();
+            case "supplier" -> SupplierUtils.recover(this::fail, this::recover).get();
             case "springRetry" -> new RetryTemplate().execute(context -> fail(),
                     context -> recover(context.getLastThrowable()));
             case "circuitBreaker" -> new SentinelCircuitBreaker("closed").run(() -> "sent", this::recover);

@@ -5,6 +5,7 @@ import static net.bytebuddy.matcher.ElementMatchers.hasSuperType;
 import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
+import static net.bytebuddy.matcher.ElementMatchers.not;
 import static net.bytebuddy.matcher.ElementMatchers.takesArgument;
 
 import io.holdfast.agent.hook.Call;
@@ -14,6 +15,7 @@ import io.holdfast.agent.hook.Seata;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Vetoes a transaction in which the fallback of a library replaces a failure. Behind an open circuit, the agent sees no call that fails. */
@@ -38,7 +40,11 @@ final class Fallbacks {
                         "feign.hystrix.FallbackFactory"))), named("create"), call -> () -> veto("a Feign client")),
                 Hook.on(nameEndsWith("CircuitBreaker").and(failSafe(
                         hasSuperType(named("org.springframework.cloud.client.circuitbreaker.CircuitBreaker")))),
-                        named("run").and(takesArgument(1, Function.class)), Fallbacks::runInCircuitBreaker));
+                        named("run").and(takesArgument(1, Function.class)),
+                        call -> watchLastArgument(call, "a circuit breaker")),
+                Hook.on(namedOneOf(RESILIENCE + "core.SupplierUtils", RESILIENCE + "core.CallableUtils"),
+                        named("recover").and(not(takesArgument(1, Predicate.class))),
+                        call -> watchLastArgument(call, "Resilience4j")));
     }
 
     private static Hook onResult(String library, String className, String... methods) {
@@ -50,11 +56,12 @@ final class Fallbacks {
     }
 
     @SuppressWarnings("unchecked")
-    private static @Nullable Completion runInCircuitBreaker(Call call) {
-        Function<Object, Object> fallback = (Function<Object, Object>) call.arguments()[1];
+    private static @Nullable Completion watchLastArgument(Call call, String owner) {
+        int last = call.arguments().length - 1;
+        Function<Object, Object> fallback = (Function<Object, Object>) call.arguments()[last];
         if (fallback != null) {
-            call.arguments()[1] = fallback.andThen(result -> {
-                veto("a circuit breaker");
+            call.arguments()[last] = fallback.andThen(result -> {
+                veto(owner);
                 return result;
             });
         }
@@ -62,6 +69,7 @@ final class Fallbacks {
     }
 
     private static void veto(String owner) {
-        LocalRollbacks.mark(Seata.xid(), "a fallback of " + owner + " has replaced a failure");
+        LocalRollbacks.mark(Seata.xid(), "a fallback of " + owner
+                + " has replaced a failure, and no enclosing method has the propagation NOT_SUPPORTED");
     }
 }

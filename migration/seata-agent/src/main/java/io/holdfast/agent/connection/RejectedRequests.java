@@ -1,10 +1,6 @@
 package io.holdfast.agent.connection;
 
-import static net.bytebuddy.matcher.ElementMatchers.failSafe;
-import static net.bytebuddy.matcher.ElementMatchers.hasSuperType;
-import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
-import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
 import io.holdfast.agent.handoff.RecordedEffects;
 import io.holdfast.agent.hook.Call;
@@ -50,10 +46,9 @@ final class RejectedRequests {
                     Optional.ofNullable(CURRENT.get()).ifPresent(RejectedRequests::check);
                     return null;
                 }),
-                Hook.on(nameEndsWith("Response").or(nameEndsWith("ResponseImpl"))
-                        .and(failSafe(hasSuperType(nameEndsWith(".servlet.http.HttpServletResponse")))),
-                        namedOneOf("setStatus", "sendError", "sendRedirect"),
-                        call -> () -> Optional.ofNullable(CURRENT.get()).ifPresent(RejectedRequests::check)));
+                ServletEntries.hookOnResponses(
+                        call -> () -> Optional.ofNullable(CURRENT.get()).ifPresent(RejectedRequests::check),
+                        "setStatus", "sendError", "sendRedirect"));
     }
 
     /** Returns the code that ends the request. */

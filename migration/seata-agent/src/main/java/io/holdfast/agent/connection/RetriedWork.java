@@ -1,5 +1,6 @@
 package io.holdfast.agent.connection;
 
+import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
@@ -32,9 +33,13 @@ final class RetriedWork {
         return Arrays.asList(
                 Hook.on(named(SPRING), named("doExecute"), RetriedWork::enter),
                 Hook.on(named(SPRING), named("registerThrowable"), RetriedWork::failAttempt),
-                Hook.on(named(RESILIENCE + "Retry"),
-                        namedOneOf("executeCheckedSupplier", "executeSupplier", "executeCallable", "executeRunnable"),
-                        RetriedWork::enter),
+                // Each of its decorators has its loop in a lambda.
+                Hook.on(named(RESILIENCE + "Retry"), nameStartsWith("lambda$decorate"), RetriedWork::enter),
+                Hook.on(named(RESILIENCE + "internal.RetryImpl$ContextImpl"), named("onResult"), call -> () -> {
+                    if (Boolean.TRUE.equals(call.result())) {
+                        failAttempt(call);
+                    }
+                }),
                 Hook.on(named(RESILIENCE + "internal.RetryImpl$ContextImpl"), namedOneOf("onError", "onRuntimeError"),
                         RetriedWork::failAttempt));
     }

@@ -1,5 +1,8 @@
 package io.holdfast.agent.connection;
 
+import static net.bytebuddy.matcher.ElementMatchers.failSafe;
+import static net.bytebuddy.matcher.ElementMatchers.hasSuperType;
+import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
 import io.holdfast.agent.hook.Hook;
@@ -16,5 +19,12 @@ final class ServletEntries {
         return Hook.on(namedOneOf("org.apache.catalina.core.ApplicationFilterChain",
                 "org.springframework.web.filter.OncePerRequestFilter", "javax.servlet.http.HttpServlet",
                 "jakarta.servlet.http.HttpServlet"), namedOneOf("doFilter", "service"), interceptor);
+    }
+
+    /** Selects methods of the container's response, and of its wrappers. */
+    static Hook hookOnResponses(Interceptor interceptor, String... methods) {
+        return Hook.on(nameEndsWith("Response").or(nameEndsWith("ResponseImpl"))
+                .and(failSafe(hasSuperType(nameEndsWith(".servlet.http.HttpServletResponse")))), namedOneOf(methods),
+                interceptor);
     }
 }

@@ -10,6 +10,7 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +24,9 @@ final class ServletRequests {
     }
 
     static List<Hook> hooks() {
-        return Stream
-                .concat(RejectedRequests.hooks(),
-                        Stream.of(UndeliveredVetoes.hookOnControllers(), ServletEntries.hook(ServletRequests::serve)))
+        return Stream.of(RejectedRequests.hooks(),
+                Stream.of(UndeliveredVetoes.hookOnControllers(), ServletEntries.hook(ServletRequests::serve)),
+                SkippedHandlers.hooks()).flatMap(Function.identity())
                 .collect(Collectors.toList());
     }
 
@@ -40,6 +41,7 @@ final class ServletRequests {
                 ? null
                 : MisplacedXid.followResponse(received, () -> (Boolean) Members.get(call.argument(1), "isCommitted"));
         Runnable checkStatus = received == null ? null : RejectedRequests.serve(call, received);
+        Runnable checkHandler = received == null ? null : SkippedHandlers.serve(call, received);
         IS_SERVING.set(true);
         return () -> {
             IS_SERVING.set(false);
@@ -49,6 +51,9 @@ final class ServletRequests {
             try {
                 if (checkStatus != null) {
                     checkStatus.run();
+                }
+                if (checkHandler != null) {
+                    checkHandler.run();
                 }
                 String xid = hadXid ? null : Seata.xid();
                 // ForwardedXid unbinds that of the request.

@@ -6,6 +6,7 @@ import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -58,7 +59,20 @@ final class BlockingCalls {
         return () -> {
             thread.depth--;
             thread.conclude(call, first);
+            if (isDecodedWriteOfFeign(call) && thread.callers.size() > first) {
+                // With dismiss404, the result looks like that of a success.
+                thread.callers.get(thread.callers.size() - 1).call()
+                        .filter(last -> last.outcome() == CallOutcome.REJECTED)
+                        .ifPresent(last -> last.report(CallOutcome.DISMISSED));
+            }
         };
+    }
+
+    private static boolean isDecodedWriteOfFeign(Call call) {
+        Object result = call.result();
+        return call.name().equals("executeAndDecode") && call.failure() == null
+                && (result == null || !result.getClass().getName().equals("feign.Response"))
+                && HttpRule.isWriting(String.valueOf(Members.call(call.argument(0), "method")));
     }
 
     /** The application cannot tell a failure after an accepted request, as in reading its body, from one without an effect. */

@@ -9,6 +9,10 @@ enum CallOutcome {
     ACCEPTED,
     /** Includes a call that was never sent. */
     REJECTED,
+    /** Whether or not the client has followed it. A login page or a block page responds with a success. */
+    REDIRECTED,
+    /** A rejection for which the client has returned a result. */
+    DISMISSED,
     FAILED,
     UNKNOWN;
 
@@ -19,7 +23,9 @@ enum CallOutcome {
             return UNKNOWN;
         }
         if (status < HttpURLConnection.HTTP_BAD_REQUEST) {
-            return ACCEPTED;
+            return status < HttpURLConnection.HTTP_MULT_CHOICE || status == HttpURLConnection.HTTP_NOT_MODIFIED
+                    ? ACCEPTED
+                    : REDIRECTED;
         }
         return status < HttpURLConnection.HTTP_INTERNAL_ERROR ? REJECTED : FAILED;
     }
@@ -34,6 +40,16 @@ enum CallOutcome {
         }
         if (this == FAILED && !Waiver.LOCAL_ROLLBACKS.isSet()) {
             return Optional.of("has failed in its receiver, which can have done a part of its work."
+                    + " If that call is optional, set " + Waiver.LOCAL_ROLLBACKS.property());
+        }
+        if (this == REDIRECTED && !Waiver.LOCAL_ROLLBACKS.isSet()) {
+            return Optional
+                    .of("was redirected, so its receiver may have skipped its work. Call the final URL, and reject"
+                            + " requests with an error status. If that call is optional, set "
+                            + Waiver.LOCAL_ROLLBACKS.property());
+        }
+        if (this == DISMISSED && !Waiver.LOCAL_ROLLBACKS.isSet()) {
+            return Optional.of("was rejected, but its client has returned a result. Turn off dismiss404."
                     + " If that call is optional, set " + Waiver.LOCAL_ROLLBACKS.property());
         }
         return Optional.empty();

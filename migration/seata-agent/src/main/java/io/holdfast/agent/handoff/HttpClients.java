@@ -12,6 +12,7 @@ import io.holdfast.agent.hook.Members;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.ProtocolException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
@@ -119,6 +120,10 @@ final class HttpClients {
     }
 
     private static CallOutcome outcomeOfApache4(Object context) {
+        List<?> redirects = (List<?>) Members.call(context, "getAttribute", "http.protocol.redirect-locations");
+        if (redirects != null && !redirects.isEmpty()) {
+            return CallOutcome.REDIRECTED;
+        }
         Object response = Members.call(context, "getAttribute", "http.response");
         if (response != null) {
             return CallOutcome.ofStatus(statusOfApache4(response));

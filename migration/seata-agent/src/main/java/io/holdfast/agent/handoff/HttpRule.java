@@ -12,7 +12,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP request or an RPC of a transaction must carry the xid if it can write. */
-final class HttpRule {
+public final class HttpRule {
 
     static final String XID = "TX_XID";
 
@@ -89,7 +89,11 @@ final class HttpRule {
     }
 
     private static boolean mayWrite(Object method, Object url) {
-        return !HARMLESS.contains(method.toString().toUpperCase(Locale.ROOT)) && isManaged(url);
+        return isWriting(method) && isManaged(url);
+    }
+
+    public static boolean isWriting(Object method) {
+        return !HARMLESS.contains(method.toString().toUpperCase(Locale.ROOT));
     }
 
     /** Whether a request of this thread is the work of its transaction. */

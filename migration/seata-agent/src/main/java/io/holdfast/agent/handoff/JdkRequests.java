@@ -22,6 +22,7 @@ final class JdkRequests {
 
     private static final String FACADE = "jdk.internal.net.http.HttpClientFacade";
     private static final String REQUEST = "java.net.http.HttpRequest";
+    private static final String RESPONSE = "java.net.http.HttpResponse";
     private static final List<String> WITHOUT_BODY = Arrays.asList("GET", "DELETE", "HEAD");
     private static final ThreadLocal<@Nullable WritingCall> SENDING = new ThreadLocal<>();
 
@@ -79,15 +80,19 @@ final class JdkRequests {
     private static CallOutcome outcomeOf(CompletableFuture<?> future) {
         try {
             Object response = future.getNow(null);
-            Class<?> api = api("java.net.http.HttpResponse");
-            return CallOutcome
-                    .ofStatus(api.isInstance(response) ? (Integer) Members.getThrough(api, response, "statusCode") : 0);
+            return api(RESPONSE).isInstance(response) ? outcomeOfResponse(response) : CallOutcome.UNKNOWN;
         } catch (CompletionException | CancellationException e) {
             return e.getCause() instanceof ConnectException
                     || api("java.net.http.HttpConnectTimeoutException").isInstance(e.getCause())
                             ? CallOutcome.REJECTED
                             : CallOutcome.UNKNOWN;
         }
+    }
+
+    private static CallOutcome outcomeOfResponse(Object response) {
+        CallOutcome last = CallOutcome.ofStatus((Integer) Members.getThrough(api(RESPONSE), response, "statusCode"));
+        return ((Optional<?>) Members.getThrough(api(RESPONSE), response, "previousResponse"))
+                .map(JdkRequests::outcomeOfResponse).filter(CallOutcome.REDIRECTED::equals).orElse(last);
     }
 
     /** The JDK can copy a request only since Java 16. */

@@ -397,6 +397,18 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void onlyAHandlerCanRespondWithASuccess() {
+        for (String blocker : List.of("filter", "interceptor")) {
+            for (String hasBody : List.of("true", "false")) {
+                assertThat(shop.scenario("", "Provider.callBlocked", shop.begin(), blocker, "429", hasBody))
+                        .isEqualTo("Committed");
+                assertThat(shop.scenario("", "Provider.callBlocked", shop.begin(), blocker, "200", hasBody))
+                        .contains("has responded instead of the handler");
+            }
+        }
+    }
+
+    @Test
     void routerCannotHideAFailure() throws Exception {
         String reported = shop.begin();
         assertThat(shop.scenario("", "Provider.route", reported, "409")).isEqualTo("409");

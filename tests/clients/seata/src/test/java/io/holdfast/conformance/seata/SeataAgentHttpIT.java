@@ -84,7 +84,9 @@ class SeataAgentHttpIT {
                             throw new IOException("planned loss of the connection");
                         }
                         exchange.getResponseHeaders().add("Content-Type", "application/json");
-                        exchange.sendResponseHeaders(status.get(), TOKEN.length);
+                        exchange.getResponseHeaders().add("Location", "/login");
+                        exchange.sendResponseHeaders(
+                                exchange.getRequestURI().getPath().equals("/login") ? 200 : status.get(), TOKEN.length);
                         exchange.getResponseBody().write(TOKEN);
                     }
                 });
@@ -233,7 +235,7 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"springRetry", "resilience"})
+    @ValueSource(strings = {"springRetry", "resilience", "decorated", "byResult"})
     void aRetryMustNotRepeatAnAcceptedCall(String library) {
         assertAllowed("http:" + library + "Before:POST:TX_XID", managed, 1);
 
@@ -346,6 +348,29 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"jdkFollowing", "reactorFollowing"})
+    @MethodSource("clients")
+    void aRedirectedWritePreventsTheCommit(String client) {
+        for (int redirect : List.of(302, 303)) {
+            xid = shop.begin();
+            status.set(redirect);
+
+            run(shop, "http:" + client + ":POST:TX_XID", managed);
+
+            assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("was redirected");
+        }
+    }
+
+    @Test
+    void aDismissedWritePreventsTheCommit() {
+        status.set(404);
+
+        assertThat(run(shop, "http:feignDismissing:POST:TX_XID", managed)).isEqualTo("done");
+
+        assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("Turn off dismiss404");
+    }
+
+    @ParameterizedTest
     @MethodSource("clients")
     void aRejectedOrUnsentWriteMayBeCaught(String client) throws IOException {
         status.set(409);
@@ -449,7 +474,8 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resilience", "springRetry", "circuitBreaker", "sentinelFallback", "sentinelBlock",
+    @ValueSource(strings = {"resilience", "supplier", "springRetry", "circuitBreaker", "sentinelFallback",
+            "sentinelBlock",
             "sentinelRestTemplate", "feign"})
     void aFallbackThatReplacesAFailurePreventsTheCommit(String library) {
         String call = "http:" + library + "Returning:POST:TX_XID";
@@ -461,7 +487,8 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resilience", "springRetry", "circuitBreaker", "sentinelFallback", "sentinelBlock"})
+    @ValueSource(strings = {"resilience", "supplier", "springRetry", "circuitBreaker", "sentinelFallback",
+            "sentinelBlock"})
     void aFallbackThatThrowsLeavesTheDecisionToItsCaller(String library) {
         assertThat(run(shop, "http:" + library + "Throwing:POST:TX_XID", managed)).isNotEqualTo("done");
 

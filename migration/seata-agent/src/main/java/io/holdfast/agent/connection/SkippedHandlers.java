@@ -1,0 +1,107 @@
+package io.holdfast.agent.connection;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+
+import io.holdfast.agent.handoff.HttpRule;
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
+import java.net.HttpURLConnection;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Vetoes a servlet request to which a filter or interceptor responds with a success instead of its handler, as a flow rule or a login can.
+ * Confined to its thread.
+ */
+final class SkippedHandlers {
+
+    private enum Stage {
+        FILTERS, INTERCEPTORS, HANDLER
+    }
+
+    private static final ThreadLocal<@Nullable SkippedHandlers> CURRENT = new ThreadLocal<>();
+
+    private final String xid;
+    private final Object request;
+    private final Object response;
+    private Stage stage = Stage.FILTERS;
+    private boolean isVetoed;
+
+    private SkippedHandlers(Call entry, String xid) {
+        this.xid = xid;
+        request = entry.argument(0);
+        response = entry.argument(1);
+    }
+
+    /** Install these inside the hook that calls {@link #serve}. */
+    static Stream<Hook> hooks() {
+        return Stream.of(ServletEntries.hook(SkippedHandlers::enter),
+                Hook.on(named("org.springframework.web.servlet.HandlerExecutionChain"), named("applyPreHandle"),
+                        SkippedHandlers::intercept),
+                // The caller can commit as soon as the body is flushed. A compressing filter opens the stream for any handler.
+                ServletEntries.hookOnResponses(call -> {
+                    current().filter(served -> served.stage == Stage.INTERCEPTORS || call.name().equals("getWriter"))
+                            .ifPresent(SkippedHandlers::check);
+                    return null;
+                }, "getWriter", "getOutputStream"));
+    }
+
+    /** Returns the code that ends the request. */
+    static Runnable serve(Call entry, String xid) {
+        SkippedHandlers served = new SkippedHandlers(entry, xid);
+        CURRENT.set(served);
+        return () -> {
+            CURRENT.remove();
+            if (entry.failure() == null) {
+                served.check();
+            }
+        };
+    }
+
+    private static Optional<SkippedHandlers> current() {
+        return Optional.ofNullable(CURRENT.get());
+    }
+
+    private static @Nullable Completion enter(Call call) {
+        if (call.name().equals("service")) {
+            current().ifPresent(served -> served.stage = Stage.HANDLER);
+        }
+        return null;
+    }
+
+    private static @Nullable Completion intercept(Call call) {
+        SkippedHandlers served = CURRENT.get();
+        if (served == null) {
+            return null;
+        }
+        served.stage = Stage.INTERCEPTORS;
+        return () -> {
+            if (call.failure() == null && Boolean.FALSE.equals(call.result())) {
+                served.check();
+            }
+            served.stage = Stage.HANDLER;
+        };
+    }
+
+    private void check() {
+        if (isVetoed || !isSkipped()) {
+            return;
+        }
+        int status = (Integer) Members.get(response, "getStatus");
+        isVetoed = status < HttpURLConnection.HTTP_BAD_REQUEST && status != HttpURLConnection.HTTP_NOT_MODIFIED;
+        if (isVetoed) {
+            LocalRollbacks.preventCommit(xid,
+                    "a filter or interceptor has responded instead of the handler, with the HTTP status "
+                            + status + ". Set an error status before the body");
+        }
+    }
+
+    /** A filter can also be a cache for reads, or a framework that binds the xid and handles the request. */
+    private boolean isSkipped() {
+        return stage == Stage.INTERCEPTORS || stage == Stage.FILTERS && ForwardedXid.isIgnored()
+                && HttpRule.isWriting(Members.get(request, "getMethod"));
+    }
+}
