@@ -48,9 +48,9 @@ final class Tables {
         try (Connection connection = source.getConnection()) {
             connection.setAutoCommit(false);
             connection.prepareStatement(arguments[0]).execute();
-            // Each driver ignores one of these.
+            // Each driver ignores one of these, and the Druid of old clients rejects the second.
             connection.setCatalog(arguments[1]);
-            connection.setSchema(arguments[1]);
+            connection.unwrap(Connection.class).setSchema(arguments[1]);
             connection.commit();
         }
     }

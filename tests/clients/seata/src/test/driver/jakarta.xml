@@ -8,6 +8,7 @@
   <dependencies>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-context</artifactId><version>6.2.19</version></dependency>
     <dependency><groupId>org.springframework</groupId><artifactId>spring-orm</artifactId><version>6.2.19</version></dependency>
+    <dependency><groupId>org.springframework.retry</groupId><artifactId>spring-retry</artifactId><version>2.0.12</version></dependency>
     <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-core</artifactId><version>${hibernate.version}</version></dependency>
     <dependency><groupId>org.hibernate.orm</groupId><artifactId>hibernate-jcache</artifactId><version>${hibernate.version}</version></dependency>
     <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>jcache</artifactId><version>3.1.8</version></dependency>

@@ -23,7 +23,8 @@ class SeataAgentDurabilityIT {
     private final Database database = Dialect.POSTGRESQL.database("orders");
     private final Server server = Server.launch("seata.acceptedRisks: []");
     private final Application shop = new Application(ClientVersion.SELECTED, "durable", Dialect.POSTGRESQL,
-            List.of(server), Application.WITH_AGENT, "driver.mode=at", "driver.actions=Fenced");
+            List.of(server), Application.WITH_AGENT, "driver.mode=at",
+            "driver.actions=" + (ClientVersion.SELECTED.isAtLeast("1.5") ? "Fenced" : ""));
 
     SeataAgentDurabilityIT() throws Exception {
         database.execute(Database.FENCE_TABLE, "create table tally (id int)");
