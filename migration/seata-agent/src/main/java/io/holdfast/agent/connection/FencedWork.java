@@ -244,7 +244,7 @@ final class FencedWork {
         if (submitter == Submitter.FENCED_TRY) {
             throw new IllegalStateException(Veto.refuse("the Try of " + action
                     + " has changed no row, but would still be confirmed or cancelled. Throw or return false for a decline or a"
-                    + " duplicate. A batch needs a driver that counts its rows. If it never reserves anything, as for a credit, list it in "
+                    + " duplicate. An upsert that overwrites does not count, so use a plain INSERT. A batch needs a driver that counts its rows. If it never reserves anything, as for a credit, list it in "
                     + Waiver.EMPTY_TRY.property()));
         }
         if (hasMissedRows && !Waiver.EMPTY_PHASE_TWO.lists(action)) {
@@ -293,7 +293,8 @@ final class FencedWork {
             if (call.failure() != null) {
                 return;
             }
-            boolean isChange = RowCounts.indicateChange(call, statements);
+            boolean isChange = RowCounts.indicateChange(call, statements)
+                    && (current.submitter != Submitter.FENCED_TRY || !RowCounts.hidesDuplicate(statements.get(0)));
             current.hasChangedRows |= isChange;
             current.hasMissedRows |= !isChange
                     && statements.stream().anyMatch(sql -> sql.is(0, "update", "delete", "merge", "with"));

@@ -7,17 +7,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** Reads the result of a driver's statement without consuming it. */
 final class RowCounts {
-
-    private static final Pattern SELF_ASSIGNMENTS = Pattern
-            .compile("duplicate key update(?: (\\S+) = (?:\\1|(?:values?|last_insert_id) \\( \\1 \\))(?: ,)?)+$"
-                    + "|on conflict \\([^)]*?\\b(\\S+) [^)]*\\) do update set \\2 = \\S+ \\. \\2(?: returning .*)?$");
 
     private RowCounts() {
     }
@@ -52,17 +46,27 @@ final class RowCounts {
         if (Effect.of(first) != Effect.WRITE) {
             return false;
         }
-        long ambiguous = keepsDuplicate(first) ? 1 : 0;
-        boolean alwaysInserts = first.is(0, "insert", "replace") && ambiguous == 0 && !first.skipsDuplicates()
+        boolean alwaysInserts = first.is(0, "insert", "replace") && !first.skipsDuplicates()
                 && !first.contains("select");
-        return of(write).anyMatch(count -> count > ambiguous || count == Statement.SUCCESS_NO_INFO && alwaysInserts);
+        return of(write).anyMatch(count -> count > 0 || count == Statement.SUCCESS_NO_INFO && alwaysInserts);
     }
 
-    /** For {@code ON DUPLICATE KEY UPDATE id = id} or a similar assignment of the key to itself, drivers count a duplicate like a new row. */
-    private static boolean keepsDuplicate(Tokens sql) {
-        return (sql.contains("duplicate", "key") || sql.contains("on", "conflict"))
-                && SELF_ASSIGNMENTS
-                        .matcher(IntStream.range(0, sql.size()).mapToObj(sql::name).collect(Collectors.joining(" ")))
-                        .find();
+    /** Whether it overwrites a duplicate, which drivers count like a new row. An increment is a change, and a condition makes the count exact. */
+    static boolean hidesDuplicate(Tokens sql) {
+        int update = IntStream.range(1, sql.size())
+                .filter(i -> sql.is(i, "update") && sql.is(i - 1, "key", "do")
+                        && sql.is(i - 2, "duplicate") == sql.is(i - 1, "key"))
+                .findFirst().orElse(-1);
+        if (update < 0) {
+            return sql.is(0, "replace");
+        }
+        int depth = 0;
+        for (int i = update; i < sql.size() && !sql.is(i, "returning"); i++) {
+            depth += sql.is(i, "(") ? 1 : sql.is(i, ")") ? -1 : 0;
+            if (sql.is(i, "+", "-") || depth == 0 && sql.is(i, "where")) {
+                return false;
+            }
+        }
+        return true;
     }
 }

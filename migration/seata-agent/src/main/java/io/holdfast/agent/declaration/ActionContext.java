@@ -144,7 +144,10 @@ final class ActionContext {
         values().forEach((key, value) -> {
             if (!RoundTrip.preserves(value, read.get(key))) {
                 throw new RefusedActionException(name(),
-                        "would read another value of '" + key + "' in phase 2. Pass it as a string"
+                        "would read another value of '" + key + "' in phase 2. "
+                                + (value instanceof String
+                                        ? "Check it for an unpaired surrogate, as after a cut within an emoji"
+                                        : "Pass it as a string")
                                 + (Portability.dependsOnTimeZone(value)
                                         ? ". If all instances have one time zone, a Date only needs "
                                                 + Waiver.LEGACY_DATES.property()

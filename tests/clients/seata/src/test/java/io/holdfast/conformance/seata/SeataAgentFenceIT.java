@@ -107,7 +107,17 @@ class SeataAgentFenceIT {
         if (dialect == Dialect.POSTGRESQL) {
             assertRefused("has changed no row", "Fenced.reserving", "select 1; " + declined);
         }
-        commit("Fenced.reserving", declined, account.update(-5));
+        String upsert = "insert into account (id, balance) values ('" + account.id() + "', 0) on ";
+        for (String overwrite : dialect == Dialect.POSTGRESQL
+                ? List.of("conflict (id) do update set balance = account.balance",
+                        "conflict on constraint account_pkey do update set id = excluded.id, balance = excluded.balance")
+                : List.of("duplicate key update account.id = account.id", "duplicate key update balance = 7")) {
+            assertRefused("has changed no row", "Fenced.reserving", upsert + overwrite);
+        }
+        commit("Fenced.reserving",
+                upsert + (dialect == Dialect.POSTGRESQL ? "conflict (id) do update set" : "duplicate key update")
+                        + " balance = account.balance + 1");
+        commit("Fenced.reserving", declined, account.update(-6));
         commit("Fenced.reserving", "batch: " + account.update(-5));
         commit("Fenced.onConnection", declined);
         assertThat(account.balance()).isEqualTo(90);
