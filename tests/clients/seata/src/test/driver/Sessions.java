@@ -187,6 +187,8 @@ final class Sessions {
                 connection.releaseSavepoint(savepoint);
             }
             case "readOnly" -> connection.setReadOnly(true);
+            case "driverAutoCommit" ->
+                connection.unwrap(Connection.class).setAutoCommit(Boolean.parseBoolean(argument));
             case "unwrap" -> connection = connection.createStatement().getConnection();
             case "wrap" -> connection = original;
             case "bind" -> RootContext.bind(argument);

@@ -86,6 +86,7 @@ final class XaScripts {
             case "serializable" -> connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
             case "repeatableRead" -> connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             case "commitUnwrapped" -> connection.unwrap(Connection.class).commit();
+            case "beginUnwrapped" -> connection.unwrap(Connection.class).setAutoCommit(false);
             case "rollbackUnwrapped" -> connection.unwrap(Connection.class).rollback();
             case "setSavepoint" -> connection.setSavepoint();
             case "sqlCommitUnwrapped" -> connection.unwrap(Connection.class).createStatement().execute("commit");

@@ -14,11 +14,11 @@ import net.bytebuddy.description.type.TypeDescription;
 import net.bytebuddy.matcher.ElementMatcher;
 
 /** A family of JDBC drivers, and access to the state that JDBC does not expose. */
-enum Driver {
+public enum Driver {
 
     POSTGRESQL, MYSQL, MARIADB;
 
-    static ElementMatcher<TypeDescription> connections() {
+    public static ElementMatcher<TypeDescription> connections() {
         return namedOneOf("org.postgresql.jdbc.PgConnection", "com.mysql.jdbc.ConnectionImpl",
                 "com.mysql.cj.jdbc.ConnectionImpl", "org.mariadb.jdbc.MariaDbConnection",
                 "org.mariadb.jdbc.Connection");

@@ -27,7 +27,19 @@ final class DriverConnections {
                         call -> () -> vetoXaFailure(call)),
                 Hook.on(Driver.connections(),
                         isPublic().and(namedOneOf("commit", "setAutoCommit", "rollback", "close", "abort")),
-                        DriverConnections::end));
+                        DriverConnections::endOrAbort));
+    }
+
+    /** A pool does not restore an auto-commit that was turned off past its wrapper, so the next borrower would lose its writes. */
+    private static @Nullable Completion endOrAbort(Call call) throws SQLException {
+        try {
+            return end(call);
+        } catch (SQLException refusal) {
+            if (call.name().equals("setAutoCommit")) {
+                ((Connection) call.target()).abort(Runnable::run);
+            }
+            throw refusal;
+        }
     }
 
     /** These calls can fail only because of the branch, and applications tend to catch their exceptions, as around optional nested work. */

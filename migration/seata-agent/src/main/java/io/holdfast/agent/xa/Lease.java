@@ -59,10 +59,22 @@ final class Lease {
     }
 
     void release() {
+        if (hasLostAutoCommit()) {
+            abort();
+        }
         try {
             pooled.close();
         } catch (SQLException e) {
             log(isAborted ? Level.FINE : Level.WARNING, "Cannot close the connection of an XA branch", e);
+        }
+    }
+
+    /** The client borrows only connections in auto-commit mode, and no pool sees a change on the unwrapped one. */
+    private boolean hasLostAutoCommit() {
+        try {
+            return !isAborted && !physical.getAutoCommit();
+        } catch (SQLException broken) {
+            return true;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.holdfast.agent.xa;
 
+import io.holdfast.agent.connection.Driver;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -21,10 +22,10 @@ final class PoolHooks {
                 Hook.on(ElementMatchers.namedOneOf("com.alibaba.druid.pool.DruidPooledConnection",
                         "com.zaxxer.hikari.pool.ProxyConnection"), ElementMatchers.named("close"),
                         PoolHooks::beforeReturn),
+                Hook.on(Driver.connections(), ElementMatchers.named("setAutoCommit"), PoolHooks::beforeLocalEnd),
                 // MariaDB and MySQL refuse these calls themselves.
                 Hook.on(ElementMatchers.named("org.postgresql.jdbc.PgConnection"),
-                        ElementMatchers.takesNoArguments().and(ElementMatchers.namedOneOf("commit", "rollback"))
-                                .or(ElementMatchers.named("setAutoCommit")),
+                        ElementMatchers.takesNoArguments().and(ElementMatchers.namedOneOf("commit", "rollback")),
                         PoolHooks::beforeLocalEnd));
     }
 

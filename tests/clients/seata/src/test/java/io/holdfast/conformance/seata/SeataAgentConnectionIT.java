@@ -222,6 +222,16 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void connectionWhoseAutoCommitCannotBeRestoredIsAborted() {
+        String xid = shop.begin();
+
+        String errors = run(xid, "driverAutoCommit: false", write, "driverAutoCommit: true", "plain: select 1");
+
+        assertThat(errors).contains("past Seata's proxy").containsIgnoringCase("closed");
+        assertVetoed(xid, "past Seata's proxy");
+    }
+
+    @Test
     void localTransactionMustEndBeforeTheGlobalOne() throws Exception {
         assertThatThrownBy(() -> run(shop.begin(), "begin", write, "globalCommit", "commit"))
                 .hasMessageContaining("still open at the global commit");

@@ -280,6 +280,18 @@ class SeataAgentXaIT {
     }
 
     @Test
+    void unwrappedConnectionCannotTurnOffAutoCommit() throws Exception {
+        assertThat(run("open", "begin", add, "beginUnwrapped", "commit", "close")).contains("unwrapped connection");
+        assertVetoed("unwrapped connection");
+    }
+
+    @Test
+    void connectionWithoutAutoCommitDoesNotReturnToItsPool() throws Exception {
+        assertThat(run("open", "beginUnwrapped", "close")).isEmpty();
+        assertCommits(100);
+    }
+
+    @Test
     void serializableIsRefusedWhereThePrepareReleasesItsLocks() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
         run("open", "serializable", "begin", add, "commit", "repeatableRead", "close");
