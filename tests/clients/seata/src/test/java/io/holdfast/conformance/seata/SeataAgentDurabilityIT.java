@@ -3,7 +3,6 @@ package io.holdfast.conformance.seata;
 import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -14,20 +13,25 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A PostgreSQL server whose commits stop being durable while a transaction is in progress. */
 @Tag("nightly")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@EnabledIf(value = "supportsPostgres", disabledReason = "AT on PostgreSQL needs the client 1.7")
 class SeataAgentDurabilityIT {
 
     private final Database database = Dialect.POSTGRESQL.database("orders");
     private final Server server = Server.launch("seata.acceptedRisks: []");
     private final Application shop = new Application(ClientVersion.SELECTED, "durable", Dialect.POSTGRESQL,
-            List.of(server), Application.WITH_AGENT, "driver.mode=at",
-            "driver.actions=" + (ClientVersion.SELECTED.isAtLeast("1.5") ? "Fenced" : ""));
+            List.of(server), Application.WITH_AGENT, "driver.mode=at", "driver.actions=Fenced");
 
     SeataAgentDurabilityIT() throws Exception {
         database.execute(Database.FENCE_TABLE, "create table tally (id int)");
+    }
+
+    static boolean supportsPostgres() {
+        return ClientVersion.SELECTED.isAtLeast("1.7");
     }
 
     @AfterEach
@@ -82,7 +86,6 @@ class SeataAgentDurabilityIT {
 
     @Test
     void phaseTwoWaitsForDurableCommits() throws Exception {
-        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5"), "older clients have no fence");
         Account account = database.newAccount();
         String undone = shop.begin(account.add(5));
         String confirmed = shop.begin();
