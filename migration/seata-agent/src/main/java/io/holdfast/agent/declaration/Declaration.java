@@ -1,6 +1,7 @@
 package io.holdfast.agent.declaration;
 
 import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Seata;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,6 +84,14 @@ final class Declaration {
                         TypeDescription.ForLoadedType.of(declaring).getDeclaredMethods()
                                 .filter(ElementMatchers.named(name).and(ElementMatchers.hasDescriptor(descriptor)))
                                 .getOnly()));
+    }
+
+    /** Whether this thread has the context that the transaction, or else the lock, demands. */
+    boolean admits(boolean isLauncher) {
+        boolean hasXid = Seata.xid() != null;
+        return transaction == null
+                ? hasXid || Seata.requiresGlobalLock()
+                : Propagation.of(transaction).admits(hasXid, isLauncher);
     }
 
     /** The implementation and the methods that it overrides. */

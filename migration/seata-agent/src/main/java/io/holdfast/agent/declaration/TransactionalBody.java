@@ -5,6 +5,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
+import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,20 +31,14 @@ final class TransactionalBody {
         String method = call.type().getName() + "." + call.name();
         String xid = Seata.xid();
         boolean isLauncher = TransactionScope.claim(xid, call);
-        boolean isAdmitted = transaction == null
-                ? xid != null || Seata.requiresGlobalLock()
-                : Propagation.of(transaction).admits(xid != null, isLauncher);
-        if (!isAdmitted) {
+        if (!declaration.admits(isLauncher)) {
             if (declaration.isImplicit && isLifecycleCallback()) {
                 return null;
             }
-            throw new IllegalStateException(Veto.refuse("the client has not applied "
-                    + (transaction == null
-                            ? "@GlobalLock"
-                            : "@GlobalTransactional(" + Propagation.of(transaction) + ")")
-                    + " to " + method + ". Annotate a public, non-final method of a scanned singleton bean directly,"
-                    + " and call it from another bean. The bean's name must not end in Config, Configuration or"
-                    + " Properties. Leave disableGlobalTransaction and degradeCheck off"));
+            throw notApplied(declaration, method,
+                    "Annotate a public, non-final method of a scanned singleton bean directly,"
+                            + " and call it from another bean. The bean's name must not end in Config, Configuration or"
+                            + " Properties. Leave disableGlobalTransaction and degradeCheck off");
         }
         if (transaction != null && xid == null) {
             return null;
@@ -74,6 +69,22 @@ final class TransactionalBody {
                 }
             }
         };
+    }
+
+    /** For a method that a library implements. */
+    static void requireContext(Call dispatch, Method method, Declaration declaration) {
+        if ((declaration.transaction != null || declaration.needsLock)
+                && !declaration.admits(TransactionScope.claim(Seata.xid(), dispatch))) {
+            throw notApplied(declaration, method.getDeclaringClass().getName() + "." + method.getName(),
+                    "Move it from this client, mapper or repository to a method of a bean that calls it");
+        }
+    }
+
+    private static IllegalStateException notApplied(Declaration declaration, String method, String remedy) {
+        AnnotationDescription transaction = declaration.transaction;
+        return new IllegalStateException(Veto.refuse("the client has not applied "
+                + (transaction == null ? "@GlobalLock" : "@GlobalTransactional(" + Propagation.of(transaction) + ")")
+                + " to " + method + ". " + remedy));
     }
 
     /** The annotation of a class is not meant for the setters and callbacks with which Spring builds the bean. */

@@ -69,6 +69,25 @@ class SeataAgentDeclarationIT {
         assertThat(account.balance()).isEqualTo(105);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"feign", "myBatis"})
+    void annotationOfAGeneratedMethodIsNotIgnored(String library) throws Exception {
+        String write = account.update(5);
+        for (String method : List.of("required", "separate", "locked")) {
+            assertThatThrownBy(() -> shop.scenario("", "Stubs.run", library, method, write))
+                    .hasMessageContaining("Move it from this client");
+        }
+        for (String method : List.of("suspended", "separate")) {
+            assertThatThrownBy(() -> shop.scenario(shop.begin(), "Stubs.run", library, method, write))
+                    .hasMessageContaining("Move it from this client");
+        }
+        assertThat(account.balance()).isEqualTo(100);
+
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Stubs.run", library, "required", write)).isEqualTo("done");
+        assertThat(shop.commit(xid)).isEqualTo("Committed");
+    }
+
     @Test
     void ruleOfANestedExceptionIsNotThatOfItsOuterClass() throws Exception {
         shop.scenario("", "Declarations.run", "nestedName", account.update(5));
