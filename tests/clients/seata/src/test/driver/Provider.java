@@ -146,7 +146,7 @@ public record Provider(Databases databases, String steps) {
     }
 
     /**
-     * Takes the xid, whether a {@code filter} or an {@code interceptor} responds, its status, and whether it writes a body. Its caller commits as
+     * Takes the xid, whether a {@code filter}, an {@code errorFilter} or an {@code interceptor} responds, its status, and whether it writes a body. Its caller commits as
      * soon as it has the response. Returns that outcome.
      */
     static Object callBlocked(ApplicationContext beans, String... arguments) throws Exception {
@@ -164,8 +164,16 @@ public record Provider(Databases databases, String steps) {
             }
         };
         StandaloneMockMvcBuilder mvc = MockMvcBuilders.standaloneSetup(new Provider(null, ""));
-        if (arguments[1].equals("filter")) {
+        if (!arguments[1].equals("interceptor")) {
             mvc.addFilters(new CharacterEncodingFilter("UTF-8"), (request, response, chain) -> {
+                FutureTask<?> failing = new FutureTask<>(() -> {
+                    chain.doFilter(request, response);
+                    return null;
+                });
+                if (arguments[1].equals("errorFilter")) {
+                    // The handler fails without its databases.
+                    failing.run();
+                }
                 try {
                     blocking.preHandle((HttpServletRequest) request, (HttpServletResponse) response, chain);
                 } catch (Exception e) {

@@ -22,6 +22,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.retry.support.RetryTemplate;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -55,6 +56,22 @@ final class Sessions {
 
     static Object locked(ApplicationContext beans, String... steps) throws Exception {
         return beans.getBean(Boundaries.class).locked(() -> (String) proxied(beans, steps));
+    }
+
+    /** Within a local transaction, retries an attempt that fails {@code before} or {@code after} its statement. */
+    static Object retried(ApplicationContext beans, String... arguments) {
+        DataSource source = beans.getBean(Databases.class).source("orders");
+        return new TransactionTemplate(new DataSourceTransactionManager(source))
+                .execute(status -> new RetryTemplate().execute(attempt -> {
+                    boolean fails = attempt.getRetryCount() == 0;
+                    if (!fails || arguments[0].equals("after")) {
+                        new JdbcTemplate(source).update(arguments[1]);
+                    }
+                    if (fails) {
+                        throw new IllegalStateException("planned failure of an attempt");
+                    }
+                    return "done";
+                }));
     }
 
     /** Runs the first statement in a local transaction of Spring, and the second after its completion. */

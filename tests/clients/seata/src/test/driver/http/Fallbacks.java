@@ -8,7 +8,13 @@ import com.alibaba.csp.sentinel.annotation.aspectj.SentinelResourceAspect;
 import com.alibaba.csp.sentinel.slots.block.BlockException;
 import com.alibaba.csp.sentinel.slots.block.flow.FlowRule;
 import com.alibaba.csp.sentinel.slots.block.flow.FlowRuleManager;
+import feign.Feign;
+import feign.RequestLine;
+import io.github.resilience4j.core.CallableUtils;
+import io.github.resilience4j.core.CheckedFunctionUtils;
 import io.github.resilience4j.core.SupplierUtils;
+import io.github.resilience4j.feign.FeignDecorators;
+import io.github.resilience4j.feign.Resilience4jFeign;
 import io.github.resilience4j.spring6.fallback.DefaultFallbackDecorator;
 import io.github.resilience4j.spring6.fallback.FallbackMethod;
 import java.util.List;
@@ -20,6 +26,18 @@ import org.springframework.web.client.RestTemplate;
 
 /** Fails before any request is sent. The fallback of a library then returns a result, or throws. */
 public class Fallbacks {
+
+    public interface Stock {
+        @RequestLine("POST")
+        String reserve();
+    }
+
+    public class Reserve implements Stock {
+        @Override
+        public String reserve() {
+            return recover(null);
+        }
+    }
 
     private final boolean rethrows;
 
@@ -38,6 +56,13 @@ public class Fallbacks {
                     FallbackMethod.create("recover", getClass().getMethod("fail"), new Object[0], this, this),
                     this::fail).get();
             case "supplier" -> SupplierUtils.recover(this::fail, this::recover).get();
+            case "callable" ->
+                CallableUtils.<String, String>andThen(this::fail, (result, failure) -> recover(failure)).call();
+            case "checked" -> CheckedFunctionUtils.recover(this::fail, this::recover).get();
+            case "decoratedFeign" -> Feign.builder().client((request, options) -> {
+                throw new IllegalStateException("open circuit");
+            }).addCapability(Resilience4jFeign.capability(
+                    FeignDecorators.builder().withFallback(new Reserve()).build())).target(Stock.class, url).reserve();
             case "springRetry" -> new RetryTemplate().execute(context -> fail(),
                     context -> recover(context.getLastThrowable()));
             case "circuitBreaker" -> new SentinelCircuitBreaker("closed").run(() -> "sent", this::recover);

@@ -108,6 +108,9 @@ final class DriverStatements {
             if (participation != Participation.NONE || FencedWork.isOn(connection) || LostXid.isPresent()) {
                 refuseDiagnostics(sql);
             }
+            if (effect == Effect.WRITE) {
+                resultChecks.add(() -> RetriedWork.noteWrite(call));
+            }
             if (effect == Effect.WRITE && participation != Participation.AT && Seata.xid() != null) {
                 requireDurableCommits(connection, isPostgres);
                 RoutedActions.beforeWrite();

@@ -3,25 +3,31 @@ package io.holdfast.agent.connection;
 import static net.bytebuddy.matcher.ElementMatchers.failSafe;
 import static net.bytebuddy.matcher.ElementMatchers.hasSuperType;
 import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
+import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
-import static net.bytebuddy.matcher.ElementMatchers.not;
 import static net.bytebuddy.matcher.ElementMatchers.takesArgument;
 
 import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Callbacks;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Vetoes a transaction in which the fallback of a library replaces a failure. Behind an open circuit, the agent sees no call that fails. */
 final class Fallbacks {
 
     private static final String RESILIENCE = "io.github.resilience4j.";
+    private static final Pattern DECORATED_WORK = Pattern
+            .compile("\\(L([\\w/]+(Supplier|Callable|CheckedFunction\\d?));");
 
     private Fallbacks() {
     }
@@ -41,10 +47,10 @@ final class Fallbacks {
                 Hook.on(nameEndsWith("CircuitBreaker").and(failSafe(
                         hasSuperType(named("org.springframework.cloud.client.circuitbreaker.CircuitBreaker")))),
                         named("run").and(takesArgument(1, Function.class)),
-                        call -> watchLastArgument(call, "a circuit breaker")),
-                Hook.on(namedOneOf(RESILIENCE + "core.SupplierUtils", RESILIENCE + "core.CallableUtils"),
-                        named("recover").and(not(takesArgument(1, Predicate.class))),
-                        call -> watchLastArgument(call, "Resilience4j")));
+                        Fallbacks::runInCircuitBreaker),
+                Hook.on(namedOneOf(RESILIENCE + "core.SupplierUtils", RESILIENCE + "core.CallableUtils",
+                        RESILIENCE + "core.CheckedFunctionUtils", RESILIENCE + "feign.DefaultFallbackHandler",
+                        RESILIENCE + "feign.FallbackFactory"), nameStartsWith("lambda$"), Fallbacks::decorate));
     }
 
     private static Hook onResult(String library, String className, String... methods) {
@@ -56,16 +62,38 @@ final class Fallbacks {
     }
 
     @SuppressWarnings("unchecked")
-    private static @Nullable Completion watchLastArgument(Call call, String owner) {
-        int last = call.arguments().length - 1;
-        Function<Object, Object> fallback = (Function<Object, Object>) call.arguments()[last];
+    private static @Nullable Completion runInCircuitBreaker(Call call) {
+        Function<Object, Object> fallback = (Function<Object, Object>) call.arguments()[1];
         if (fallback != null) {
-            call.arguments()[last] = fallback.andThen(result -> {
-                veto(owner);
+            call.arguments()[1] = fallback.andThen(result -> {
+                veto("a circuit breaker");
                 return result;
             });
         }
         return null;
+    }
+
+    /** Each of these lambdas first captures the work that it decorates. */
+    private static @Nullable Completion decorate(Call call) throws ClassNotFoundException {
+        Matcher first = DECORATED_WORK.matcher(call.descriptor());
+        if (!first.lookingAt()) {
+            return null;
+        }
+        Class<?> type = Class.forName(first.group(1).replace('/', '.'), false, call.type().getClassLoader());
+        Object work = call.argument(0);
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        // A proxy would wrap a checked exception that a supplier throws undeclared.
+        call.arguments()[0] = type == Supplier.class ? (Supplier<Object>) () -> {
+            hasFailed.set(true);
+            Object result = ((Supplier<?>) work).get();
+            hasFailed.set(false);
+            return result;
+        } : Callbacks.observe(type, work, (method, failure) -> hasFailed.set(true));
+        return () -> {
+            if (call.failure() == null && hasFailed.get()) {
+                veto("Resilience4j");
+            }
+        };
     }
 
     private static void veto(String owner) {

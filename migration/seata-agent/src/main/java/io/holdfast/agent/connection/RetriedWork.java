@@ -9,6 +9,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
@@ -23,6 +24,8 @@ final class RetriedWork {
 
     private final String xid;
     private final RecordedEffects effects;
+    private final @Nullable RetriedWork outer = CURRENT.get();
+    private boolean hasWritten;
 
     private RetriedWork(String xid) {
         this.xid = xid;
@@ -61,11 +64,18 @@ final class RetriedWork {
         };
     }
 
+    static void noteWrite(Call statement) {
+        for (RetriedWork work = CURRENT.get(); work != null; work = work.outer) {
+            work.hasWritten |= statement.failure() == null && work.xid.equals(Seata.xid());
+        }
+    }
+
     private static @Nullable Completion failAttempt(Call call) {
         RetriedWork work = CURRENT.get();
-        if (work != null && work.effects.mayIncludeWrites()) {
+        // A local transaction around the retry keeps the writes of a failed attempt.
+        if (work != null && (work.effects.mayIncludeWrites() || work.hasWritten && Spring.isInTransaction())) {
             GlobalBoundaries.preventCommit(work.xid,
-                    "an attempt of a retry has failed after it has committed a branch, or called"
+                    "an attempt of a retry has failed after it has written, or called"
                             + " another service with its xid. Retry the whole transaction. If that work is idempotent, set "
                             + Waiver.REPEATED_CALLS.property());
         }

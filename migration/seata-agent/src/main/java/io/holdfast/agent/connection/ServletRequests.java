@@ -26,7 +26,7 @@ final class ServletRequests {
     static List<Hook> hooks() {
         return Stream.of(RejectedRequests.hooks(),
                 Stream.of(UndeliveredVetoes.hookOnControllers(), ServletEntries.hook(ServletRequests::serve)),
-                SkippedHandlers.hooks()).flatMap(Function.identity())
+                SubstitutedResponses.hooks()).flatMap(Function.identity())
                 .collect(Collectors.toList());
     }
 
@@ -41,7 +41,7 @@ final class ServletRequests {
                 ? null
                 : MisplacedXid.followResponse(received, () -> (Boolean) Members.get(call.argument(1), "isCommitted"));
         Runnable checkStatus = received == null ? null : RejectedRequests.serve(call, received);
-        Runnable checkHandler = received == null ? null : SkippedHandlers.serve(call, received);
+        Runnable checkHandler = received == null ? null : SubstitutedResponses.serve(call, received);
         IS_SERVING.set(true);
         return () -> {
             IS_SERVING.set(false);

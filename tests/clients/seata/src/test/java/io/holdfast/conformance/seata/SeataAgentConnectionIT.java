@@ -408,7 +408,7 @@ class SeataAgentConnectionIT {
 
     @Test
     void onlyAHandlerCanRespondWithASuccess() {
-        for (String blocker : List.of("filter", "interceptor")) {
+        for (String blocker : List.of("filter", "interceptor", "errorFilter")) {
             for (String hasBody : List.of("true", "false")) {
                 assertThat(shop.scenario("", "Provider.callBlocked", shop.begin(), blocker, "429", hasBody))
                         .isEqualTo("Committed");
@@ -416,6 +416,17 @@ class SeataAgentConnectionIT {
                         .contains("has responded instead of the handler");
             }
         }
+    }
+
+    @Test
+    void retryWithinALocalTransactionCannotRepeatAWrite() {
+        String repeated = shop.begin();
+        shop.scenario(repeated, "Sessions.retried", "after", write);
+        assertVetoed(repeated, "an attempt of a retry has failed");
+
+        String correct = shop.begin();
+        shop.scenario(correct, "Sessions.retried", "before", write);
+        assertThat(shop.commit(correct)).isEqualTo("Committed");
     }
 
     @Test

@@ -474,7 +474,8 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resilience", "supplier", "springRetry", "circuitBreaker", "sentinelFallback",
+    @ValueSource(strings = {"resilience", "supplier", "callable", "checked", "decoratedFeign", "springRetry",
+            "circuitBreaker", "sentinelFallback",
             "sentinelBlock",
             "sentinelRestTemplate", "feign"})
     void aFallbackThatReplacesAFailurePreventsTheCommit(String library) {
@@ -487,7 +488,8 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resilience", "supplier", "springRetry", "circuitBreaker", "sentinelFallback",
+    @ValueSource(strings = {"resilience", "supplier", "callable", "checked", "decoratedFeign", "springRetry",
+            "circuitBreaker", "sentinelFallback",
             "sentinelBlock"})
     void aFallbackThatThrowsLeavesTheDecisionToItsCaller(String library) {
         assertThat(run(shop, "http:" + library + "Throwing:POST:TX_XID", managed)).isNotEqualTo("done");

@@ -13,16 +13,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Vetoes a servlet request to which a filter or interceptor responds with a success instead of its handler, as a flow rule or a login can.
+ * Vetoes a servlet request to which a filter or interceptor responds with a success instead of its handler, as a flow rule, a login or an error filter can.
  * Confined to its thread.
  */
-final class SkippedHandlers {
+final class SubstitutedResponses {
 
     private enum Stage {
-        FILTERS, INTERCEPTORS, HANDLER
+        FILTERS,
+        INTERCEPTORS,
+        HANDLER,
+        /** The servlet has thrown. */
+        FAILED
     }
 
-    private static final ThreadLocal<@Nullable SkippedHandlers> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable SubstitutedResponses> CURRENT = new ThreadLocal<>();
 
     private final String xid;
     private final Object request;
@@ -30,7 +34,7 @@ final class SkippedHandlers {
     private Stage stage = Stage.FILTERS;
     private boolean isVetoed;
 
-    private SkippedHandlers(Call entry, String xid) {
+    private SubstitutedResponses(Call entry, String xid) {
         this.xid = xid;
         request = entry.argument(0);
         response = entry.argument(1);
@@ -38,20 +42,20 @@ final class SkippedHandlers {
 
     /** Install these inside the hook that calls {@link #serve}. */
     static Stream<Hook> hooks() {
-        return Stream.of(ServletEntries.hook(SkippedHandlers::enter),
+        return Stream.of(ServletEntries.hook(SubstitutedResponses::enter),
                 Hook.on(named("org.springframework.web.servlet.HandlerExecutionChain"), named("applyPreHandle"),
-                        SkippedHandlers::intercept),
+                        SubstitutedResponses::intercept),
                 // The caller can commit as soon as the body is flushed. A compressing filter opens the stream for any handler.
                 ServletEntries.hookOnResponses(call -> {
-                    current().filter(served -> served.stage == Stage.INTERCEPTORS || call.name().equals("getWriter"))
-                            .ifPresent(SkippedHandlers::check);
+                    current().filter(served -> served.stage != Stage.FILTERS || call.name().equals("getWriter"))
+                            .ifPresent(SubstitutedResponses::check);
                     return null;
                 }, "getWriter", "getOutputStream"));
     }
 
     /** Returns the code that ends the request. */
     static Runnable serve(Call entry, String xid) {
-        SkippedHandlers served = new SkippedHandlers(entry, xid);
+        SubstitutedResponses served = new SubstitutedResponses(entry, xid);
         CURRENT.set(served);
         return () -> {
             CURRENT.remove();
@@ -61,20 +65,22 @@ final class SkippedHandlers {
         };
     }
 
-    private static Optional<SkippedHandlers> current() {
+    private static Optional<SubstitutedResponses> current() {
         return Optional.ofNullable(CURRENT.get());
     }
 
     private static @Nullable Completion enter(Call call) {
-        if (call.name().equals("service")) {
-            current().ifPresent(served -> served.stage = Stage.HANDLER);
+        SubstitutedResponses served = CURRENT.get();
+        if (served == null || served.stage != Stage.FILTERS || !call.name().equals("service")) {
+            return null;
         }
-        return null;
+        served.stage = Stage.HANDLER;
+        return () -> served.stage = call.failure() == null ? Stage.HANDLER : Stage.FAILED;
     }
 
     private static @Nullable Completion intercept(Call call) {
-        SkippedHandlers served = CURRENT.get();
-        if (served == null) {
+        SubstitutedResponses served = CURRENT.get();
+        if (served == null || served.stage == Stage.FAILED) {
             return null;
         }
         served.stage = Stage.INTERCEPTORS;
@@ -87,7 +93,7 @@ final class SkippedHandlers {
     }
 
     private void check() {
-        if (isVetoed || !isSkipped()) {
+        if (isVetoed || !isSubstituted()) {
             return;
         }
         int status = (Integer) Members.get(response, "getStatus");
@@ -100,8 +106,9 @@ final class SkippedHandlers {
     }
 
     /** A filter can also be a cache for reads, or a framework that binds the xid and handles the request. */
-    private boolean isSkipped() {
-        return stage == Stage.INTERCEPTORS || stage == Stage.FILTERS && ForwardedXid.isIgnored()
-                && HttpRule.isWriting(Members.get(request, "getMethod"));
+    private boolean isSubstituted() {
+        return stage == Stage.INTERCEPTORS || stage == Stage.FAILED
+                || stage == Stage.FILTERS && ForwardedXid.isIgnored()
+                        && HttpRule.isWriting(Members.get(request, "getMethod"));
     }
 }
