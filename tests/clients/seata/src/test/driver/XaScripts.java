@@ -26,6 +26,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.event.TransactionalApplicationListener;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -78,6 +80,15 @@ final class XaScripts {
     private static void perform(String step) throws SQLException {
         switch (step) {
             case "open" -> connection = source.getConnection();
+            case "openUnknownDriver" -> {
+                DataSource pool = ((DataSourceProxyXA) source).getTargetDataSource();
+                ReflectionTestUtils.setField(source, "dataSource", new TransactionAwareDataSourceProxy(pool));
+                try {
+                    source.getConnection();
+                } finally {
+                    ReflectionTestUtils.setField(source, "dataSource", pool);
+                }
+            }
             case "begin" -> connection.setAutoCommit(false);
             case "commit" -> connection.commit();
             case "rollback" -> connection.rollback();

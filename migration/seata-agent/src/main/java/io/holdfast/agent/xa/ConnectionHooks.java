@@ -7,12 +7,14 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
 /** Replaces the transaction logic of the client's XA connections, whose defects differ by version, with a {@link Session}. */
@@ -35,6 +37,8 @@ final class ConnectionHooks {
     static List<Hook> hooks() {
         return Arrays.asList(
                 Hook.onSeata(PROXY, "init", call -> () -> open(call)),
+                Hook.onSeata("rm.datasource.xa.DataSourceProxyXA", ElementMatchers.named("getConnectionProxyXA")
+                        .and(ElementMatchers.takesArguments(Connection.class)), call -> () -> afterWrapping(call)),
                 replace("getAutoCommit", (session, call) -> call.returnInstead(session.isAutoCommit())),
                 replace("setAutoCommit", (session, call) -> session.setAutoCommit((Boolean) call.argument(0))),
                 replace("commit", (session, call) -> session.commit()),
@@ -74,6 +78,25 @@ final class ConnectionHooks {
             ((Connection) Members.get(call.target(), "getWrappedConnection")).close();
         } else if (xid != null) {
             SESSIONS.put(call.target(), new Session(xid, new Lease(call.target())));
+        }
+    }
+
+    /** The client would leak a connection whose driver it does not know. */
+    private static void afterWrapping(Call call) throws SQLException {
+        Throwable failure = call.failure();
+        if (failure == null) {
+            return;
+        }
+        Connection pooled = (Connection) call.argument(0);
+        if (pooled.isClosed()) {
+            return;
+        }
+        try (Connection closing = pooled) {
+            DatabaseMetaData database = closing.getMetaData();
+            throw new SQLException(Veto.refuse("Seata's client cannot open an XA connection with "
+                    + database.getDriverName() + " "
+                    + database.getDriverVersion() + ". Use MariaDB's driver 2.7, MySQL's Connector/J 8, or pgjdbc"),
+                    failure);
         }
     }
 

@@ -292,6 +292,12 @@ class SeataAgentXaIT {
     }
 
     @Test
+    void unknownDriverIsNamedAndLeaksNoConnection() throws Exception {
+        assertThat(run("openUnknownDriver")).contains("cannot open an XA connection with");
+        assertVetoed("cannot open an XA connection with");
+    }
+
+    @Test
     void serializableIsRefusedWhereThePrepareReleasesItsLocks() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
         run("open", "serializable", "begin", add, "commit", "repeatableRead", "close");
