@@ -30,6 +30,7 @@ import org.apache.seata.tm.TransactionManagerHolder;
 import org.springframework.aop.framework.Advised;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -149,7 +150,15 @@ public interface Fenced {
     static Object confirming(ApplicationContext beans, String... statements) throws Exception {
         DataSource pool = Databases.pool("orders");
         configure(pool, new TransactionTemplate(new DataSourceTransactionManager(pool)));
-        NEXT_CONFIRM.set(() -> Stream.of(statements).skip(1).forEach(new JdbcTemplate(pool)::execute));
+        NEXT_CONFIRM.set(() -> Stream.of(statements).skip(1).forEach(sql -> {
+            try {
+                new JdbcTemplate(pool).execute(sql);
+            } catch (DataAccessException e) {
+                if (!sql.endsWith("/* caught */")) {
+                    throw e;
+                }
+            }
+        }));
         return beans.getBean(Fenced.class).reserve(() -> new JdbcTemplate(pool).update(statements[0]) == 1);
     }
 

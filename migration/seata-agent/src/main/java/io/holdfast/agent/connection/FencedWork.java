@@ -43,6 +43,7 @@ final class FencedWork {
     private final FencedSessions sessions = FencedSessions.enter();
     private final Map<String, Set<Optional<String>>> selections = new HashMap<>();
     private final Set<String> insertedTables = new HashSet<>();
+    private final Set<String> missedTables = new HashSet<>();
     private final FenceTransaction transaction;
     private final Runnable stopObserving;
     /** Why the fence must not commit, even if the method or an aspect has caught the exception. */
@@ -61,7 +62,7 @@ final class FencedWork {
     private boolean hasWrittenSinceJoin;
     /** Whether a statement after that of the fence row may have changed a row. */
     private boolean hasChangedRows;
-    /** Whether an update, a deletion or a query of phase 2 has matched no row. */
+    /** Whether an update, a deletion or a query of phase 2 has matched no row, or a write of these has failed. */
     private boolean hasMissedRows;
 
     private FencedWork(String xid, String action, Submitter submitter) {
@@ -139,6 +140,17 @@ final class FencedWork {
 
     void noteInsertion(String table) {
         insertedTables.add(table);
+    }
+
+    /** For a locking read of a Try that has found no row, and thus locked none. */
+    void noteMiss(String table) {
+        if (submitter == Submitter.FENCED_TRY) {
+            missedTables.add(table);
+        }
+    }
+
+    boolean hasMissed(String table) {
+        return missedTables.contains(table);
     }
 
     boolean hasInserted(String table) {
@@ -249,7 +261,7 @@ final class FencedWork {
         }
         if (hasMissedRows && !Waiver.EMPTY_PHASE_TWO.lists(action)) {
             throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
-                    + " has found no row to change, so the reservation of its Try may remain. Pass all keys and the tenant in the"
+                    + " has found no row to change, so the reservation of its Try may remain. Throw after an SQL error, and pass all keys and the tenant in the"
                     + " context. A batch needs a driver that counts its rows. If that is expected, list it in "
                     + Waiver.EMPTY_PHASE_TWO.property()));
         }
@@ -290,16 +302,14 @@ final class FencedWork {
                     : null;
         }
         return () -> {
-            if (call.failure() != null) {
-                return;
-            }
-            boolean isChange = RowCounts.indicateChange(call, statements)
+            boolean isChange = call.failure() == null && RowCounts.indicateChange(call, statements)
                     && (current.submitter != Submitter.FENCED_TRY || !RowCounts.hidesDuplicate(statements.get(0)));
             current.hasChangedRows |= isChange;
             current.hasMissedRows |= !isChange
                     && statements.stream().anyMatch(sql -> sql.is(0, "update", "delete", "merge", "with"));
             // An ambiguous count can stand for an inserted row, which a repetition would find.
-            if (isChange || statements.size() > 1 || RowCounts.of(call).anyMatch(count -> count != 0)) {
+            if (call.failure() == null
+                    && (isChange || statements.size() > 1 || RowCounts.of(call).anyMatch(count -> count != 0))) {
                 current.advice.noteWrite();
             }
         };

@@ -158,6 +158,10 @@ final class Isolation {
                 }
             }
         }
+        boolean followsMiss = isInsertion() && fence.hasMissed(target) && !access.isCovered(target);
+        if (followsMiss && RowCounts.hidesDuplicate(sql)) {
+            throw refuseLateDuplicate(target);
+        }
         if (isInsertion()) {
             fence.noteInsertion(target);
         } else if (!access.isCovered(target)) {
@@ -168,10 +172,22 @@ final class Isolation {
             fence.selectionsOf(target).add(Optional.ofNullable(text));
         }
         return () -> {
-            if (call.failure() == null && fence.uses(connection) && hasMatched(call)) {
+            if (call.failure() != null || !fence.uses(connection)) {
+                return;
+            }
+            if (hasMatched(call)) {
                 HeldLocks.add(connection, target);
+            } else if (effect == Effect.LOCK) {
+                fence.noteMiss(target);
+            } else if (followsMiss && sql.skipsDuplicates()) {
+                throw refuseLateDuplicate(target);
             }
         };
+    }
+
+    private SQLException refuseLateDuplicate(String table) {
+        return access.refuse(table, "had no row for a locking read, and a later insertion ignores a duplicate",
+                "Use a plain INSERT");
     }
 
     /** A shared lock does not exclude another reader that is about to write, and no lock extends to a nested query. */

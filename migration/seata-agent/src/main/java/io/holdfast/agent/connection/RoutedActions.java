@@ -146,7 +146,10 @@ public final class RoutedActions {
         } catch (SQLException e) {
             // The commit of an aborted transaction has a refusal of its own.
             if (!DriverConnections.IN_FAILED_TRANSACTION.equals(e.getSQLState())) {
-                throw new IllegalStateException(Veto.refuse("cannot read the schema of an action or state"), e);
+                throw new IllegalStateException(
+                        Veto.refuse(
+                                "cannot read the schema of an action or state, as after the loss of its connection"),
+                        e);
             }
         }
     }

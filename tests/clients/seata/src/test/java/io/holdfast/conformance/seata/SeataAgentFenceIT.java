@@ -145,7 +145,7 @@ class SeataAgentFenceIT {
             for (String statement : List.of(miss, "select id from account where id = 'of another tenant' for update",
                     dialect == Dialect.POSTGRESQL
                             ? "with fee as (select 1) update tally set id = id where id = 0"
-                            : miss)) {
+                            : "update account set id = null where id = '" + account.id() + "' /* caught */")) {
                 int logged = strict.output().length();
                 xid = strict.begin();
                 strict.scenario(xid, "Fenced.confirming", account.update(5), statement);
@@ -370,6 +370,19 @@ class SeataAgentFenceIT {
         commit("Fenced.execute", "select id from allotment where id = '" + account.id() + "' for update", insert);
         commit("Fenced.execute", search, "delete from allotment where owner = 'a'", account.update(5));
         assertThat(account.balance()).isEqualTo(105);
+    }
+
+    @Test
+    void insertionAfterAMissCannotIgnoreADuplicate() throws Exception {
+        account.database().execute("insert into allotment values ('" + account.id() + "', 'a')");
+        String miss = "select id from allotment where id = 'absent' for update";
+        String row = " into allotment values ('" + account.id() + "', 'b')";
+        for (String insertion : dialect == Dialect.POSTGRESQL
+                ? List.of("insert" + row + " on conflict do nothing",
+                        "insert" + row + " on conflict (id) do update set owner = 'b'")
+                : List.of("insert ignore" + row, "replace" + row)) {
+            assertRefused("ignores a duplicate", "Fenced.execute", miss, insertion, account.update(5));
+        }
     }
 
     @Test
