@@ -65,6 +65,7 @@ import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
+import org.springframework.retry.support.RetryTemplate;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -330,6 +331,12 @@ final class Entities {
     }
 
     private Object step(String name, String id, String otherXid) throws Exception {
+        if (name.startsWith("retry:")) {
+            return new RetryTemplate().execute(attempt -> {
+                step(name.substring("retry:".length()), id, otherXid);
+                return step(attempt.getRetryCount() == 0 ? "fail" : "flush", id, otherXid);
+            });
+        }
         return switch (name) {
             case "readCommitted" -> jdbc.update("set transaction isolation level read committed");
             case "undo" -> TransactionManagerHolder.get().rollback(otherXid);

@@ -39,6 +39,7 @@ import org.apache.http.impl.client.HttpClientBuilder;
 import org.apache.http.impl.nio.client.HttpAsyncClientBuilder;
 import org.reactivestreams.Publisher;
 import org.slf4j.helpers.NOPLogger;
+import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.RequestEntity;
@@ -203,6 +204,9 @@ public final class Clients {
             }
             case "resilienceAfter", "resilienceBefore" ->
                 Retry.ofDefaults("call").executeRunnable(failingOnce(client.endsWith("After")));
+            case "frameworkAfter", "frameworkBefore" -> new org.springframework.core.retry.RetryTemplate(
+                    (RetryPolicy) failure -> true)
+                    .execute(Executors.callable(failingOnce(client.endsWith("After")))::call);
             case "decoratedAfter", "decoratedBefore" ->
                 Retry.decorateRunnable(Retry.ofDefaults("call"), failingOnce(client.endsWith("After"))).run();
             case "byResultAfter", "byResultBefore" -> {

@@ -6,28 +6,34 @@ import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 
 import io.holdfast.agent.handoff.RecordedEffects;
 import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Callbacks;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.hook.Spring;
+import io.holdfast.agent.persistence.BoundSessions;
 import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Vetoes an AT or XA transaction in which Spring Retry or Resilience4j could repeat work that has taken effect. Confined to its thread. */
+/** Vetoes an AT or XA transaction in which a retry of Spring or Resilience4j could repeat work that has taken effect. Confined to its thread. */
 final class RetriedWork {
 
     private static final String SPRING = "org.springframework.retry.support.RetryTemplate";
+    private static final String FRAMEWORK = "org.springframework.core.retry.";
     private static final String RESILIENCE = "io.github.resilience4j.retry.";
     private static final ThreadLocal<@Nullable RetriedWork> CURRENT = new ThreadLocal<>();
 
     private final String xid;
     private final RecordedEffects effects;
     private final @Nullable RetriedWork outer = CURRENT.get();
+    /** Its attempts only send a request. */
+    private final boolean isOfLoadBalancer;
     private boolean hasWritten;
 
-    private RetriedWork(String xid) {
+    private RetriedWork(String xid, Call retry) {
+        isOfLoadBalancer = retry.argument(0).getClass().getName().startsWith("org.springframework.cloud.");
         this.xid = xid;
         effects = RecordedEffects.record(xid);
     }
@@ -36,6 +42,7 @@ final class RetriedWork {
         return Arrays.asList(
                 Hook.on(named(SPRING), named("doExecute"), RetriedWork::enter),
                 Hook.on(named(SPRING), named("registerThrowable"), RetriedWork::failAttempt),
+                Hook.on(named(FRAMEWORK + "RetryTemplate"), named("execute"), RetriedWork::enterSpringFramework),
                 // Each of its decorators has its loop in a lambda.
                 Hook.on(named(RESILIENCE + "Retry"), nameStartsWith("lambda$decorate"), RetriedWork::enter),
                 Hook.on(named(RESILIENCE + "internal.RetryImpl$ContextImpl"), named("onResult"), call -> () -> {
@@ -53,7 +60,7 @@ final class RetriedWork {
         RetriedWork outer = CURRENT.get();
         RetriedWork work = xid != null && (mode == Seata.Mode.AT || mode == Seata.Mode.XA)
                 && !Waiver.REPEATED_CALLS.isSet()
-                        ? new RetriedWork(xid)
+                        ? new RetriedWork(xid, call)
                         : null;
         CURRENT.set(work);
         return () -> {
@@ -70,15 +77,33 @@ final class RetriedWork {
         }
     }
 
+    private static Completion enterSpringFramework(Call call) throws ClassNotFoundException {
+        if (Seata.xid() != null) {
+            call.arguments()[0] = Callbacks.observe(
+                    Class.forName(FRAMEWORK + "Retryable", false, call.type().getClassLoader()),
+                    call.argument(0), (method, failure) -> failAttempt(call));
+        }
+        return enter(call);
+    }
+
     private static @Nullable Completion failAttempt(Call call) {
         RetriedWork work = CURRENT.get();
-        // A local transaction around the retry keeps the writes of a failed attempt.
-        if (work != null && (work.effects.mayIncludeWrites() || work.hasWritten && Spring.isInTransaction())) {
+        if (work == null) {
+            return null;
+        }
+        if (work.effects.mayIncludeWrites() || work.keepsLocalWrites()) {
             GlobalBoundaries.preventCommit(work.xid,
-                    "an attempt of a retry has failed after it has written, or called"
-                            + " another service with its xid. Retry the whole transaction. If that work is idempotent, set "
-                            + Waiver.REPEATED_CALLS.property());
+                    "an attempt of a retry has failed after it has written, left unflushed changes, or called"
+                            + " another service with its xid. Retry the whole transaction, and flush earlier changes before a retry."
+                            + " If that work is idempotent, set " + Waiver.REPEATED_CALLS.property());
+        } else if (!work.isOfLoadBalancer) {
+            BoundSessions.expireCachedObjects();
         }
         return null;
+    }
+
+    /** Those of a failed attempt remain in a local transaction around the retry. */
+    private boolean keepsLocalWrites() {
+        return Spring.isInTransaction() && (hasWritten || !isOfLoadBalancer && BoundSessions.haveDeferredWrites(xid));
     }
 }

@@ -93,6 +93,11 @@ public final class BoundSessions {
         return havePendingChanges() || Spring.isInWritingTransaction() && MyBatisBatches.arePending(xid);
     }
 
+    /** For objects that a failed attempt may have changed. */
+    public static void expireCachedObjects() {
+        MyBatisSessionCaches.expireAll();
+    }
+
     /** Unlike a search for dirty entities, this ignores changes that the application never meant to store. */
     public static boolean haveQueuedEntities() {
         return persistenceContexts().stream().filter(context -> (Boolean) Members.get(context, "isOpen"))

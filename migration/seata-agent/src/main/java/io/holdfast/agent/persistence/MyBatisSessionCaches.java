@@ -65,7 +65,7 @@ final class MyBatisSessionCaches {
                         named("query").and(takesArguments(6)).or(named("queryCursor")), MyBatisSessionCaches::query));
     }
 
-    private static void expireAll() {
+    static void expireAll() {
         LOCKED.remove();
         expireUnlocked();
     }
@@ -129,7 +129,7 @@ final class MyBatisSessionCaches {
     private static IllegalStateException refusal() {
         return new IllegalStateException(
                 Veto.refuse(
-                        "MyBatis would return an object that it has cached before a lock or an xid, or outside @Transactional."
+                        "MyBatis would return an object that it has cached before a lock, an xid or a retry, or outside @Transactional."
                                 + " Keep the first result, or give the query flushCache=true"));
     }
 }

@@ -63,7 +63,8 @@ class SeataAgentHttpIT {
 
     private static String compileClients() throws Exception {
         Path classes = Files.createDirectories(Workspace.BUILD.resolve("http-clients"));
-        String libraries = Libraries.resolve("http/clients.xml", classes.resolve("classpath.txt"));
+        String libraries = Libraries.resolve("http/clients.xml", classes.resolve("classpath.txt"))
+                + File.pathSeparator + Libraries.resolve("http/framework7.xml", classes.resolve("framework7.txt"));
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-proc:none", "-d",
                 classes.toString(), "-cp", libraries, Workspace.DRIVER.resolve("http/Clients.java").toString(),
                 Workspace.DRIVER.resolve("http/Fallbacks.java").toString(),
@@ -235,7 +236,7 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"springRetry", "resilience", "decorated", "byResult"})
+    @ValueSource(strings = {"springRetry", "resilience", "decorated", "byResult", "framework"})
     void aRetryMustNotRepeatAnAcceptedCall(String library) {
         assertAllowed("http:" + library + "Before:POST:TX_XID", managed, 1);
 

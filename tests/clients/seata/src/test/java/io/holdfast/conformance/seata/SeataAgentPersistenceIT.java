@@ -386,6 +386,18 @@ class SeataAgentPersistenceIT {
     }
 
     @Test
+    void retryCannotRepeatAnUnflushedChange() {
+        for (String change : List.of("add", "addInBatch")) {
+            String xid = shop.begin();
+            runLocal(xid, "lockNative retry:" + change);
+            assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("left unflushed changes");
+            eventually(() -> assertThat(account.balance()).isEqualTo(100));
+        }
+        assertRefused("has cached before", "retry:addToObject");
+        commit("lockNative add flush retry:lockJdbc");
+    }
+
+    @Test
     void myBatisNeverReturnsASecondCopyOfACachedObject() {
         assertThat(commit("addToObject lockMapper lockJdbc addToObject")).isEqualTo("120");
         assertRefused("has cached before", "readObject lockJdbc readObject");
