@@ -197,8 +197,14 @@ public interface Fenced {
         TransactionTemplate suspended = new TransactionTemplate(new DataSourceTransactionManager(pool));
         suspended.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
         CompletableFuture<String> errors = new CompletableFuture<>();
-        Runnable transfer = new FutureTask<>(() -> beans.getBean(Boundaries.class)
-                .transactional(() -> String.valueOf(errors.complete(Sessions.proxied(beans, statement).toString()))));
+        Runnable transfer = () -> {
+            try {
+                errors.complete(beans.getBean(Boundaries.class)
+                        .transactional(() -> Sessions.proxied(beans, statement).toString()));
+            } catch (Exception e) {
+                errors.complete(e + " " + e.getCause());
+            }
+        };
         NEXT_CONFIRM.set(() -> suspended.executeWithoutResult(status -> transfer.run()));
         beans.getBean(Boundaries.class)
                 .transactional(() -> String.valueOf(beans.getBean(Fenced.class).reserve(() -> true)));

@@ -35,7 +35,8 @@ final class DriverConnections {
         try {
             return end(call);
         } catch (SQLException refusal) {
-            if (call.name().equals("setAutoCommit")) {
+            // The transaction manager of a fence restores it, and would report only the closed connection.
+            if (call.name().equals("setAutoCommit") && !FencedWork.action().isPresent()) {
                 ((Connection) call.target()).abort(Runnable::run);
             }
             throw refusal;

@@ -123,6 +123,17 @@ final class FencedWork {
         return Optional.ofNullable(CURRENT.get()).map(current -> current.action);
     }
 
+    /** It would commit before the fence, and again when phase 2 is repeated. */
+    static void refuseTransactionInPhaseTwo() {
+        FencedWork current = CURRENT.get();
+        if (current != null && current.submitter == Submitter.FENCED_PHASE_TWO
+                && !Waiver.PARTIAL_FENCE.lists(current.action)) {
+            throw new IllegalStateException(Veto.refuse("the phase 2 of " + current.action
+                    + " begins a global transaction, which its fence does not cover. Record that work in a table, and run it later."
+                    + " If it is idempotent, set " + Waiver.PARTIAL_FENCE.property()));
+        }
+    }
+
     /** Also while the method has suspended its global transaction. */
     static boolean isOn(Connection connection) {
         FencedWork current = CURRENT.get();
@@ -298,7 +309,7 @@ final class FencedWork {
             // JPA looks for a row before it changes it.
             return current.submitter == Submitter.FENCED_PHASE_TWO && Tables.isBusinessQuery(statements.get(0))
                     ? () -> current.hasMissedRows |= call.failure() == null
-                            && RowCounts.of(call).allMatch(count -> count == 0)
+                            && RowCounts.mayHaveMissed(call, statements.get(0))
                     : null;
         }
         return () -> {

@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Reads the result of a driver's statement without consuming it. */
 final class RowCounts {
@@ -51,6 +52,12 @@ final class RowCounts {
         return of(write).anyMatch(count -> count > 0 || count == Statement.SUCCESS_NO_INFO && alwaysInserts);
     }
 
+    /** An aggregate has a result even without rows. */
+    static boolean mayHaveMissed(Call query, Tokens sql) throws SQLException {
+        return of(query).allMatch(count -> count == 0)
+                || Stream.of("sum", "count", "min", "max", "avg").anyMatch(name -> sql.contains(name, "("));
+    }
+
     /** Whether it overwrites a duplicate, which drivers count like a new row. An increment is a change, and a condition makes the count exact. */
     static boolean hidesDuplicate(Tokens sql) {
         int update = IntStream.range(1, sql.size())
@@ -63,7 +70,7 @@ final class RowCounts {
         int depth = 0;
         for (int i = update; i < sql.size() && !sql.is(i, "returning"); i++) {
             depth += sql.is(i, "(") ? 1 : sql.is(i, ")") ? -1 : 0;
-            if (sql.is(i, "+", "-") || depth == 0 && sql.is(i, "where")) {
+            if (sql.is(i, "+", "-") && !sql.is(i - 1, "=", "(", ",") || depth == 0 && sql.is(i, "where")) {
                 return false;
             }
         }

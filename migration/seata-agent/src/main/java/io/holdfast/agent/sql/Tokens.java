@@ -151,8 +151,9 @@ public final class Tokens {
 
     /** Whether its result would change if another statement preceded it. */
     public boolean readsDiagnostics() {
-        return contains("row_count", "(") || contains("found_rows", "(") || Stream.of("warning_count", "error_count")
-                .anyMatch(name -> contains("@", "@", name) || contains("@", "session", ".", name));
+        return is(0, "show") && is(1, "count") || is(0, "get") && contains("diagnostics") || contains("row_count", "(")
+                || contains("found_rows", "(") || Stream.of("warning_count", "error_count")
+                        .anyMatch(name -> contains("@", "@", name) || contains("@", "session", ".", name));
     }
 
     boolean isCall(int index) {

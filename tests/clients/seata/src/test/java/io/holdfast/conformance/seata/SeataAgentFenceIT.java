@@ -111,7 +111,7 @@ class SeataAgentFenceIT {
         for (String overwrite : dialect == Dialect.POSTGRESQL
                 ? List.of("conflict (id) do update set balance = account.balance",
                         "conflict on constraint account_pkey do update set id = excluded.id, balance = excluded.balance")
-                : List.of("duplicate key update account.id = account.id", "duplicate key update balance = 7")) {
+                : List.of("duplicate key update account.id = account.id", "duplicate key update balance = -7")) {
             assertRefused("has changed no row", "Fenced.reserving", upsert + overwrite);
         }
         commit("Fenced.reserving",
@@ -143,6 +143,9 @@ class SeataAgentFenceIT {
             assertThat(strict.output()).doesNotContain(refusal);
 
             for (String statement : List.of(miss, "select id from account where id = 'of another tenant' for update",
+                    dialect == Dialect.POSTGRESQL
+                            ? miss
+                            : "select coalesce(sum(balance), 0) from account where id = 'absent' for update",
                     dialect == Dialect.POSTGRESQL
                             ? "with fee as (select 1) update tally set id = id where id = 0"
                             : "update account set id = null where id = '" + account.id() + "' /* caught */")) {
@@ -272,11 +275,11 @@ class SeataAgentFenceIT {
     }
 
     @Test
-    void confirmCannotWriteInAnXaTransactionOfItsOwn() throws Exception {
+    void confirmCannotBeginATransactionOfItsOwn() throws Exception {
         try (Application ledger = Deployment.on(dialect).start("ledger", Application.WITH_AGENT, "driver.mode=xa",
                 "driver.actions=Fenced")) {
             assertThat(ledger.scenario("", "Fenced.transferInConfirm", account.update(5)))
-                    .contains("its fence does not cover");
+                    .contains("begins a global transaction, which its fence does not cover");
         }
         assertThat(account.balance()).isEqualTo(100);
     }

@@ -273,6 +273,7 @@ class SeataAgentIsolationIT {
             for (String diagnostic : List.of("row_count()", "found_rows()", "if(@@warning_count > 0, 1, 0)")) {
                 assertRefused("can describe a query", "begin", write, "select " + diagnostic, "commit");
             }
+            assertRefused("can describe a query", "begin", write, "show count(*) warnings", "commit");
         }
         assertRefused("no confirmed match", write, write + " and balance < 0");
         String xid = shop.begin();
