@@ -56,7 +56,7 @@ public record Provider(Databases databases, String steps) {
                     } catch (Exception e) {
                         throw new IllegalStateException(e);
                     }
-                }).build().perform(MockMvcRequestBuilders.post("/").header("TX_XID", arguments[0])).andReturn()
+                }).build().perform(MockMvcRequestBuilders.get("/").header("TX_XID", arguments[0])).andReturn()
                 .getResponse().getContentAsString();
     }
 
