@@ -24,7 +24,7 @@ final class BusinessDatabases {
     private List<String> acceptedTables = new ArrayList<>();
 
     @Option(names = "--undo-table", paramLabel = "TABLE", description = "The undo log table (default: undo_log, on PostgreSQL in every schema).")
-    private String undoTable = "undo_log";
+    private String undoTable = UndoLogs.DEFAULT_TABLE;
 
     @Option(names = "--fence-table", paramLabel = "TABLE", description = "The TCC fence table of every database (default: tcc_fence_log, where it exists).")
     private @Nullable String fenceTable;

@@ -47,6 +47,16 @@ record Database(DatabaseUrl url, Connection connection) {
         return findXids(name, "xid", condition, what);
     }
 
+    /** Another application can use the default table beside a renamed one. */
+    List<Finding> findXidsWithDefault(String name, String defaultName, String condition, String what)
+            throws SQLException {
+        List<Finding> findings = new ArrayList<>(findXids(name, condition, what));
+        if (!name.equals(defaultName) && hasTable(defaultName)) {
+            findings.addAll(findXids(defaultName, condition, what));
+        }
+        return findings;
+    }
+
     List<Finding> findXids(String name, String xidColumn, String condition, String what) throws SQLException {
         List<Finding> findings = new ArrayList<>();
         for (String table : url.isPostgres() ? inEverySchema(name) : List.of("`" + name + "`")) {

@@ -19,6 +19,7 @@ final class FenceLogs {
             return List.of(new Finding(Finding.Status.NOTE,
                     database.url() + ": there is no " + DEFAULT_TABLE + "; pass --fence-table if it has another name"));
         }
-        return database.findXids(table == null ? DEFAULT_TABLE : table, TRIED, "TCC branches that await phase 2");
+        return database.findXidsWithDefault(table == null ? DEFAULT_TABLE : table, DEFAULT_TABLE, TRIED,
+                "TCC branches that await phase 2");
     }
 }

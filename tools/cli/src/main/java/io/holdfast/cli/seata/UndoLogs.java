@@ -6,6 +6,7 @@ import java.util.List;
 /** The undo logs of AT branches. A client deletes one with the rollback, or about a second after the commit. */
 final class UndoLogs {
 
+    static final String DEFAULT_TABLE = "undo_log";
     /** Status 1 marks a completed rollback that found nothing to undo. Such a row stays for days, to make a late local commit fail. */
     private static final String UNFINISHED = "log_status is null or log_status <> 1";
 
@@ -13,6 +14,6 @@ final class UndoLogs {
     }
 
     static List<Finding> check(Database database, String table) throws SQLException {
-        return database.findXids(table, UNFINISHED, "remaining undo logs");
+        return database.findXidsWithDefault(table, DEFAULT_TABLE, UNFINISHED, "remaining undo logs");
     }
 }

@@ -194,6 +194,9 @@ class SeataCheckIT {
         expect(3, "doesn't exist", " --undo-table other");
         execute("insert into undo_log (xid, log_status) values ('" + XID + "', 0)");
         expect(1, "remaining undo logs: " + XID + "\n", " --wait 300ms");
+        execute("create table card_undo (xid varchar(128), log_status int)");
+        expect(1, "remaining undo logs: " + XID + "\n", " --undo-table card_undo");
+        execute("drop table card_undo");
         assertThat(CheckRun.ofSchema("--database " + url).code()).isZero();
         assertThat(CheckRun.ofSchema("--undo-table other --database " + url).code()).isEqualTo(3);
 
@@ -213,6 +216,9 @@ class SeataCheckIT {
         execute("create table tcc_fence_log (xid varchar(128), status int)",
                 "insert into tcc_fence_log values ('tried', 1), ('confirmed', 2), ('cancelled', 3), ('suspended', 4)");
         expect(1, "await phase 2: tried\n", "");
+        execute("create table card_fence (xid varchar(128), status int)");
+        expect(1, "await phase 2: tried\n", " --fence-table card_fence");
+        execute("drop table card_fence");
         addMissingKey("tcc_fence_log");
         execute("drop table tcc_fence_log");
     }
