@@ -17,14 +17,16 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A secondary unique key, or one side of a foreign key: values by which the database accepts or rejects the writes of other rows. Immutable. */
+/** A secondary unique key, a primary key whose values have several spellings, or one side of a foreign key: values by which the database accepts or rejects the writes of other rows. Immutable. */
 final class KeyConstraint {
     /** Each row has the constraint, the table and column of its key, and the normalized and exact value of that column in the written table. */
     private static final String POSTGRES = "with t(id) as (select ?::regclass) select k.id, relname, part, 'lower(rtrim((' || value || ')::text))',"
             + " '(' || value || ')::text' from ("
             + "select indexrelid::text, indrelid, pg_get_indexdef(indexrelid, n, true), 'case when '"
             + " || coalesce(pg_get_expr(indpred, indrelid), 'true') || ' then ' || pg_get_indexdef(indexrelid, n, true) || ' end'"
-            + " from t join pg_index on indrelid = id, generate_series(1, indnkeyatts) n where indisunique and not indisprimary"
+            + " from t join pg_index on indrelid = id, generate_series(1, indnkeyatts) n where indisunique and (not indisprimary"
+            + " or exists (select from pg_attribute a join pg_type y on y.oid = atttypid left join pg_collation l on l.oid = attcollation"
+            + " where attrelid = indrelid and attnum = any (indkey) and (typname = 'citext' or not collisdeterministic)))"
             + " union select f.oid || side, confrelid, quote_ident(p.attname), quote_ident(w.attname) from t, pg_constraint f,"
             + " lateral (values ('c', conrelid, conkey), ('p', confrelid, confkey)) s(side, rel, cols), generate_subscripts(cols, 1) n,"
             + " pg_attribute p, pg_attribute w where contype = 'f' and rel = id"
@@ -35,7 +37,9 @@ final class KeyConstraint {
             + " 'left(`', replace(name, '`', '``'), '`, ', coalesce(prefix, 65535), if(collation_name is null, '))', '))))')),"
             + " concat('hex(left(`', replace(name, '`', '``'), '`, ', coalesce(prefix, 65535), '))') from ("
             + "select concat('u', index_name) id, table_name rel, column_name part, column_name name, sub_part prefix"
-            + " from information_schema.statistics where table_schema = ? and table_name = ? and non_unique = 0 and index_name <> 'PRIMARY'"
+            + " from information_schema.statistics where table_schema = ? and table_name = ? and non_unique = 0"
+            + " and (index_name <> 'PRIMARY' or exists (select 1 from information_schema.columns where table_schema = ? and table_name = ?"
+            + " and column_key = 'PRI' and collation_name is not null))"
             + " union select concat('c', constraint_name), referenced_table_name, referenced_column_name, column_name, null"
             + " from information_schema.key_column_usage where table_schema = ? and table_name = ? and referenced_table_name is not null"
             + " union select concat('p', table_schema, table_name, constraint_name), referenced_table_name, referenced_column_name,"
@@ -60,7 +64,7 @@ final class KeyConstraint {
         List<List<String>> rows = session.catalog.isPostgres()
                 ? Queries.rows(session.connection, POSTGRES, Collections.singletonList(table.sql))
                 : Queries.rows(session.connection, MYSQL, Arrays.asList(table.schema, table.name, table.schema,
-                        table.name, table.schema, table.name, table.schema, table.name));
+                        table.name, table.schema, table.name, table.schema, table.name, table.schema, table.name));
         return rows.stream().collect(Collectors.groupingBy(row -> row.get(0))).values().stream().map(KeyConstraint::new)
                 .collect(Collectors.toList());
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a global lock on each unique or referenced value that an AT statement adds or removes. The client locks only primary keys, so a
+ * Takes a global lock on each unique or referenced value that an AT statement adds or removes. The client locks only the text of primary keys, so a
  * constraint would accept a write because of an undecided one. Confined to its thread.
  */
 final class KeyLocks {

@@ -487,6 +487,25 @@ class SeataAgentIsolationIT {
     }
 
     @Test
+    void otherSpellingOfAPrimaryKeyIsLocked() throws Exception {
+        start("at");
+        if (dialect == Dialect.POSTGRESQL) {
+            deployment.orders.execute(
+                    "create collation caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false)");
+        }
+        deployment.orders.execute("create table entitlement (id varchar(9) collate "
+                + (dialect == Dialect.POSTGRESQL ? "caseless" : "utf8mb4_general_ci") + " primary key, n int)",
+                "insert into entitlement values ('A3', 1)");
+        String undecided = shop.begin(Step.at(deployment.orders, "delete from entitlement where id = 'A3'"));
+
+        assertThat(shop.scenario("", "Sessions.locked", "insert into entitlement (id, n) values ('a3', 2)"))
+                .containsIgnoringCase("lock");
+
+        assertThat(shop.rollback(undecided)).isEqualTo("Rollbacked");
+        assertThat(deployment.orders.column("select id from entitlement")).containsExactly("A3");
+    }
+
+    @Test
     void prefixDoesNotHideASearch() throws Exception {
         start("xa");
         String search = write + " or id = ''";
