@@ -22,6 +22,7 @@ import io.holdfast.agent.sql.WritingFunctions;
 import io.holdfast.agent.table.Catalog;
 import io.holdfast.agent.table.DurableCommits;
 import io.holdfast.agent.table.StorageEngines;
+import io.holdfast.agent.table.UnloggedTables;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -101,9 +102,14 @@ final class DriverStatements {
             }
             Optional.ofNullable(FencedWork.countRows(call, connection, statements, effect))
                     .ifPresent(resultChecks::add);
+            // The row of the fence has a check of its own.
+            boolean isFenced = FencedWork.isOn(connection);
             FencedWork.check(connection, sql, effect, isPostgres);
             if (effect == Effect.WRITE && !isPostgres && FencedWork.isOn(connection) && !Tables.areUnmanaged(sql)) {
                 requireTransactionalEngine(connection, sql);
+            }
+            if (effect == Effect.WRITE && isPostgres && (isFenced || participation == Participation.XA)) {
+                requireLoggedTable(connection, sql);
             }
             if (participation != Participation.NONE || FencedWork.isOn(connection) || LostXid.isPresent()) {
                 refuseDiagnostics(sql);
@@ -310,6 +316,19 @@ final class DriverStatements {
                     Waiver.UNMANAGED_TABLES::lists);
             if (objection != null) {
                 throw new SQLException(Veto.refuse(objection));
+            }
+        } finally {
+            leave.run();
+        }
+    }
+
+    private static void requireLoggedTable(Connection connection, Tokens sql) throws Exception {
+        Completion leave = Scope.INTERNAL.enter();
+        try {
+            if (UnloggedTables.includeTargetOf(sql, connection)) {
+                throw new SQLException(Veto.refuse("the table " + Tables.of(sql).get(0)
+                        + " is UNLOGGED, so a crash loses its writes. Use SET LOGGED, or list it in "
+                        + Waiver.UNMANAGED_TABLES.property()));
             }
         } finally {
             leave.run();

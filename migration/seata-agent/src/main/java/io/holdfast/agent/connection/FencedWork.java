@@ -12,6 +12,7 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
+import io.holdfast.agent.sql.Upsert;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -153,11 +154,9 @@ final class FencedWork {
         insertedTables.add(table);
     }
 
-    /** For a locking read of a Try that has found no row, and thus locked none. */
+    /** For a locking read or an update that has found no row, and thus locked none. */
     void noteMiss(String table) {
-        if (submitter == Submitter.FENCED_TRY) {
-            missedTables.add(table);
-        }
+        missedTables.add(table);
     }
 
     boolean hasMissed(String table) {
@@ -314,10 +313,11 @@ final class FencedWork {
         }
         return () -> {
             boolean isChange = call.failure() == null && RowCounts.indicateChange(call, statements)
-                    && (current.submitter != Submitter.FENCED_TRY || !RowCounts.hidesDuplicate(statements.get(0)));
+                    && (current.submitter != Submitter.FENCED_TRY || !Upsert.of(statements.get(0)).hidesDuplicate());
             current.hasChangedRows |= isChange;
             current.hasMissedRows |= !isChange
-                    && statements.stream().anyMatch(sql -> sql.is(0, "update", "delete", "merge", "with"));
+                    && statements.stream().anyMatch(sql -> sql.is(0, "update", "delete", "merge", "with")
+                            || sql.is(0, "insert") && sql.contains("select") && !sql.skipsDuplicates());
             // An ambiguous count can stand for an inserted row, which a repetition would find.
             if (call.failure() == null
                     && (isChange || statements.size() > 1 || RowCounts.of(call).anyMatch(count -> count != 0))) {

@@ -10,6 +10,7 @@ import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.ReadingRoutines;
 import io.holdfast.agent.sql.TableReferences;
 import io.holdfast.agent.sql.Tokens;
+import io.holdfast.agent.sql.Upsert;
 import io.holdfast.agent.sql.Views;
 import io.holdfast.agent.table.ImplicitRoutines;
 import java.sql.Connection;
@@ -159,7 +160,7 @@ final class Isolation {
             }
         }
         boolean followsMiss = isInsertion() && fence.hasMissed(target) && !access.isCovered(target);
-        if (followsMiss && RowCounts.hidesDuplicate(sql)) {
+        if (followsMiss && Upsert.of(sql).replacesValues()) {
             throw refuseLateDuplicate(target);
         }
         if (isInsertion()) {
@@ -177,7 +178,7 @@ final class Isolation {
             }
             if (hasMatched(call)) {
                 HeldLocks.add(connection, target);
-            } else if (effect == Effect.LOCK) {
+            } else if (effect == Effect.LOCK || sql.is(0, "update")) {
                 fence.noteMiss(target);
             } else if (followsMiss && sql.skipsDuplicates()) {
                 throw refuseLateDuplicate(target);
@@ -186,7 +187,8 @@ final class Isolation {
     }
 
     private SQLException refuseLateDuplicate(String table) {
-        return access.refuse(table, "had no row for a locking read, and a later insertion ignores a duplicate",
+        return access.refuse(table,
+                "had no row for a locking read or an update, and a later insertion ignores a duplicate",
                 "Use a plain INSERT");
     }
 

@@ -57,23 +57,4 @@ final class RowCounts {
         return of(query).allMatch(count -> count == 0)
                 || Stream.of("sum", "count", "min", "max", "avg").anyMatch(name -> sql.contains(name, "("));
     }
-
-    /** Whether it overwrites a duplicate, which drivers count like a new row. An increment is a change, and a condition makes the count exact. */
-    static boolean hidesDuplicate(Tokens sql) {
-        int update = IntStream.range(1, sql.size())
-                .filter(i -> sql.is(i, "update") && sql.is(i - 1, "key", "do")
-                        && sql.is(i - 2, "duplicate") == sql.is(i - 1, "key"))
-                .findFirst().orElse(-1);
-        if (update < 0) {
-            return sql.is(0, "replace");
-        }
-        int depth = 0;
-        for (int i = update; i < sql.size() && !sql.is(i, "returning"); i++) {
-            depth += sql.is(i, "(") ? 1 : sql.is(i, ")") ? -1 : 0;
-            if (sql.is(i, "+", "-") && !sql.is(i - 1, "=", "(", ",") || depth == 0 && sql.is(i, "where")) {
-                return false;
-            }
-        }
-        return true;
-    }
 }

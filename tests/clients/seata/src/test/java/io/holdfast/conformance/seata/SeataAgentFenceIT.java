@@ -142,7 +142,8 @@ class SeataAgentFenceIT {
             assertThat(strict.commit(xid)).isEqualTo("Committed");
             assertThat(strict.output()).doesNotContain(refusal);
 
-            for (String statement : List.of(miss, "select id from account where id = 'of another tenant' for update",
+            for (String statement : List.of(miss, "insert into tally select id from tally where id = -1",
+                    "select id from account where id = 'of another tenant' for update",
                     dialect == Dialect.POSTGRESQL
                             ? miss
                             : "select coalesce(sum(balance), 0) from account where id = 'absent' for update",
@@ -386,6 +387,18 @@ class SeataAgentFenceIT {
                 : List.of("insert ignore" + row, "replace" + row)) {
             assertRefused("ignores a duplicate", "Fenced.execute", miss, insertion, account.update(5));
         }
+        assertRefused("ignores a duplicate", "Fenced.execute", "update allotment set owner = 'b' where id = 'absent'",
+                "insert" + row + (dialect == Dialect.POSTGRESQL
+                        ? " on conflict (id) do update set owner = excluded.owner"
+                        : " on duplicate key update owner = values(owner)") + ", id = concat(1 + 1)");
+    }
+
+    @Test
+    void tryCannotWriteAnUnloggedTable() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        account.database().execute("create unlogged table if not exists fleeting (id int)");
+        assertRefused("is UNLOGGED", "Fenced.execute", account.update(5), "insert into fleeting values (1)");
+        account.database().execute("drop table fleeting");
     }
 
     @Test

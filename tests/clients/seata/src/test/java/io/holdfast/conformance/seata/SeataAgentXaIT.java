@@ -298,6 +298,16 @@ class SeataAgentXaIT {
     }
 
     @Test
+    void unloggedTableIsRefused() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        database.execute("create unlogged table xa_unlogged (id int)");
+        assertThat(run("open", "begin", add, "insert into xa_unlogged values (1)", "commit", "close"))
+                .contains("is UNLOGGED");
+        assertVetoed("is UNLOGGED");
+        database.execute("drop table xa_unlogged");
+    }
+
+    @Test
     void serializableIsRefusedWhereThePrepareReleasesItsLocks() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
         run("open", "serializable", "begin", add, "commit", "repeatableRead", "close");
