@@ -3,6 +3,8 @@ package driver;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -190,6 +192,29 @@ public record Provider(Databases databases, String steps) {
         } catch (ExecutionException e) {
             return e.getMessage();
         }
+    }
+
+    /** Takes the xid and a statement, after which a servlet responds within its local transaction. Returns the outcome of its caller's commit. */
+    static Object respondEarly(ApplicationContext beans, String... arguments) throws Exception {
+        FutureTask<?> commit = new FutureTask<>(() -> TransactionManagerHolder.get().commit(arguments[0]));
+        MockHttpServletRequest request = new MockHttpServletRequest("POST", "/");
+        request.addHeader("TX_XID", arguments[0]);
+        new HttpServlet() {
+            @Override
+            protected void doPost(HttpServletRequest received, HttpServletResponse sent) throws IOException {
+                RootContext.bind(arguments[0]);
+                try (Connection connection = beans.getBean(Databases.class).source("orders").getConnection()) {
+                    connection.setAutoCommit(false);
+                    connection.prepareStatement(arguments[1]).execute();
+                    sent.getOutputStream().flush();
+                    commit.run();
+                    connection.rollback();
+                } catch (SQLException e) {
+                    throw new IOException(e);
+                }
+            }
+        }.service(request, new MockHttpServletResponse());
+        return commit.get();
     }
 
     /** Takes the xid, and the status with which a router responds to the failure of its handler. */

@@ -15,6 +15,7 @@ import java.sql.Types;
 import javax.sql.DataSource;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.core.model.BranchType;
+import org.apache.seata.tm.TransactionManagerHolder;
 import org.apache.seata.tm.api.GlobalTransactionContext;
 import org.apache.seata.tm.api.transaction.SuspendedResourcesHolder;
 import org.postgresql.PGConnection;
@@ -56,6 +57,12 @@ final class Sessions {
 
     static Object locked(ApplicationContext beans, String... steps) throws Exception {
         return beans.getBean(Boundaries.class).locked(() -> (String) proxied(beans, steps));
+    }
+
+    /** Takes a statement, after which a transactional method commits through the transaction manager. */
+    static Object commitEarly(ApplicationContext beans, String... statement) throws Exception {
+        return beans.getBean(Boundaries.class).transactional(() -> proxied(beans, statement).toString()
+                + TransactionManagerHolder.get().commit(RootContext.getXID()));
     }
 
     /** Within a local transaction, retries an attempt that fails {@code before} or {@code after} its statement. */

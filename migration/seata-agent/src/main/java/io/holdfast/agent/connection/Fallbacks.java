@@ -8,11 +8,13 @@ import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import static net.bytebuddy.matcher.ElementMatchers.takesArgument;
 
+import io.holdfast.agent.handoff.LostXid;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Callbacks;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -97,7 +99,11 @@ final class Fallbacks {
     }
 
     private static void veto(String owner) {
-        LocalRollbacks.mark(Seata.xid(), "a fallback of " + owner
-                + " has replaced a failure, and no enclosing method has the propagation NOT_SUPPORTED");
+        String event = "a fallback of " + owner
+                + " has replaced a failure, and no enclosing method has the propagation NOT_SUPPORTED";
+        LocalRollbacks.mark(Seata.xid(), event);
+        if (!Waiver.LOCAL_ROLLBACKS.isSet()) {
+            LostXid.vetoFromTask(event);
+        }
     }
 }

@@ -44,6 +44,7 @@ public final class GlobalBoundaries {
                 Hook.onSeata("tm.DefaultTransactionManager", "begin", GlobalBoundaries::begin),
                 Hook.onSeata("tm.api.TransactionalTemplate", "beginTransaction", call -> Scope.TEMPLATE_BEGIN.enter()),
                 Hook.onSeata(TRANSACTION, namedOneOf("commit", "rollback"), GlobalBoundaries::decide),
+                Hook.onSeata("tm.DefaultTransactionManager", "commit", GlobalBoundaries::refuseEarlyCommit),
                 Hook.onSeata(TRANSACTION, "suspend", GlobalBoundaries::suspend),
                 ReloadedDecisions.hook(),
                 Hook.onSeata("core.context.RootContext", "unbind", call -> {
@@ -116,6 +117,15 @@ public final class GlobalBoundaries {
                     + " Begin the global transaction outside local ones");
         }
         ReloadedDecisions.ofLauncher(call, xid);
+        return null;
+    }
+
+    private static @Nullable Completion refuseEarlyCommit(Call call) {
+        String xid = Seata.xid();
+        if (xid != null && xid.equals(call.arguments()[0]) && DECIDED_HERE.containsKey(xid)) {
+            throw new IllegalStateException(Veto.refuse(
+                    "the transaction manager would commit a @GlobalTransactional method that can still fail. Return from it instead"));
+        }
         return null;
     }
 

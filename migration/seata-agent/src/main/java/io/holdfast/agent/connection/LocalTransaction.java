@@ -96,6 +96,12 @@ final class LocalTransaction {
         }
     }
 
+    static boolean hasWritesOnThisThread(String xid) {
+        return BRANCHES.stream().anyMatch(
+                branch -> xid.equals(branch.xid) && branch.writer.equals(Thread.currentThread())
+                        && branch.hasUndoItems());
+    }
+
     /** Forgets the open branches of some threads, and returns whether any has changed rows. */
     static boolean abandon(String xid, Predicate<Thread> writers) {
         boolean hasWrites = false;

@@ -24,7 +24,7 @@ final class ServletRequests {
     }
 
     static List<Hook> hooks() {
-        return Stream.of(RejectedRequests.hooks(),
+        return Stream.of(RejectedRequests.hooks(), EarlyResponses.hooks(),
                 Stream.of(UndeliveredVetoes.hookOnControllers(), ServletEntries.hook(ServletRequests::serve)),
                 SubstitutedResponses.hooks()).flatMap(Function.identity())
                 .collect(Collectors.toList());

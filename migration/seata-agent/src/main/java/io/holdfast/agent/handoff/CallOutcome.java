@@ -16,9 +16,12 @@ enum CallOutcome {
     FAILED,
     UNKNOWN;
 
-    /** @param status of HTTP, or 0 without a response. A proxy reports a lost response by 502, 503 or 504 */
+    private static final int CLOSED_REQUEST = 499;
+
+    /** @param status of HTTP, or 0 without a response. A proxy reports a lost response by 408, 499, 502, 503 or 504 */
     static CallOutcome ofStatus(int status) {
-        if (status < HttpURLConnection.HTTP_OK
+        if (status < HttpURLConnection.HTTP_OK || status == HttpURLConnection.HTTP_CLIENT_TIMEOUT
+                || status == CLOSED_REQUEST
                 || status >= HttpURLConnection.HTTP_BAD_GATEWAY && status <= HttpURLConnection.HTTP_GATEWAY_TIMEOUT) {
             return UNKNOWN;
         }

@@ -38,6 +38,14 @@ public final class LostXid {
         return ThreadOrigins.current().enterRequest(xid);
     }
 
+    /** Has an effect only in the task of an AT or XA transaction. */
+    public static void vetoFromTask(String reason) {
+        Origin origin = ThreadOrigins.current().lost();
+        if (origin != null && origin.submitter == Submitter.TRANSACTION) {
+            origin.veto(reason);
+        }
+    }
+
     /** Throws only in the task of an AT or XA transaction, after its veto. */
     public static void refuseRead(String reason) throws SQLException {
         Origin origin = ThreadOrigins.current().lost();

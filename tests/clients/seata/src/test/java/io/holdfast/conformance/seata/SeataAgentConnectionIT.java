@@ -430,6 +430,19 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void responseCannotPrecedeItsLocalCommit() {
+        assertThatThrownBy(() -> shop.scenario("", "Provider.respondEarly", shop.begin(), write))
+                .hasMessageContaining("has sent its response within a local transaction");
+    }
+
+    @Test
+    void transactionManagerCannotCommitARunningMethod() {
+        assertThatThrownBy(() -> shop.scenario("", "Sessions.commitEarly", write))
+                .hasMessageContaining("can still fail");
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    @Test
     void routerCannotHideAFailure() throws Exception {
         String reported = shop.begin();
         assertThat(shop.scenario("", "Provider.route", reported, "409")).isEqualTo("409");

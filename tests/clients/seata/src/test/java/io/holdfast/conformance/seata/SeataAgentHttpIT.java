@@ -362,6 +362,23 @@ class SeataAgentHttpIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {408, 499})
+    void theTimeoutOfAProxyIsNoRejection(int timeout) {
+        status.set(timeout);
+
+        run(shop, "http:jdk:POST:TX_XID", managed);
+
+        assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("its effect is unknown");
+    }
+
+    @Test
+    void aFallbackInATaskPreventsTheCommit() {
+        assertThat(run(shop, "pool http:circuitBreakerReturning:POST:TX_XID", managed)).isEqualTo("done");
+
+        assertThat(catchThrowable(() -> shop.commit(xid))).hasMessageContaining("has replaced a failure");
+    }
+
     @Test
     void aDismissedWritePreventsTheCommit() {
         status.set(404);
