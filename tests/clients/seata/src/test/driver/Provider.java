@@ -148,7 +148,7 @@ public record Provider(Databases databases, String steps) {
     }
 
     /**
-     * Takes the xid, whether a {@code filter}, an {@code errorFilter} or an {@code interceptor} responds, its status, and whether it writes a body. Its caller commits as
+     * Takes the xid, whether a {@code filter}, an {@code errorFilter}, a {@code statusFilter} or an {@code interceptor} responds, its status, and whether it writes a body. Its caller commits as
      * soon as it has the response. Returns that outcome.
      */
     static Object callBlocked(ApplicationContext beans, String... arguments) throws Exception {
@@ -157,6 +157,8 @@ public record Provider(Databases databases, String steps) {
             @Override
             public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
                     throws IOException {
+                // The mock would keep the status of sendError().
+                ((MockHttpServletResponse) response).setCommitted(false);
                 response.setStatus(Integer.parseInt(arguments[2]));
                 if (Boolean.parseBoolean(arguments[3])) {
                     response.getWriter().append("busy").close();
@@ -172,8 +174,8 @@ public record Provider(Databases databases, String steps) {
                     chain.doFilter(request, response);
                     return null;
                 });
-                if (arguments[1].equals("errorFilter")) {
-                    // The handler fails without its databases.
+                if (!arguments[1].equals("filter")) {
+                    // The handler throws without its databases, and an unknown path has the status 404.
                     failing.run();
                 }
                 try {
@@ -185,7 +187,8 @@ public record Provider(Databases databases, String steps) {
         } else {
             mvc.addInterceptors(blocking);
         }
-        mvc.build().perform(MockMvcRequestBuilders.post("/").header("TX_XID", arguments[0]));
+        mvc.build().perform(MockMvcRequestBuilders.post(arguments[1].equals("statusFilter") ? "/unknown" : "/")
+                .header("TX_XID", arguments[0]));
         commit.run();
         try {
             return commit.get();

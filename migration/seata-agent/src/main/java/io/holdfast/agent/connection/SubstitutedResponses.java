@@ -22,7 +22,7 @@ final class SubstitutedResponses {
         FILTERS,
         INTERCEPTORS,
         HANDLER,
-        /** The servlet has thrown. */
+        /** The servlet has thrown, or set an error status. */
         FAILED
     }
 
@@ -75,7 +75,7 @@ final class SubstitutedResponses {
             return null;
         }
         served.stage = Stage.HANDLER;
-        return () -> served.stage = call.failure() == null ? Stage.HANDLER : Stage.FAILED;
+        return () -> served.stage = call.failure() != null || isError(call.argument(1)) ? Stage.FAILED : Stage.HANDLER;
     }
 
     private static @Nullable Completion intercept(Call call) {
@@ -90,6 +90,10 @@ final class SubstitutedResponses {
             }
             served.stage = Stage.HANDLER;
         };
+    }
+
+    private static boolean isError(Object response) {
+        return (Integer) Members.get(response, "getStatus") >= HttpURLConnection.HTTP_BAD_REQUEST;
     }
 
     private void check() {

@@ -80,8 +80,20 @@ public final class ProtocolHooks {
                 Object xid = decision.argument(0);
                 throw new IllegalStateException(
                         "Holdfast agent: the server has not confirmed the " + decision.name() + " of " + xid
-                                + ", as " + causes + ". For the outcome, run holdfast tx show " + xid);
+                                + ", as " + causes + ". " + outcomeOf((String) xid));
             }
         };
+    }
+
+    private static String outcomeOf(String xid) {
+        String advice = "For the outcome, run holdfast tx show " + xid;
+        try {
+            String status = Seata.statusOf(xid);
+            return status.contains("Rollback")
+                    ? "It will not commit, and has the status " + status + ". The leader logs the reason of a veto"
+                    : advice;
+        } catch (Exception unreachable) {
+            return advice;
+        }
     }
 }

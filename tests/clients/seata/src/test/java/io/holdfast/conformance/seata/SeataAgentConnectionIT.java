@@ -408,7 +408,7 @@ class SeataAgentConnectionIT {
 
     @Test
     void onlyAHandlerCanRespondWithASuccess() {
-        for (String blocker : List.of("filter", "interceptor", "errorFilter")) {
+        for (String blocker : List.of("filter", "interceptor", "errorFilter", "statusFilter")) {
             for (String hasBody : List.of("true", "false")) {
                 assertThat(shop.scenario("", "Provider.callBlocked", shop.begin(), blocker, "429", hasBody))
                         .isEqualTo("Committed");

@@ -85,7 +85,7 @@ class SeataAgentServerIT {
     }
 
     @Test
-    void failedRollbackIsExplained() throws Exception {
+    void failedDecisionIsExplained() throws Exception {
         try (Server server = Server.launch("seata.acceptedRisks: []");
                 Application shop = new Application(ClientVersion.SELECTED, "shop", Dialect.MARIADB, List.of(server),
                         Application.WITH_AGENT, "driver.mode=at")) {
@@ -94,6 +94,10 @@ class SeataAgentServerIT {
 
             assertThatThrownBy(() -> shop.rollback(xid))
                     .hasMessageContaining("has not confirmed the rollback of " + xid);
+
+            String undone = shop.begin();
+            shop.rollback(undone);
+            assertThatThrownBy(() -> shop.commit(undone)).hasMessageContaining("It will not commit");
         }
     }
 
