@@ -89,6 +89,7 @@ final class XaScripts {
                     ReflectionTestUtils.setField(source, "dataSource", pool);
                 }
             }
+            case "setReadOnly" -> connection.setReadOnly(true);
             case "begin" -> connection.setAutoCommit(false);
             case "commit" -> connection.commit();
             case "rollback" -> connection.rollback();

@@ -46,9 +46,10 @@ final class Branch {
         return state == State.PREPARED;
     }
 
-    void start() throws XAException {
+    void start() throws XAException, SQLException {
         lease.resource.start(name, lease.startFlags);
         state = State.ACTIVE;
+        lease.rules.afterStart();
     }
 
     /** Returns whether the branch still occupies its connection. */

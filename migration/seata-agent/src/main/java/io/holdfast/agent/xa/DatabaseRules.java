@@ -21,6 +21,10 @@ interface DatabaseRules {
         return true;
     }
 
+    /** Applies the settings of the connection that its driver omits in a branch. */
+    default void afterStart() throws SQLException {
+    }
+
     default boolean keepsPreparedBranch() {
         return false;
     }

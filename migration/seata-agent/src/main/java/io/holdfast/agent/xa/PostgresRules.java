@@ -28,6 +28,16 @@ final class PostgresRules implements DatabaseRules {
         return DatabaseRules.objectionToEnd(Tokens.split(sql, true));
     }
 
+    /** A function can write within a query. */
+    @Override
+    public void afterStart() throws SQLException {
+        if (connection.isReadOnly()) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("set transaction read only");
+            }
+        }
+    }
+
     /** The time, local settings and deferred constraints belong to the transaction. */
     @Override
     public boolean canShareBranch() {

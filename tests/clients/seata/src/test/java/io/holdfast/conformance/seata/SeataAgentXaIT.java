@@ -399,6 +399,16 @@ class SeataAgentXaIT {
     }
 
     @Test
+    void functionCannotWriteInAReadOnlyBranch() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        database.execute(
+                "create or replace function xa_take() returns int language sql as $$ " + add + " returning 1 $$");
+        assertThat(run("open", "setReadOnly", "begin", "select xa_take()", "commit", "close"))
+                .contains("read-only transaction");
+        assertVetoed("could not be prepared");
+    }
+
+    @Test
     void statementsApplyTheirLimits() throws Exception {
         assertThat(bank.scenario(xid, "XaScripts.limits")).isEqualTo("[true, abc]");
         assertCommits(100);
