@@ -11,6 +11,7 @@ import javax.persistence.EntityManager;
 import javax.persistence.Id;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.CacheNamespace;
+import org.apache.ibatis.annotations.Options;
 import org.apache.ibatis.annotations.Select;
 import org.apache.ibatis.annotations.Update;
 import org.apache.ibatis.session.ExecutorType;
@@ -71,6 +72,10 @@ final class Mappings {
 
         @Select("select price from tariff where id = 1 for update")
         int lock();
+
+        @Select("insert into tariff values (2, 0) returning price")
+        @Options(useCache = false)
+        int insert();
 
         @Update("update tariff set price = 0 where id = 1")
         int write();
@@ -156,6 +161,7 @@ final class Mappings {
             case "readCached" -> simple.getMapper(Cached.class).read();
             case "readCachedBalance" -> simple.getMapper(Cached.class).readBalance(id);
             case "lockCached" -> simple.getMapper(Cached.class).lock();
+            case "insertCached" -> simple.getMapper(Cached.class).insert();
             case "writeCached" -> simple.getMapper(Cached.class).write();
             case "find" -> shared.find(Account.class, id).balance;
             case "change" -> local(session -> ++session.find(Account.class, id).balance);

@@ -15,6 +15,8 @@ import io.holdfast.agent.sql.Tokens;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,11 +43,19 @@ final class MyBatisCaches {
 
     private static @Nullable Completion query(Call call) {
         Object statement = call.argument(0);
-        if (Members.call(statement, "getCache") == null || !CacheRules.reliesOnLocks()
-                || !(Boolean) Members.get(statement, "isUseCache")) {
+        if (Members.call(statement, "getCache") == null
+                || !CacheRules.reliesOnLocks() && !CacheRules.writesCanBeUndone()) {
             return null;
         }
-        if (locks((String) Members.get(call.argument(5), "getSql"))) {
+        Set<Effect> effects = effectsOf((String) Members.get(call.argument(5), "getSql"));
+        if (effects.contains(Effect.WRITE)
+                || Members.has(statement, "isDirtySelect") && (Boolean) Members.get(statement, "isDirtySelect")) {
+            update(call);
+        }
+        if (!CacheRules.reliesOnLocks() || !(Boolean) Members.get(statement, "isUseCache")) {
+            return null;
+        }
+        if (effects.stream().anyMatch(effect -> effect != Effect.NONE)) {
             throw new IllegalStateException(Veto.refuse("a second-level cache would answer the locking read "
                     + Members.get(statement, "getId") + " without a lock. Set useCache=false"));
         }
@@ -58,8 +68,8 @@ final class MyBatisCaches {
     }
 
     /** The dialect is unknown without a connection, so both count. */
-    private static boolean locks(String sql) {
+    private static Set<Effect> effectsOf(String sql) {
         return Stream.of(true, false).flatMap(isPostgres -> Tokens.split(sql, isPostgres).stream())
-                .anyMatch(tokens -> Effect.of(tokens) != Effect.NONE);
+                .map(Effect::of).collect(Collectors.toSet());
     }
 }

@@ -165,7 +165,8 @@ class SeataAgentPersistenceIT {
 
     @Test
     void cachedDataIsNeitherWrittenNorLocked() throws Exception {
-        for (String step : List.of("writeCached", "lockCached", "changeCached", "collection", "bulk", "native")) {
+        for (String step : List.of("writeCached", "insertCached", "lockCached", "changeCached", "collection", "bulk",
+                "native")) {
             assertThat(run("begin " + step + " commit")).contains(step + " failed", "second-level cache",
                     "commit failed");
         }
