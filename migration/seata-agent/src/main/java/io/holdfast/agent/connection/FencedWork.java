@@ -63,6 +63,8 @@ final class FencedWork {
     private boolean hasWrittenSinceJoin;
     /** Whether a statement after that of the fence row may have changed a row. */
     private boolean hasChangedRows;
+    /** It stands for a change only if no statement has missed its rows, because it may only compute a value. */
+    private boolean hasRunRoutine;
     /** Whether an update, a deletion or a query of phase 2 has matched no row, or a write of these has failed. */
     private boolean hasMissedRows;
 
@@ -257,7 +259,8 @@ final class FencedWork {
                     "the action " + action + " would get a phase 2 without its Try. Let no aspect or cache skip it,"
                             + " and implement it in a class that has or inherits its annotation"));
         }
-        if (!hasChangedRows && !Waiver.EMPTY_TRY.lists(action) && !Waiver.PARTIAL_FENCE.lists(action)) {
+        if (!hasChangedRows && (hasMissedRows || !hasRunRoutine) && !Waiver.EMPTY_TRY.lists(action)
+                && !Waiver.PARTIAL_FENCE.lists(action)) {
             reviewWithoutChanges();
         }
     }
@@ -312,6 +315,11 @@ final class FencedWork {
                     : null;
         }
         return () -> {
+            if (call.failure() == null && RowCounts.areUnknown(statements)) {
+                current.hasRunRoutine = true;
+                current.advice.noteWrite();
+                return;
+            }
             boolean isChange = call.failure() == null && RowCounts.indicateChange(call, statements)
                     && (current.submitter != Submitter.FENCED_TRY || !Upsert.of(statements.get(0)).hidesDuplicate());
             current.hasChangedRows |= isChange;

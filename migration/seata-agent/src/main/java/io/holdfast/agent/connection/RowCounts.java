@@ -36,13 +36,15 @@ final class RowCounts {
         return LongStream.of(result instanceof Number ? ((Number) result).longValue() : 0);
     }
 
-    /** For a successful write. The count of a routine does not cover all its rows, so it passes. Of statements with semicolons, only the first counts. */
-    static boolean indicateChange(Call write, List<Tokens> statements) throws SQLException {
-        if (statements.stream().anyMatch(sql -> Effect.of(sql) == Effect.WRITE
+    /** For a write. The count of a routine or block does not tell whether it has changed a row. */
+    static boolean areUnknown(List<Tokens> statements) {
+        return statements.stream().anyMatch(sql -> Effect.of(sql) == Effect.WRITE
                 && !sql.is(0, "insert", "update", "delete", "replace", "merge", "with"))
-                || statements.stream().noneMatch(sql -> Effect.of(sql) == Effect.WRITE)) {
-            return true;
-        }
+                || statements.stream().noneMatch(sql -> Effect.of(sql) == Effect.WRITE);
+    }
+
+    /** For a successful write with a known count. Of statements with semicolons, only the first counts. */
+    static boolean indicateChange(Call write, List<Tokens> statements) throws SQLException {
         Tokens first = statements.get(0);
         if (Effect.of(first) != Effect.WRITE) {
             return false;

@@ -26,24 +26,30 @@ public final class Upsert {
         }
         boolean overwrites = false;
         boolean hasIncrement = false;
-        boolean increments = false;
-        boolean usesNewValue = false;
+        int start = update + 1;
         int depth = 0;
-        for (int i = update + 1;; i++) {
+        for (int i = start;; i++) {
             boolean isEnd = i == sql.size() || depth == 0 && sql.is(i, "returning", "where");
             if (isEnd || depth == 0 && sql.is(i, ",")) {
-                overwrites |= usesNewValue && !increments;
+                boolean increments = isIncrement(sql, start, i);
                 hasIncrement |= increments;
-                increments = false;
-                usesNewValue = false;
+                overwrites |= !increments
+                        && IntStream.range(start, i).anyMatch(each -> sql.is(each, "excluded", "values", "value", "?"));
+                start = i + 1;
             }
             if (isEnd) {
                 return sql.is(i, "where") ? new Upsert(true, false, true) : new Upsert(true, overwrites, hasIncrement);
             }
             depth += sql.is(i, "(") ? 1 : sql.is(i, ")") ? -1 : 0;
-            increments |= sql.is(i, "+", "-") && !sql.is(i - 1, "=", "(", ",");
-            usesNewValue |= sql.is(i, "excluded", "values", "value", "?");
         }
+    }
+
+    /** Whether an assignment adds to or subtracts from the old value of its column. */
+    private static boolean isIncrement(Tokens sql, int start, int end) {
+        int equals = IntStream.range(start + 1, end).filter(i -> sql.is(i, "=")).findFirst().orElse(end);
+        return IntStream.range(equals, end).anyMatch(i -> sql.is(i, "+", "-") && !sql.is(i - 1, "=", "(", ","))
+                && IntStream.range(equals, end).anyMatch(i -> sql.name(i).equals(sql.name(equals - 1))
+                        && !sql.is(i - 2, "excluded", "values", "value"));
     }
 
     /** Drivers count such a duplicate like a new row. An increment is a change, and a condition makes the count exact. */

@@ -111,7 +111,8 @@ class SeataAgentFenceIT {
         for (String overwrite : dialect == Dialect.POSTGRESQL
                 ? List.of("conflict (id) do update set balance = account.balance",
                         "conflict on constraint account_pkey do update set id = excluded.id, balance = excluded.balance")
-                : List.of("duplicate key update account.id = account.id", "duplicate key update balance = -7")) {
+                : List.of("duplicate key update account.id = account.id",
+                        "duplicate key update balance = values(balance) + 7")) {
             assertRefused("has changed no row", "Fenced.reserving", upsert + overwrite);
         }
         commit("Fenced.reserving",
@@ -390,7 +391,8 @@ class SeataAgentFenceIT {
         assertRefused("ignores a duplicate", "Fenced.execute", "update allotment set owner = 'b' where id = 'absent'",
                 "insert" + row + (dialect == Dialect.POSTGRESQL
                         ? " on conflict (id) do update set owner = excluded.owner"
-                        : " on duplicate key update owner = values(owner)") + ", id = concat(1 + 1)");
+                        : " on duplicate key update owner = values(owner)")
+                        + ", id = concat(length(allotment.id) + 1)");
     }
 
     @Test
@@ -462,7 +464,9 @@ class SeataAgentFenceIT {
                 : "modifies sql data begin %s; return 1; end").formatted(account.update(5)));
         assertRefused("suspends its global transaction", "Fenced.onConnection", "suspend", "select top_up()", "resume");
         assertRefused("a fenced method has handed it", "Fenced.inBoundTask", "TCC", "select top_up()");
-        commit("Fenced.execute", "select top_up()");
+        assertRefused("has changed no row", "Fenced.reserving", "select top_up()",
+                account.update(-500) + " and balance >= 500");
+        commit("Fenced.reserving", "select top_up()");
         assertThat(account.balance()).isEqualTo(105);
     }
 
