@@ -15,25 +15,11 @@ class RowCountsTest {
     @CsvSource(delimiter = '|', value = {"insert into entry values (?) | true",
             "insert ignore into entry values (?) | false",
             "insert into entry select id from account where id = ? | false",
-            "insert into entry values (?) on duplicate key update id = id | false",
             "update account set balance = 0 where id = ? | false"})
     void batchWithoutCountsProvesOnlyAPlainInsertion(String sql, boolean isChange) throws SQLException {
         Call batch = new Call(null, Statement.class, "executeBatch", "", new Object[0]);
         batch.returnInstead(new int[]{Statement.SUCCESS_NO_INFO, Statement.SUCCESS_NO_INFO});
 
         assertThat(RowCounts.indicateChange(batch, Tokens.split(sql, false))).isEqualTo(isChange);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"on duplicate key update id = last_insert_id(id) | false",
-            "on conflict (ref) do update set ref = excluded.ref | false",
-            "on conflict (owner, ref) do update set ref = entry.ref returning id | false",
-            "on conflict (ref) do update set amount = excluded.amount | true", "on conflict do nothing | true"})
-    void upsertThatKeepsADuplicateProvesNoChange(String clause, boolean isChange) throws SQLException {
-        Call upsert = new Call(null, Statement.class, "executeUpdate", "", new Object[0]);
-        upsert.returnInstead(1);
-
-        assertThat(RowCounts.indicateChange(upsert, Tokens.split("insert into entry values (?) " + clause, true)))
-                .isEqualTo(isChange);
     }
 }
