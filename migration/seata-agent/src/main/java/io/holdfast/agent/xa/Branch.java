@@ -55,6 +55,7 @@ final class Branch {
     /** Returns whether the branch still occupies its connection. */
     boolean prepare() throws SQLException, XAException {
         lease.rules.requireIntact();
+        lease.rules.beforePrepare();
         state = State.IN_DOUBT;
         lease.resource.end(name, XAResource.TMSUCCESS);
         boolean isReadOnly = lease.resource.prepare(name) == XAResource.XA_RDONLY;

@@ -25,6 +25,10 @@ interface DatabaseRules {
     default void afterStart() throws SQLException {
     }
 
+    /** Lets another connection of the pool complete the branch. */
+    default void beforePrepare() throws SQLException {
+    }
+
     default boolean keepsPreparedBranch() {
         return false;
     }

@@ -5,14 +5,18 @@ import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** PostgreSQL treats a branch as an ordinary transaction until its prepare. */
 final class PostgresRules implements DatabaseRules {
 
     private final Connection connection;
+    /** The argument of {@code SET ROLE} that restores the role of the pool. Null until a statement may change that. */
+    private @Nullable String poolRole;
 
     PostgresRules(Connection connection) {
         this.connection = connection;
@@ -20,12 +24,38 @@ final class PostgresRules implements DatabaseRules {
 
     @Override
     public @Nullable String objectionTo(String sql) throws SQLException {
+        List<Tokens> statements = Tokens.split(sql, true);
         // Recent drivers do not pass this setting on to a branch.
-        if (connection.isReadOnly()
-                && Tokens.split(sql, true).stream().anyMatch(each -> Effect.of(each) == Effect.WRITE)) {
+        if (connection.isReadOnly() && statements.stream().anyMatch(each -> Effect.of(each) == Effect.WRITE)) {
             return "a read-only connection cannot write";
         }
-        return DatabaseRules.objectionToEnd(Tokens.split(sql, true));
+        if (poolRole == null && statements.stream().anyMatch(PostgresRules::mayChangeRole)) {
+            poolRole = readRole();
+        }
+        return DatabaseRules.objectionToEnd(statements);
+    }
+
+    private static boolean mayChangeRole(Tokens sql) {
+        return sql.is(0, "set", "reset") && sql.mentions("role") || sql.contains("set_config", "(");
+    }
+
+    private String readRole() throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet role = statement.executeQuery("select case current_setting('role') when 'none' then 'none'"
+                        + " else quote_ident(current_setting('role')) end")) {
+            role.next();
+            return role.getString(1);
+        }
+    }
+
+    /** Only the role that has prepared a branch can complete it. Deferred triggers still run with the role of the application. */
+    @Override
+    public void beforePrepare() throws SQLException {
+        if (poolRole != null) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("set constraints all immediate; set local role " + poolRole);
+            }
+        }
     }
 
     /** A function can write within a query. */

@@ -408,6 +408,19 @@ class SeataAgentXaIT {
         assertVetoed("could not be prepared");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"set local role xa_tenant", "select set_config('role', 'xa_tenant', true)"})
+    void branchWithALocalRoleBelongsToThePool(String switchRole) throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        database.execute("do $$ begin create role xa_tenant; exception when duplicate_object then null; end $$",
+                "grant all on account to xa_tenant");
+
+        assertThat(run("open", "begin", switchRole, add, "commit", "close")).isEmpty();
+
+        assertThat(database.column("select owner from pg_prepared_xacts")).isNotEmpty().doesNotContain("xa_tenant");
+        assertCommits(101);
+    }
+
     @Test
     void statementsApplyTheirLimits() throws Exception {
         assertThat(bank.scenario(xid, "XaScripts.limits")).isEqualTo("[true, abc]");
