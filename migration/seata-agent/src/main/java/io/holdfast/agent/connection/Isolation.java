@@ -95,9 +95,7 @@ final class Isolation {
         List<String> triggered = effect == Effect.WRITE ? triggeredBy(tables) : Collections.emptyList();
         String target = locksFirstOf(tables) ? tables.remove(0) : null;
         tables.addAll(ReadingRoutines.in(sql, connection, isPostgres));
-        for (String table : tables) {
-            access.requireReadable(table);
-        }
+        requireReadable(tables);
         for (String routine : triggered) {
             access.requireReadable(routine, "runs with this write and may read without a lock", "Remove it");
         }
@@ -140,9 +138,7 @@ final class Isolation {
         String target = locksFirstOf(tables) && (effect == Effect.WRITE || fence.uses(connection))
                 ? tables.remove(0)
                 : null;
-        for (String table : tables) {
-            access.requireReadable(table);
-        }
+        requireReadable(tables);
         if (target == null) {
             return null;
         }
@@ -184,6 +180,17 @@ final class Isolation {
                 throw refuseLateDuplicate(target);
             }
         };
+    }
+
+    private void requireReadable(List<String> tables) throws SQLException {
+        for (String table : tables) {
+            if (effect == Effect.WRITE && sql.is(0, "merge", "with", "copy")) {
+                access.requireReadable(table, "is used by a MERGE, COPY or writing WITH, whose locks are unknown",
+                        "Use a plain INSERT, UPDATE or DELETE");
+            } else {
+                access.requireReadable(table);
+            }
+        }
     }
 
     private SQLException refuseLateDuplicate(String table) {

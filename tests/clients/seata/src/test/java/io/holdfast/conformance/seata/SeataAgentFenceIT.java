@@ -353,6 +353,13 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void refusalOfAWritingQueryNamesItsRemedy() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL);
+        assertRefused("Use a plain INSERT, UPDATE or DELETE", "Fenced.execute",
+                "with own as (" + account.update(5) + " returning id) select id from own");
+    }
+
+    @Test
     void confirmThatReturnsToASavepointIsRepeated() throws Exception {
         int logged = shop.output().length();
         String xid = shop.begin();
