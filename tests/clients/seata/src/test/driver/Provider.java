@@ -54,6 +54,8 @@ public record Provider(Databases databases, String steps) {
                 .addFilters(new CharacterEncodingFilter("UTF-8"), (request, response, chain) -> {
                     try {
                         String errors = provider.handle();
+                        // A success instead of the handler would be a veto.
+                        ((HttpServletResponse) response).setStatus(HttpServletResponse.SC_FORBIDDEN);
                         response.getWriter().write(errors);
                     } catch (Exception e) {
                         throw new IllegalStateException(e);

@@ -39,9 +39,13 @@ final class HandledExceptions {
                 // The caller can commit as soon as the body is flushed.
                 Hook.on(named(BODY_WRITER),
                         named("writeWithMessageConverters"), call -> {
-                            Optional.ofNullable(PENDING.get()).ifPresent(Runnable::run);
+                            checkCurrent();
                             return null;
                         }));
+    }
+
+    static void checkCurrent() {
+        Optional.ofNullable(PENDING.get()).ifPresent(Runnable::run);
     }
 
     private static @Nullable Completion enter(Call call, String failure) {

@@ -43,11 +43,10 @@ final class RejectedRequests {
                         call -> call.argument(0).toString().equals("AT") ? null : noteWrite()),
                 // The caller can commit as soon as the body is flushed.
                 Hook.on(named(HandledExceptions.BODY_WRITER), named("writeWithMessageConverters"), call -> {
-                    Optional.ofNullable(CURRENT.get()).ifPresent(RejectedRequests::check);
+                    checkCurrent();
                     return null;
                 }),
-                ServletEntries.hookOnResponses(
-                        call -> () -> Optional.ofNullable(CURRENT.get()).ifPresent(RejectedRequests::check),
+                ServletEntries.hookOnResponses(call -> RejectedRequests::checkCurrent,
                         "setStatus", "sendError", "sendRedirect"));
     }
 
@@ -65,6 +64,10 @@ final class RejectedRequests {
     private static @Nullable Completion noteWrite() {
         Optional.ofNullable(Seata.xid()).ifPresent(RecordedEffects::noteBranch);
         return null;
+    }
+
+    static void checkCurrent() {
+        Optional.ofNullable(CURRENT.get()).ifPresent(RejectedRequests::check);
     }
 
     private void check() {

@@ -24,7 +24,7 @@ final class ServletRequests {
     }
 
     static List<Hook> hooks() {
-        return Stream.of(RejectedRequests.hooks(), EarlyResponses.hooks(),
+        return Stream.of(RejectedRequests.hooks(), ServletEntries.hooksOnSending(ServletRequests::beforeSending),
                 Stream.of(UndeliveredVetoes.hookOnControllers(), ServletEntries.hook(ServletRequests::serve)),
                 SubstitutedResponses.hooks()).flatMap(Function.identity())
                 .collect(Collectors.toList());
@@ -66,6 +66,15 @@ final class ServletRequests {
                 }
             }
         };
+    }
+
+    /** The caller can commit as soon as it has the status, so this is the last moment for a veto. */
+    private static @Nullable Completion beforeSending(Call call) {
+        EarlyResponses.beforeSending();
+        RejectedRequests.checkCurrent();
+        SubstitutedResponses.checkCurrent();
+        HandledExceptions.checkCurrent();
+        return null;
     }
 
     private static @Nullable String xidOf(Object request) {

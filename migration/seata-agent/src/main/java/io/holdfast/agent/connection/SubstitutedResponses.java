@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Vetoes a servlet request to which a filter or interceptor responds with a success instead of its handler, as a flow rule, a login or an error filter can.
+ * Vetoes a servlet request whose successful response is not that of its handler: a flow rule or a login skips the handler, or an envelope replaces its error.
  * Confined to its thread.
  */
 final class SubstitutedResponses {
@@ -21,9 +21,7 @@ final class SubstitutedResponses {
     private enum Stage {
         FILTERS,
         INTERCEPTORS,
-        HANDLER,
-        /** The servlet has thrown, or set an error status. */
-        FAILED
+        HANDLER
     }
 
     private static final ThreadLocal<@Nullable SubstitutedResponses> CURRENT = new ThreadLocal<>();
@@ -32,6 +30,8 @@ final class SubstitutedResponses {
     private final Object request;
     private final Object response;
     private Stage stage = Stage.FILTERS;
+    /** Whether the servlet has thrown, or has had an error status. */
+    private boolean hasFailed;
     private boolean isVetoed;
 
     private SubstitutedResponses(Call entry, String xid) {
@@ -45,6 +45,13 @@ final class SubstitutedResponses {
         return Stream.of(ServletEntries.hook(SubstitutedResponses::enter),
                 Hook.on(named("org.springframework.web.servlet.HandlerExecutionChain"), named("applyPreHandle"),
                         SubstitutedResponses::intercept),
+                ServletEntries.hookOnResponses(SubstitutedResponses::setStatus, "setStatus", "sendError"),
+                // A wrapper of the response can ignore its status.
+                Hook.on(named("org.springframework.web.servlet.mvc.method.annotation.HttpEntityMethodProcessor"),
+                        named("handleReturnValue"), call -> {
+                            current().ifPresent(served -> served.hasFailed |= isErrorEntity(call.arguments()[0]));
+                            return null;
+                        }),
                 // The caller can commit as soon as the body is flushed. A compressing filter opens the stream for any handler.
                 ServletEntries.hookOnResponses(call -> {
                     current().filter(served -> served.stage != Stage.FILTERS || call.name().equals("getWriter"))
@@ -65,6 +72,10 @@ final class SubstitutedResponses {
         };
     }
 
+    static void checkCurrent() {
+        current().ifPresent(SubstitutedResponses::check);
+    }
+
     private static Optional<SubstitutedResponses> current() {
         return Optional.ofNullable(CURRENT.get());
     }
@@ -75,12 +86,27 @@ final class SubstitutedResponses {
             return null;
         }
         served.stage = Stage.HANDLER;
-        return () -> served.stage = call.failure() != null || isError(call.argument(1)) ? Stage.FAILED : Stage.HANDLER;
+        return () -> served.hasFailed |= call.failure() != null || isError(Members.get(call.argument(1), "getStatus"));
+    }
+
+    /** A framework that runs as a filter can withdraw its 404, and pass the request on. */
+    private static @Nullable Completion setStatus(Call call) {
+        SubstitutedResponses served = CURRENT.get();
+        if (served == null || served.stage == Stage.FILTERS) {
+            return null;
+        }
+        return () -> {
+            if (isError(call.argument(0))) {
+                served.hasFailed = true;
+            } else if (served.hasFailed) {
+                served.check();
+            }
+        };
     }
 
     private static @Nullable Completion intercept(Call call) {
         SubstitutedResponses served = CURRENT.get();
-        if (served == null || served.stage == Stage.FAILED) {
+        if (served == null || served.hasFailed) {
             return null;
         }
         served.stage = Stage.INTERCEPTORS;
@@ -92,8 +118,18 @@ final class SubstitutedResponses {
         };
     }
 
-    private static boolean isError(Object response) {
-        return (Integer) Members.get(response, "getStatus") >= HttpURLConnection.HTTP_BAD_REQUEST;
+    private static boolean isError(Object status) {
+        return (Integer) status >= HttpURLConnection.HTTP_BAD_REQUEST;
+    }
+
+    /** Before Spring 6, {@code getStatusCode()} throws for a status that is not standard. */
+    private static boolean isErrorEntity(@Nullable Object result) {
+        if (result == null || !Members.has(result, "getStatusCode")) {
+            return false;
+        }
+        return isError(Members.has(result, "getStatusCodeValue")
+                ? Members.get(result, "getStatusCodeValue")
+                : Members.get(Members.get(result, "getStatusCode"), "value"));
     }
 
     private void check() {
@@ -103,16 +139,18 @@ final class SubstitutedResponses {
         int status = (Integer) Members.get(response, "getStatus");
         isVetoed = status < HttpURLConnection.HTTP_BAD_REQUEST && status != HttpURLConnection.HTTP_NOT_MODIFIED;
         if (isVetoed) {
+            String event = hasFailed
+                    ? "a filter or advice has replaced the failure of the handler"
+                    : "a filter or interceptor has responded instead of the handler";
             LocalRollbacks.preventCommit(xid,
-                    "a filter or interceptor has responded instead of the handler, with the HTTP status "
-                            + status + ". Set an error status before the body");
+                    event + ", with the HTTP status " + status + ". Set an error status before the body");
         }
     }
 
-    /** A filter can also be a cache for reads, or a framework that binds the xid and handles the request. */
+    /** A filter can also be a cache for reads without the xid, or a framework that binds the xid and handles the request. */
     private boolean isSubstituted() {
-        return stage == Stage.INTERCEPTORS || stage == Stage.FAILED
-                || stage == Stage.FILTERS && ForwardedXid.isIgnored()
-                        && HttpRule.isWriting(Members.get(request, "getMethod"));
+        return hasFailed || stage == Stage.INTERCEPTORS || stage == Stage.FILTERS && ForwardedXid.isIgnored()
+                && (xid.equals(Members.call(request, "getHeader", "TX_XID"))
+                        || HttpRule.isWriting(Members.get(request, "getMethod")));
     }
 }

@@ -413,9 +413,20 @@ class SeataAgentConnectionIT {
                 assertThat(shop.scenario("", "Provider.callBlocked", shop.begin(), blocker, "429", hasBody))
                         .isEqualTo("Committed");
                 assertThat(shop.scenario("", "Provider.callBlocked", shop.begin(), blocker, "200", hasBody))
-                        .contains("has responded instead of the handler");
+                        .contains(blocker.endsWith("Filter")
+                                ? "has replaced the failure of the handler"
+                                : "has responded instead of the handler");
             }
         }
+    }
+
+    @Test
+    void vetoPrecedesAResponseThatHidesAFailure() {
+        for (String path : List.of("/handled", "/entity", "/ignored", "/login", "/flushed")) {
+            assertThat(shop.scenario("", "Envelopes.call", shop.begin(), path)).as(path)
+                    .contains("with the HTTP status 200");
+        }
+        assertThat(shop.scenario("", "Envelopes.call", shop.begin(), "/accepted")).isEqualTo("Committed");
     }
 
     @Test
