@@ -40,7 +40,7 @@ class SeataAgentIT {
 
             String cancelled = shop.begin();
             shop.rollback(cancelled);
-            assertThatThrownBy(() -> shop.commit(cancelled)).hasMessageContaining("holdfast tx show " + cancelled);
+            assertThatThrownBy(() -> shop.commit(cancelled)).hasMessageContaining("It will not commit");
 
             shop.scenario(committed, "Vetoes.cast", "too late");
             eventually(() -> assertThat(server.output()).contains(committed + ":late:refused"));
