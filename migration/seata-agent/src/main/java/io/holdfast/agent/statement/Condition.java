@@ -3,11 +3,14 @@ package io.holdfast.agent.statement;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import net.sf.jsqlparser.expression.CastExpression;
 import net.sf.jsqlparser.expression.Expression;
 import net.sf.jsqlparser.expression.Parenthesis;
 import net.sf.jsqlparser.expression.operators.conditional.AndExpression;
@@ -28,6 +31,8 @@ final class Condition {
             .compile("(current_|local|utc_)(date|time|timestamp)|sysdate|rownum");
 
     private final Map<String, Operand> equalities = new HashMap<>();
+    /** The columns that equal the cast of an operand, whose value only the database knows. */
+    private final Set<String> castEqualities = new HashSet<>();
     private final List<Operand> operands = new ArrayList<>();
     private final boolean isSimple;
     private final boolean isLimited;
@@ -45,6 +50,10 @@ final class Condition {
 
     boolean determines(List<String> key) {
         return equalities.keySet().containsAll(key);
+    }
+
+    boolean selectsOneRow(List<String> key) {
+        return key.stream().allMatch(column -> equalities.containsKey(column) || castEqualities.contains(column));
     }
 
     /** For a column that this condition {@link #determines}. */
@@ -70,6 +79,7 @@ final class Condition {
         boolean areSimple = collectAlternatives(((OrExpression) expression).getLeftExpression())
                 && collectAlternatives(((OrExpression) expression).getRightExpression());
         equalities.clear();
+        castEqualities.clear();
         return areSimple;
     }
 
@@ -105,9 +115,16 @@ final class Condition {
     }
 
     private void noteEquality(Expression column, Expression value) {
+        if (!(column instanceof Column)) {
+            return;
+        }
+        String name = SqlText.columnName(((Column) column).getColumnName());
         Operand operand = Operand.of(value);
-        if (column instanceof Column && operand != null) {
-            equalities.put(SqlText.columnName(((Column) column).getColumnName()), operand);
+        if (operand != null) {
+            equalities.put(name, operand);
+        } else if (value instanceof CastExpression
+                && Operand.of(((CastExpression) value).getLeftExpression()) != null) {
+            castEqualities.add(name);
         }
     }
 

@@ -32,7 +32,7 @@ public final class RowSelection {
     }
 
     public boolean determines(List<String> key) {
-        return condition.determines(key);
+        return condition.selectsOneRow(key);
     }
 
     private static @Nullable RowSelection of(@Nullable Statement statement) {

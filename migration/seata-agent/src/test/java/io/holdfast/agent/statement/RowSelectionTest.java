@@ -16,6 +16,11 @@ class RowSelectionTest {
             select a from t x where x.id = ? for no key update of x nowait | true
             delete from t where id = ? and s in (1, 2) or a = 1            | false
             delete from t where id = ? and s like ? or a = 1               | false
+            delete from t where id = ?::uuid and a > 0                     | true
+            select a from t where id = cast(? as uuid) for update          | true
+            delete from t where id = a::uuid                               | false
+            delete from t where id::int = ?                                | false
+            delete from t where id = ?::uuid or a = 1                      | false
             delete from t where not id = ?                                 | false
             delete from t where id = a                                     | false
             select count(*) from t where id = ? for update                 | false
