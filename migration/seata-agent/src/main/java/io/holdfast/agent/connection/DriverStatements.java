@@ -98,7 +98,7 @@ final class DriverStatements {
             if (participation == Participation.XA) {
                 XaVisibility.check(connection, sql, effect);
             } else if (effect == Effect.NONE && ForwardedXid.isIgnored()) {
-                XaVisibility.checkOutsideBranch(ForwardedXid.unbound().get(), sql);
+                XaVisibility.checkOutsideBranch(connection, ForwardedXid.unbound().get(), sql);
             }
             Optional.ofNullable(FencedWork.countRows(call, connection, statements, effect))
                     .ifPresent(resultChecks::add);

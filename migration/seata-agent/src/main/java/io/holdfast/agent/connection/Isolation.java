@@ -8,6 +8,7 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.ReadingRoutines;
+import io.holdfast.agent.sql.StoredDefinitions;
 import io.holdfast.agent.sql.TableReferences;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.Upsert;
@@ -50,7 +51,8 @@ final class Isolation {
     /** Returns the check of the statement's result, if it needs one. */
     static @Nullable Completion check(Call call, Connection connection, String text, boolean isPostgres)
             throws Exception {
-        if (Waiver.UNLOCKED_TABLES.listsAll() && !XaWrites.areHidden() || !ApplicationStatement.recognize(connection)) {
+        if (Waiver.UNLOCKED_TABLES.listsAll() && !XaWrites.areHiddenIn(connection)
+                || !ApplicationStatement.recognize(connection)) {
             return null;
         }
         Completion leave = Scope.INTERNAL.enter();
@@ -92,6 +94,9 @@ final class Isolation {
             throw new SQLException(Veto
                     .refuse("a block or an EXECUTE hides the tables that it reads. Send its statements separately"));
         }
+        if (XaWrites.areHiddenIn(connection)) {
+            requireNoHiddenWritesBehind();
+        }
         List<String> triggered = effect == Effect.WRITE ? triggeredBy(tables) : Collections.emptyList();
         String target = locksFirstOf(tables) ? tables.remove(0) : null;
         tables.addAll(ReadingRoutines.in(sql, connection, isPostgres));
@@ -116,6 +121,16 @@ final class Isolation {
                 parents.complete();
             }
         };
+    }
+
+    private void requireNoHiddenWritesBehind() throws SQLException {
+        XaWrites.resolve(connection, isPostgres);
+        for (String table : StoredDefinitions.tablesBehind(sql, connection)) {
+            if (XaWrites.areHiddenIn(connection, table)) {
+                throw new SQLException(Veto.refuse(TableAccess.describeHiddenWrites(table,
+                        "is used through a view, trigger or routine")));
+            }
+        }
     }
 
     /** For an action, and for a task without the xid of its transaction. */
@@ -173,9 +188,13 @@ final class Isolation {
                 return;
             }
             if (hasMatched(call)) {
-                HeldLocks.add(connection, target);
+                HeldLocks.add(connection, target, isInsertion());
             } else if (effect == Effect.LOCK || sql.is(0, "update")) {
                 fence.noteMiss(target);
+                // A conditional update of phase 2 can miss a locked row, and its refusal would be repeated forever.
+                if (effect == Effect.LOCK || !PhaseTwo.current().isPresent()) {
+                    HeldLocks.noteMiss(connection, target);
+                }
             } else if (followsMiss && sql.skipsDuplicates()) {
                 throw refuseLateDuplicate(target);
             }
@@ -245,9 +264,13 @@ final class Isolation {
             }
         } else if (hasMatched(call)) {
             if (keepsGlobalLock()) {
-                HeldLocks.add(connection, table);
+                HeldLocks.add(connection, table, isInsertion());
             }
-        } else if (!isProtected && (!isInsertion() || sql.skipsDuplicates())) {
+        } else if (isProtected) {
+            if (effect == Effect.LOCK && keepsGlobalLock()) {
+                HeldLocks.noteMiss(connection, table);
+            }
+        } else if (!isInsertion() || sql.skipsDuplicates()) {
             String xid = Seata.xid();
             String reason = access.describe(table,
                     "had no confirmed match for a statement, which has thus locked nothing",
@@ -291,6 +314,9 @@ final class Isolation {
     }
 
     private boolean hasMatched(Call call) throws SQLException {
+        if (effect == Effect.LOCK) {
+            return !RowCounts.mayHaveMissed(call, sql);
+        }
         return RowCounts.of(call)
                 .allMatch(count -> count > 0
                         || count == Statement.SUCCESS_NO_INFO && isInsertion() && !sql.skipsDuplicates());

@@ -6,13 +6,18 @@ import io.holdfast.agent.sql.Tokens;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /** Reads the result of a driver's statement without consuming it. */
 final class RowCounts {
+
+    private static final List<String> AGGREGATES = Arrays.asList("sum", "count", "min", "max", "avg", "bit_and",
+            "bit_or", "bit_xor", "bool_and", "bool_or", "every", "group_concat", "string_agg", "array_agg", "json_agg",
+            "jsonb_agg", "json_arrayagg", "json_objectagg", "std", "stddev", "stddev_pop", "stddev_samp", "variance",
+            "var_pop", "var_samp");
 
     private RowCounts() {
     }
@@ -57,6 +62,6 @@ final class RowCounts {
     /** An aggregate has a result even without rows. */
     static boolean mayHaveMissed(Call query, Tokens sql) throws SQLException {
         return of(query).allMatch(count -> count == 0)
-                || Stream.of("sum", "count", "min", "max", "avg").anyMatch(name -> sql.contains(name, "("));
+                || AGGREGATES.stream().anyMatch(name -> sql.contains(name, "("));
     }
 }

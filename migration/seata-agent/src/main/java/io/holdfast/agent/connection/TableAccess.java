@@ -78,16 +78,24 @@ final class TableAccess {
 
     String describe(String table, String problem, String remedy) {
         if (isWaived(table) && XaWrites.areHiddenIn(connection, table)) {
-            return table + " " + problem + ", and could miss the writes of an earlier XA branch of its own transaction."
-                    + " Use the table in one local transaction";
+            return describeHiddenWrites(table, problem);
         }
         return table + " " + problem + ", so the result can " + anomaly() + ". "
                 + Waiver.ownerOf(table)
-                        .map(owner -> HeldLocks.include(connection, owner)
-                                ? remedy
-                                : "First lock the row of " + owner + " with FOR UPDATE in this local transaction")
+                        .map(owner -> HeldLocks.include(connection, owner) ? remedy : remedyWithoutLockOf(owner))
                         .orElse(remedy + ", or list it in " + Waiver.OWNED_TABLES.property() + " or "
                                 + Waiver.UNLOCKED_TABLES.property());
+    }
+
+    static String describeHiddenWrites(String table, String problem) {
+        return table + " " + problem + ", and could miss the writes of an earlier XA branch of its own transaction."
+                + " Use the table in one local transaction";
+    }
+
+    private String remedyWithoutLockOf(String owner) {
+        return HeldLocks.haveMissed(connection, owner)
+                ? "A statement on " + owner + " has found no row to lock, or has an aggregate. Create each owner first"
+                : "First lock the row of " + owner + " with FOR UPDATE in this local transaction";
     }
 
     private static String anomaly() {

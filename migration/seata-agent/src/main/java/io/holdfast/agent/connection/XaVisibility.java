@@ -1,18 +1,23 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.cache.Recent;
+import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
+import io.holdfast.agent.sql.StoredDefinitions;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Refuses the reads and locks that fail because the writes of each XA branch appear only with its own phase 2. Thread-safe. */
 final class XaVisibility {
 
+    /** Each xid with a write, alone and with each table of that write. */
     private static final Recent<Boolean> WRITTEN = new Recent<>();
     /** Each xid with a locking read, alone and with the URL of that read. */
     private static final Recent<Boolean> LOCKED = new Recent<>();
@@ -20,7 +25,7 @@ final class XaVisibility {
     private XaVisibility() {
     }
 
-    static void check(Connection connection, Tokens sql, Effect effect) throws SQLException {
+    static void check(Connection connection, Tokens sql, Effect effect) throws Exception {
         if (Stream.of("get_lock", "pg_advisory_lock", "pg_try_advisory_lock", "pg_advisory_lock_shared",
                 "pg_try_advisory_lock_shared").anyMatch(function -> sql.contains(function, "("))) {
             throw new SQLException(Veto.refuse("a named lock would end before the writes of an XA branch are visible."
@@ -28,23 +33,22 @@ final class XaVisibility {
         }
         checkRowLocks(connection, sql, effect);
         if (Scope.XA_TEMPLATE.isEntered()) {
+            XaWrites.add(connection, sql, effect);
             if (effect == Effect.WRITE) {
-                for (String table : Tables.of(sql)) {
-                    WRITTEN.add(keyOf(table), true);
-                    XaWrites.add(connection, table);
-                }
+                WRITTEN.add(keyOf(""), true);
+                Tables.of(sql).forEach(table -> WRITTEN.add(keyOf(table), true));
             }
         } else if (effect == Effect.NONE) {
-            checkOutsideBranch(String.valueOf(Seata.xid()), sql);
+            checkOutsideBranch(connection, String.valueOf(Seata.xid()), sql);
         }
     }
 
     /** For a read past the proxy, or in a request that has not bound its xid. */
-    static void checkOutsideBranch(String xid, Tokens sql) throws SQLException {
-        if (sql.is(0, "show")) {
+    static void checkOutsideBranch(Connection connection, String xid, Tokens sql) throws Exception {
+        if (sql.is(0, "show") || WRITTEN.get(keyOf(xid, "")) == null) {
             return;
         }
-        for (String table : Tables.of(sql)) {
+        for (String table : tablesReadBy(sql, connection)) {
             if (WRITTEN.get(keyOf(xid, table)) != null && !Waiver.UNMANAGED_TABLES.lists(table)) {
                 String reason = "a read of " + table
                         + " past Seata's XA proxy could miss the writes of its own transaction."
@@ -55,6 +59,19 @@ final class XaVisibility {
                 throw new SQLException(Veto.refuse(reason));
             }
         }
+    }
+
+    private static List<String> tablesReadBy(Tokens sql, Connection connection) throws Exception {
+        List<String> tables = new ArrayList<>(Tables.of(sql));
+        if (sql.is(0, "select", "with") && ApplicationStatement.recognize(connection)) {
+            Completion leave = Scope.INTERNAL.enter();
+            try {
+                tables.addAll(StoredDefinitions.tablesBehind(sql, connection));
+            } finally {
+                leave.run();
+            }
+        }
+        return tables;
     }
 
     private static void checkRowLocks(Connection connection, Tokens sql, Effect effect) throws SQLException {

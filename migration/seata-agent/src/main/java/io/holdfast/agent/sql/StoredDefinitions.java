@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -104,10 +105,27 @@ public final class StoredDefinitions {
 
     /** Their subjects are the tables that a write can change, also through views, triggers and routines. */
     public static List<Reference> targetsOf(Tokens write, Connection connection) throws SQLException {
-        List<Reference> targets = follow(Reference.in(write, Database.of(connection), Effect.WRITE),
-                used -> used.isEvent() || used.kind == Reference.Kind.ROUTINE, connection, write.isPostgres);
+        return targetsOf(Reference.in(write, Database.of(connection), Effect.WRITE), connection, write.isPostgres);
+    }
+
+    /** Likewise, for the references of any statements. */
+    public static List<Reference> targetsOf(List<Reference> references, Connection connection, boolean isPostgres)
+            throws SQLException {
+        List<Reference> targets = follow(references, used -> used.isEvent() || used.kind == Reference.Kind.ROUTINE,
+                connection, isPostgres);
         targets.removeIf(target -> !target.isEvent());
         return targets;
+    }
+
+    /** The names of the tables that a statement uses through views, triggers and routines, except for the targets of their insertions. */
+    public static Set<String> tablesBehind(Tokens sql, Connection connection) throws SQLException {
+        List<Reference> named = Reference.in(sql, Database.of(connection), Effect.of(sql));
+        List<Reference> reached = follow(named, used -> true, connection, sql.isPostgres);
+        reached.removeAll(named);
+        return reached.stream()
+                .filter(used -> used.kind == Reference.Kind.TABLE
+                        && !reached.contains(used.as(Reference.Kind.INSERTION, used.name)))
+                .map(used -> used.name).collect(Collectors.toSet());
     }
 
     private static List<Reference> follow(List<Reference> start, Predicate<Reference> isFollowed, Connection connection,

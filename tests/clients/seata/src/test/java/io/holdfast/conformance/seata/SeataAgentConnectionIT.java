@@ -185,6 +185,40 @@ class SeataAgentConnectionIT {
     }
 
     @Test
+    void viewCannotHideTheWritesOfAnEarlierXaBranch() throws Exception {
+        assumeTrue(ClientVersion.SELECTED.isAtLeast("1.5") && dialect == Dialect.POSTGRESQL);
+        deployment.orders.execute("create table booking (amount int)", "create view booked as select * from booking",
+                "create function total() returns bigint stable language sql as 'select sum(amount) from booking'",
+                "create function book() returns int language sql as 'insert into booking values (1) returning 1'");
+        try (Server tolerant = Server.launch("seata.acceptedRisks: [xa-visibility]");
+                Application bank = new Application(ClientVersion.SELECTED, "xa-views", dialect, List.of(tolerant),
+                        Application.WITH_AGENT, "driver.mode=xa")) {
+            for (String earlier : List.of("insert into booking values (1)", "insert into booked values (1)",
+                    "select book()")) {
+                for (String later : List.of("select * from booking", "select * from booked", "select total()")) {
+                    String xid = bank.begin();
+                    assertThat(bank.scenario(xid, "Sessions.proxied", earlier)).isEmpty();
+                    bank.scenario(xid, "Sessions.proxied", later);
+                    assertThatThrownBy(() -> bank.commit(xid), "%s; %s", earlier, later)
+                            .hasMessageContaining("an earlier XA branch");
+                }
+            }
+
+            String bypassing = bank.begin();
+            bank.scenario(bypassing, "Sessions.proxied", "insert into booking values (1)");
+            assertThat(bank.scenario(bypassing, "Sessions.unproxied", "select * from booked"))
+                    .contains("could miss the writes");
+            bank.rollback(bypassing);
+
+            String inserting = bank.begin();
+            bank.scenario(inserting, "Sessions.proxied", "select book()");
+            bank.scenario(inserting, "Sessions.proxied", "select book()");
+            assertThat(bank.commit(inserting)).isEqualTo("Committed");
+            assertThat(deployment.orders.column("select total()")).containsExactly("2");
+        }
+    }
+
+    @Test
     void xaRefusesWorkPastItsProxy() throws Exception {
         try (Application bank = deployment.start("xa-sessions", Application.WITH_AGENT, "driver.mode=xa")) {
             String xid = bank.begin();

@@ -336,6 +336,19 @@ class SeataAgentFenceIT {
     }
 
     @Test
+    void missingOwnerCoversNothing() throws Exception {
+        String lock = account.select() + " for update";
+        String missing = "select balance from account where id = 'missing' for update";
+        String posting = "insert into posting values ('" + account.id() + "')";
+        assertRefused("has found no row to lock", "Fenced.execute", lock, missing, posting);
+        assertRefused("has found no row to lock", "Fenced.execute", missing, lock, posting);
+        if (dialect == Dialect.MARIADB) {
+            assertRefused("has an aggregate", "Fenced.execute", missing.replace("balance", "max(balance)"), posting);
+        }
+        commit("Fenced.execute", missing, "insert into account values ('" + Database.newId() + "', 0)", posting);
+    }
+
+    @Test
     void lockMustReachTheTable() throws Exception {
         for (String query : List.of("with own as (%s) select balance from own for update", "select (%s) for update",
                 "select balance from (%s limit 1) own for update")) {
