@@ -1,6 +1,7 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.cache.Recent;
+import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.sql.Database;
 import io.holdfast.agent.sql.Effect;
@@ -45,14 +46,21 @@ public final class XaWrites {
     }
 
     /** For any statement, because a query can call a function that writes. */
-    static void add(Connection connection, Tokens sql, Effect effect) throws SQLException {
+    static void add(Connection connection, Tokens sql, Effect effect) throws Exception {
         XaWrites running = RUNNING.get();
-        if (running != null) {
-            String url = urlOf(connection);
+        if (running == null || effect != Effect.WRITE && !sql.contains("(")) {
+            return;
+        }
+        String url = urlOf(connection);
+        if (effect == Effect.WRITE) {
+            at(running.tables, url).addAll(Tables.of(sql));
+        }
+        // A driver can query the name of its database.
+        Completion leave = Scope.INTERNAL.enter();
+        try {
             at(running.references, url).addAll(Reference.in(sql, Database.of(connection), effect));
-            if (effect == Effect.WRITE) {
-                at(running.tables, url).addAll(Tables.of(sql));
-            }
+        } finally {
+            leave.run();
         }
     }
 
