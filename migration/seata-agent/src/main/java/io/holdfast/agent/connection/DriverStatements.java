@@ -138,6 +138,10 @@ final class DriverStatements {
         if (participation == Participation.NONE) {
             Optional.ofNullable(checkOutside(call, connection)).ifPresent(resultChecks::add);
         }
+        if (!isPostgres) {
+            Optional.ofNullable(FencedWork.encloseProcedures(call, connection, statements))
+                    .ifPresent(resultChecks::add);
+        }
         return Scope.INTERNAL.enter(() -> {
             Throwable failure = call.failure();
             if (session != null) {

@@ -66,9 +66,13 @@ final class FenceTransaction {
         }
     }
 
+    static boolean isCall(Tokens sql) {
+        return sql.is(sql.is(0, "{") ? 1 : 0, "call");
+    }
+
     private static boolean mayCommit(Tokens sql) {
         int start = sql.is(0, "{") ? 1 : 0;
-        if (sql.is(start, "call")) {
+        if (isCall(sql)) {
             int name = start + (sql.is(start + 2, ".") ? 3 : 1);
             return !sql.isName(name) || !Waiver.PROCEDURES.lists(sql.name(name));
         }

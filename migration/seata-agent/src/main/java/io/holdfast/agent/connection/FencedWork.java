@@ -51,6 +51,7 @@ final class FencedWork {
     private @Nullable String failure;
     /** That of the first write, which is the fence row. */
     private @Nullable Connection fenced;
+    private @Nullable FenceRow row;
     /** The open Spring transactions that have joined that of the fence. */
     private int joined;
     /** That of the outermost of them, which Spring ignores. */
@@ -77,7 +78,8 @@ final class FencedWork {
     }
 
     static List<Hook> hooks() {
-        List<Hook> hooks = new ArrayList<>();
+        List<Hook> hooks = new ArrayList<>(
+                FenceRow.hooks(row -> Optional.ofNullable(CURRENT.get()).ifPresent(current -> current.row = row)));
         for (String handler : Seata.FENCE_HANDLERS) {
             hooks.add(Hook.onSeata(handler, "prepareFence",
                     call -> enter((String) call.argument(0), (String) call.argument(2), Submitter.FENCED_TRY)));
@@ -299,6 +301,16 @@ final class FencedWork {
         } else if (current != null && connection.equals(current.fenced) && Tables.isBusinessQuery(sql)) {
             current.checkRead(connection, effect, isPostgres);
         }
+    }
+
+    /** For MariaDB and MySQL. Returns the check that follows the call of a procedure on the connection of the fence. */
+    static @Nullable Completion encloseProcedures(Call call, Connection connection, List<Tokens> statements)
+            throws Exception {
+        FencedWork current = running();
+        return current != null && current.row != null && current.uses(connection)
+                && statements.stream().anyMatch(FenceTransaction::isCall)
+                        ? current.row.guard(call, current.action)
+                        : null;
     }
 
     /** Call this before {@link #check}. Returns the code that notes the result of a statement of the method. */

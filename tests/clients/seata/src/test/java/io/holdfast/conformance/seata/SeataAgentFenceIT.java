@@ -53,7 +53,7 @@ class SeataAgentFenceIT {
         shop = new Application(ClientVersion.SELECTED, "fenced", dialect, List.of(server), Application.WITH_AGENT,
                 hibernate.classPathOption(),
                 "driver.mode=at",
-                "driver.actions=Fenced", "holdfast.agent.proceduresWithoutCommit=credit",
+                "driver.actions=Fenced", "holdfast.agent.proceduresWithoutCommit=credit,restart",
                 "holdfast.agent.unlockedTables=tally",
                 "holdfast.agent.ownedTables=posting:account");
     }
@@ -527,6 +527,17 @@ class SeataAgentFenceIT {
         assertRefused("ends the local transaction", "Fenced.onConnection", account.update(5), "set `autocommit` = 1");
         commit("Fenced.onConnection", "call orders.credit()", "call: {call credit()}");
         assertThat(account.balance()).isEqualTo(110);
+    }
+
+    /** A deadlock has the same effect as this rollback. */
+    @Test
+    void procedureCannotContinueInANewTransaction() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        account.database()
+                .execute("create or replace procedure restart() begin rollback; " + account.update(5) + "; end");
+
+        assertRefused("has ended within a procedure", "Fenced.onConnection", "call restart()");
+        assertThat(account.balance()).isEqualTo(100);
     }
 
     @ParameterizedTest
