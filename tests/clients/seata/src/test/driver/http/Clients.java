@@ -8,6 +8,7 @@ import feign.Feign;
 import feign.RequestLine;
 import io.github.resilience4j.retry.Retry;
 import io.github.resilience4j.retry.RetryConfig;
+import io.github.resilience4j.retry.VavrRetry;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -209,6 +210,9 @@ public final class Clients {
                     .execute(Executors.callable(failingOnce(client.endsWith("After")))::call);
             case "decoratedAfter", "decoratedBefore" ->
                 Retry.decorateRunnable(Retry.ofDefaults("call"), failingOnce(client.endsWith("After"))).run();
+            case "vavrAfter", "vavrBefore" -> VavrRetry
+                    .decorateCheckedRunnable(Retry.ofDefaults("call"), failingOnce(client.endsWith("After"))::run)
+                    .unchecked().run();
             case "byResultAfter", "byResultBefore" -> {
                 Runnable attempt = failingOnce(client.endsWith("After"));
                 Retry.of("call", RetryConfig.custom().retryOnResult(Boolean.FALSE::equals).build())

@@ -12,12 +12,15 @@ import feign.Feign;
 import feign.RequestLine;
 import io.github.resilience4j.core.CallableUtils;
 import io.github.resilience4j.core.CheckedFunctionUtils;
+import io.github.resilience4j.core.CompletionStageUtils;
 import io.github.resilience4j.core.SupplierUtils;
+import io.github.resilience4j.core.VavrCheckedFunctionUtils;
 import io.github.resilience4j.feign.FeignDecorators;
 import io.github.resilience4j.feign.Resilience4jFeign;
 import io.github.resilience4j.spring6.fallback.DefaultFallbackDecorator;
 import io.github.resilience4j.spring6.fallback.FallbackMethod;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.springframework.aop.aspectj.annotation.AspectJProxyFactory;
 import org.springframework.cloud.openfeign.FallbackFactory;
 import org.springframework.core.annotation.AnnotationUtils;
@@ -59,6 +62,10 @@ public class Fallbacks {
             case "callable" ->
                 CallableUtils.<String, String>andThen(this::fail, (result, failure) -> recover(failure)).call();
             case "checked" -> CheckedFunctionUtils.recover(this::fail, this::recover).get();
+            case "vavr" -> VavrCheckedFunctionUtils.recover(this::fail, this::recover).apply();
+            case "stage" -> CompletionStageUtils
+                    .recover(CompletableFuture.completedFuture("").thenApply(ignored -> fail()), this::recover)
+                    .toCompletableFuture().join();
             case "decoratedFeign" -> Feign.builder().client((request, options) -> {
                 throw new IllegalStateException("open circuit");
             }).addCapability(Resilience4jFeign.capability(

@@ -12,6 +12,7 @@
     <dependency><groupId>org.springframework.retry</groupId><artifactId>spring-retry</artifactId><version>2.0.12</version></dependency>
     <dependency><groupId>io.github.resilience4j</groupId><artifactId>resilience4j-retry</artifactId><version>2.2.0</version></dependency>
     <dependency><groupId>io.github.resilience4j</groupId><artifactId>resilience4j-spring6</artifactId><version>2.2.0</version></dependency>
+    <dependency><groupId>io.github.resilience4j</groupId><artifactId>resilience4j-vavr</artifactId><version>2.2.0</version></dependency>
     <dependency><groupId>io.github.resilience4j</groupId><artifactId>resilience4j-feign</artifactId><version>2.3.0</version></dependency>
     <dependency><groupId>com.alibaba.cloud</groupId><artifactId>spring-cloud-starter-alibaba-sentinel</artifactId><version>2025.0.0.0</version></dependency>
     <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-openfeign-core</artifactId><version>4.3.0</version></dependency>

@@ -7,6 +7,7 @@ import static net.bytebuddy.matcher.ElementMatchers.nameStartsWith;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import static net.bytebuddy.matcher.ElementMatchers.takesArgument;
+import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
 import io.holdfast.agent.handoff.LostXid;
 import io.holdfast.agent.hook.Call;
@@ -48,10 +49,14 @@ final class Fallbacks {
                         "feign.hystrix.FallbackFactory"))), named("create"), call -> () -> veto("a Feign client")),
                 Hook.on(nameEndsWith("CircuitBreaker").and(failSafe(
                         hasSuperType(named("org.springframework.cloud.client.circuitbreaker.CircuitBreaker")))),
-                        named("run").and(takesArgument(1, Function.class)),
-                        Fallbacks::runInCircuitBreaker),
+                        named("run").and(takesArguments(2)).and(takesArgument(1, Function.class)),
+                        call -> watchFunction(call, "a circuit breaker")),
+                Hook.on(named(RESILIENCE + "core.CompletionStageUtils"),
+                        named("recover").and(takesArgument(1, Function.class).or(takesArgument(2, Function.class))),
+                        call -> watchFunction(call, "Resilience4j")),
                 Hook.on(namedOneOf(RESILIENCE + "core.SupplierUtils", RESILIENCE + "core.CallableUtils",
-                        RESILIENCE + "core.CheckedFunctionUtils", RESILIENCE + "feign.DefaultFallbackHandler",
+                        RESILIENCE + "core.CheckedFunctionUtils", RESILIENCE + "core.VavrCheckedFunctionUtils",
+                        RESILIENCE + "feign.DefaultFallbackHandler",
                         RESILIENCE + "feign.FallbackFactory"), nameStartsWith("lambda$"), Fallbacks::decorate));
     }
 
@@ -63,12 +68,14 @@ final class Fallbacks {
         });
     }
 
+    /** For a method whose last argument is the fallback. */
     @SuppressWarnings("unchecked")
-    private static @Nullable Completion runInCircuitBreaker(Call call) {
-        Function<Object, Object> fallback = (Function<Object, Object>) call.arguments()[1];
+    private static @Nullable Completion watchFunction(Call call, String owner) {
+        int last = call.arguments().length - 1;
+        Function<Object, Object> fallback = (Function<Object, Object>) call.arguments()[last];
         if (fallback != null) {
-            call.arguments()[1] = fallback.andThen(result -> {
-                veto("a circuit breaker");
+            call.arguments()[last] = fallback.andThen(result -> {
+                veto(owner);
                 return result;
             });
         }

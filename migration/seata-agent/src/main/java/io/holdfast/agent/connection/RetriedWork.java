@@ -44,7 +44,8 @@ final class RetriedWork {
                 Hook.on(named(SPRING), named("registerThrowable"), RetriedWork::failAttempt),
                 Hook.on(named(FRAMEWORK + "RetryTemplate"), named("execute"), RetriedWork::enterSpringFramework),
                 // Each of its decorators has its loop in a lambda.
-                Hook.on(named(RESILIENCE + "Retry"), nameStartsWith("lambda$decorate"), RetriedWork::enter),
+                Hook.on(namedOneOf(RESILIENCE + "Retry", RESILIENCE + "VavrRetry"), nameStartsWith("lambda$decorate"),
+                        RetriedWork::enter),
                 Hook.on(named(RESILIENCE + "internal.RetryImpl$ContextImpl"), named("onResult"), call -> () -> {
                     if (Boolean.TRUE.equals(call.result())) {
                         failAttempt(call);

@@ -236,7 +236,7 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"springRetry", "resilience", "decorated", "byResult", "framework"})
+    @ValueSource(strings = {"springRetry", "resilience", "decorated", "vavr", "byResult", "framework"})
     void aRetryMustNotRepeatAnAcceptedCall(String library) {
         assertAllowed("http:" + library + "Before:POST:TX_XID", managed, 1);
 
@@ -492,7 +492,8 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resilience", "supplier", "callable", "checked", "decoratedFeign", "springRetry",
+    @ValueSource(strings = {"resilience", "supplier", "callable", "checked", "vavr", "stage", "decoratedFeign",
+            "springRetry",
             "circuitBreaker", "sentinelFallback",
             "sentinelBlock",
             "sentinelRestTemplate", "feign"})
@@ -506,7 +507,8 @@ class SeataAgentHttpIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resilience", "supplier", "callable", "checked", "decoratedFeign", "springRetry",
+    @ValueSource(strings = {"resilience", "supplier", "callable", "checked", "vavr", "stage", "decoratedFeign",
+            "springRetry",
             "circuitBreaker", "sentinelFallback",
             "sentinelBlock"})
     void aFallbackThatThrowsLeavesTheDecisionToItsCaller(String library) {
