@@ -1,6 +1,7 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.cache.Recent;
+import io.holdfast.agent.handoff.LostXid;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.HiddenContext;
@@ -216,9 +217,10 @@ final class OutsideStatements {
                 + Waiver.UNCOMMITTED_READS.property();
     }
 
-    /** Without a transaction to veto, only the log shows an exception that a task or listener discards. */
+    /** Without a transaction to veto, only the log or an incident shows an exception that a task or listener discards. */
     static SQLException refusal(String reason) {
         SQLException refusal = new SQLException(Veto.refuse(reason));
+        LostXid.reportLateRefusal(reason);
         if (LOGGED.add(reason, true)) {
             Logger.getLogger(OutsideStatements.class.getName()).severe(refusal.getMessage());
         }

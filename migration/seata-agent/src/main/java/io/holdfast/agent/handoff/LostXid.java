@@ -46,6 +46,14 @@ public final class LostXid {
         }
     }
 
+    /** Raises an incident if this task has outlasted its transaction, whose caller may have seen a success without the refused work. */
+    public static void reportLateRefusal(String reason) {
+        Origin origin = ThreadOrigins.current().outlasted();
+        if (origin != null) {
+            Veto.raiseIncident(origin.xid, "a task has been refused after the end of its transaction: " + reason);
+        }
+    }
+
     /** Throws only in the task of an AT or XA transaction, after its veto. */
     public static void refuseRead(String reason) throws SQLException {
         Origin origin = ThreadOrigins.current().lost();

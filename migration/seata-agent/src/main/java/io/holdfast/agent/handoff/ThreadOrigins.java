@@ -103,6 +103,13 @@ final class ThreadOrigins {
         return bound == null && restricts(inherited) ? inherited : null;
     }
 
+    /** The transaction that has submitted the current task, and no longer restricts it. */
+    @Nullable
+    Origin outlasted() {
+        return bound == null && inherited != null && inherited.submitter == Submitter.TRANSACTION
+                && !inherited.restrictsTasks() ? inherited : null;
+    }
+
     /**
      * The transaction for which this thread works with the xid of another one, as in a stage of a future that the other one has completed. A
      * transaction that the task itself has begun does not count.

@@ -89,6 +89,17 @@ class SeataAgentAtTablesIT {
     }
 
     @Test
+    void taskThatIsRefusedAfterItsCommitIsAnIncident() {
+        String xid = writeUndecided();
+        writer.scenario(xid, "Handoffs.run", "forget:gate:write", "delete from " + table + " where id = 1");
+        assertThat(writer.commit(xid)).isEqualTo("Committed");
+
+        assertThat(writer.scenario("", "Handoffs.release")).contains("depends on rows of the AT table");
+
+        eventually(() -> assertThat(server.output()).contains(xid + ":late:refused"));
+    }
+
+    @Test
     void tableThatIsOnlyLockedAdmitsOnlyPlainReads() throws Exception {
         database.execute("insert into " + table + " values (1)");
         String lock = read + " where id = 1 for update";
