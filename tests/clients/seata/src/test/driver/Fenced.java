@@ -7,6 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -150,15 +151,19 @@ public interface Fenced {
     static Object confirming(ApplicationContext beans, String... statements) throws Exception {
         DataSource pool = Databases.pool("orders");
         configure(pool, new TransactionTemplate(new DataSourceTransactionManager(pool)));
-        NEXT_CONFIRM.set(() -> Stream.of(statements).skip(1).forEach(sql -> {
-            try {
-                new JdbcTemplate(pool).execute(sql);
-            } catch (DataAccessException e) {
-                if (!sql.endsWith("/* caught */")) {
-                    throw e;
+        NEXT_CONFIRM.set(() -> {
+            Optional.ofNullable(System.getProperty("driver.repeatedConfirm"))
+                    .ifPresent(sql -> NEXT_CONFIRM.set(() -> new JdbcTemplate(pool).update(sql)));
+            for (String sql : List.of(statements).subList(1, statements.length)) {
+                try {
+                    new JdbcTemplate(pool).execute(sql);
+                } catch (DataAccessException e) {
+                    if (!sql.endsWith("/* caught */")) {
+                        throw e;
+                    }
                 }
             }
-        }));
+        });
         return beans.getBean(Fenced.class).reserve(() -> new JdbcTemplate(pool).update(statements[0]) == 1);
     }
 

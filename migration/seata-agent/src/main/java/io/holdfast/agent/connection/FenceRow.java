@@ -20,6 +20,8 @@ import java.util.function.Consumer;
  */
 final class FenceRow {
 
+    /** Otherwise the row is new: that of a Try, or of a Cancel that precedes its Try and runs no method. */
+    final boolean isUpdate;
     private final Object store;
     private final Connection connection;
     private final List<Object> key;
@@ -27,7 +29,8 @@ final class FenceRow {
     private FenceRow(Call write) {
         store = write.target();
         connection = (Connection) write.argument(0);
-        key = write.name().startsWith("update")
+        isUpdate = write.name().startsWith("update");
+        key = isUpdate
                 ? Arrays.asList(write.argument(1), write.argument(2))
                 : Arrays.asList(Members.get(write.argument(1), "getXid"),
                         Members.get(write.argument(1), "getBranchId"));

@@ -52,6 +52,8 @@ final class FencedWork {
     /** That of the first write, which is the fence row. */
     private @Nullable Connection fenced;
     private @Nullable FenceRow row;
+    /** Null in a Try or Cancel. */
+    private @Nullable EmptyConfirms confirm;
     /** The open Spring transactions that have joined that of the fence. */
     private int joined;
     /** That of the outermost of them, which Spring ignores. */
@@ -82,7 +84,7 @@ final class FencedWork {
                 FenceRow.hooks(row -> Optional.ofNullable(CURRENT.get()).ifPresent(current -> current.row = row)));
         for (String handler : Seata.FENCE_HANDLERS) {
             hooks.add(Hook.onSeata(handler, "prepareFence",
-                    call -> enter((String) call.argument(0), (String) call.argument(2), Submitter.FENCED_TRY)));
+                    FencedWork::enterTry));
             hooks.add(Hook.onSeata(handler, ElementMatchers.namedOneOf("commitFence", "rollbackFence"),
                     call -> PhaseTwo.current().map(phase -> enterPhaseTwo(call, phase)).orElse(null)));
         }
@@ -171,10 +173,19 @@ final class FencedWork {
         return insertedTables.contains(table);
     }
 
+    private static Completion enterTry(Call call) {
+        EmptyConfirms.noteTry(call.argument(0), call.argument(1));
+        return enter((String) call.argument(0), (String) call.argument(2), Submitter.FENCED_TRY);
+    }
+
     private static Completion enterPhaseTwo(Call call, PhaseTwo phase) {
         Method method = (Method) call.argument(0);
         Completion leave = enter(phase.xid, phase.action, Submitter.FENCED_PHASE_TWO);
-        Objects.requireNonNull(CURRENT.get()).advice.expectPhaseTwo(call.argument(1), method.getName());
+        FencedWork work = Objects.requireNonNull(CURRENT.get());
+        work.advice.expectPhaseTwo(call.argument(1), method.getName());
+        if (call.name().equals("commitFence")) {
+            work.confirm = EmptyConfirms.beginAttempt(phase.action, call.argument(2), call.argument(3));
+        }
         FencedSessions.enterMethod(call.argument(1), method.getName());
         return leave;
     }
@@ -261,8 +272,9 @@ final class FencedWork {
                     "the action " + action + " would get a phase 2 without its Try. Let no aspect or cache skip it,"
                             + " and implement it in a class that has or inherits its annotation"));
         }
-        if (!hasChangedRows && (hasMissedRows || !hasRunRoutine) && !Waiver.EMPTY_TRY.lists(action)
-                && !Waiver.PARTIAL_FENCE.lists(action)) {
+        if (hasChangedRows || hasRunRoutine && !hasMissedRows) {
+            Optional.ofNullable(confirm).ifPresent(EmptyConfirms::noteWrite);
+        } else if ((confirm != null || !Waiver.EMPTY_TRY.lists(action)) && !Waiver.PARTIAL_FENCE.lists(action)) {
             reviewWithoutChanges();
         }
     }
@@ -274,10 +286,19 @@ final class FencedWork {
                     + " duplicate. An upsert that overwrites does not count, so use a plain INSERT. A batch needs a driver that counts its rows. If it never reserves anything, as for a credit, list it in "
                     + Waiver.EMPTY_TRY.property()));
         }
-        if (hasMissedRows && !Waiver.EMPTY_PHASE_TWO.lists(action)) {
+        if (Waiver.EMPTY_PHASE_TWO.lists(action) || row != null && !row.isUpdate) {
+            return;
+        }
+        if (hasMissedRows) {
             throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
                     + " has found no row to change, so the reservation of its Try may remain. Throw after an SQL error, and pass all keys and the tenant in the"
-                    + " context. A batch needs a driver that counts its rows. If that is expected, list it in "
+                    + " context. A batch needs a driver that counts its rows, and useAffectedRows must be off. If that is expected, list it in "
+                    + Waiver.EMPTY_PHASE_TWO.property()));
+        }
+        if (confirm == null || !confirm.admit()) {
+            throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
+                    + " has written nothing, so the reservation of its Try may remain. Do not let it depend on the memory of a"
+                    + " process, such as a ResultHolder: it can be repeated, or run elsewhere. If it has no work, list it in "
                     + Waiver.EMPTY_PHASE_TWO.property()));
         }
     }

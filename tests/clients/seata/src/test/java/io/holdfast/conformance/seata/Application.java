@@ -64,7 +64,8 @@ final class Application implements AutoCloseable {
                 "-Ddriver.application=" + name, "-Ddriver.url=" + dialect.driverUrl()));
         // These general checks would hide the specific ones. SeataAgentIsolationIT enables them.
         arguments.addAll(List.of("-Dholdfast.agent.unlockedTables=*", "-Dholdfast.agent.actionsWithoutFence=*",
-                "-Dholdfast.agent.acceptSharedXaBranches=true", "-Dholdfast.agent.actionsWithEmptyTry=fenced"));
+                "-Dholdfast.agent.acceptSharedXaBranches=true", "-Dholdfast.agent.actionsWithEmptyTry=fenced",
+                "-Dholdfast.agent.actionsWithEmptyPhaseTwo=fenced"));
         // The driver receives xids in its commands. SeataAgentXidSourcesIT enables this check.
         arguments.add("-Dholdfast.agent.acceptHandedOverXids=true");
         arguments.addAll(List.of("-cp", version.classPath() + File.pathSeparator + Workspace.DRIVER));

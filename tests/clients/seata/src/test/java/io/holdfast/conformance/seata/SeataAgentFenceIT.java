@@ -135,9 +135,7 @@ class SeataAgentFenceIT {
     void confirmThatMissesItsReservationIsRepeated() throws Exception {
         String refusal = "has found no row to change";
         String miss = "update account set balance = 0 where id = 'of another tenant'";
-        try (Application strict = new Application(ClientVersion.SELECTED, "strict", dialect, List.of(server),
-                Application.WITH_AGENT, "driver.mode=none", "driver.actions=Fenced",
-                "holdfast.agent.actionsWithEmptyTry=")) {
+        try (Application strict = startStrict("driver.repeatedConfirm=insert into tally values (7)")) {
             String xid = strict.begin();
             strict.scenario(xid, "Fenced.confirming", account.update(5), miss, account.update(5));
             assertThat(strict.commit(xid)).isEqualTo("Committed");
@@ -158,6 +156,42 @@ class SeataAgentFenceIT {
                 assertThat(strict.output().substring(logged)).contains(refusal);
             }
         }
+    }
+
+    @Test
+    void phaseTwoThatMayHaveLostItsTryIsRepeated() throws Exception {
+        String refusal = "has written nothing";
+        try (Application strict = startStrict("holdfast.agent.actionsWithEmptyTry=")) {
+            String repeated = strict.begin();
+            strict.scenario(repeated, "Fenced.confirming", account.update(5), "select failure");
+            strict.commit(repeated);
+            assertThat(strict.output()).contains(refusal);
+            assertThat(strict.status(repeated)).isNotEqualTo("Committed");
+
+            // Its first attempt shows that the Confirm of this action has no work.
+            String first = strict.begin();
+            strict.scenario(first, "Fenced.execute", account.update(5));
+            assertThat(strict.commit(first)).isEqualTo("Committed");
+            Eventually.eventually(() -> assertThat(strict.status(repeated)).isEqualTo("Committed"));
+
+            String declined = strict.begin();
+            strict.scenario(declined, "Fenced.confirming", account.update(5) + " and balance < 0");
+            strict.rollback(declined);
+            assertThat(strict.status(declined)).isEqualTo("Rollbacked");
+
+            int logged = strict.output().length();
+            String cancelled = strict.begin();
+            strict.scenario(cancelled, "Fenced.execute", account.update(5));
+            strict.rollback(cancelled);
+            assertThat(strict.output().substring(logged)).contains(refusal);
+        }
+    }
+
+    /** Its own application id keeps the retries of one test from the next. */
+    private Application startStrict(String setting) throws Exception {
+        return new Application(ClientVersion.SELECTED, "strict-" + Database.newId().substring(0, 8), dialect,
+                List.of(server), Application.WITH_AGENT, "driver.mode=none", "driver.actions=Fenced",
+                "holdfast.agent.actionsWithEmptyPhaseTwo=", setting);
     }
 
     @Test
