@@ -65,9 +65,12 @@ final class ResourceCommands {
                     transaction);
         }
         if (!resource.locks().rows().isEmpty() && (resource.type() != ResourceType.AT
-                || enlist.branch().payload().sizeBytes() > 0 || enlist.branch().backwardUrl().isEmpty())) {
+                || enlist.branch().payload().sizeBytes() > LockRequest.MAX_PAYLOAD_BYTES
+                || enlist.branch().backwardUrl().isEmpty())) {
             return Reply.refused(ErrorCode.INVALID,
-                    "row locks require an AT branch with a rollback address and without a payload", transaction);
+                    "row locks require an AT branch with a rollback address and a payload of at most "
+                            + LockRequest.MAX_PAYLOAD_BYTES + " bytes",
+                    transaction);
         }
         Reply overLimit = limitRefusal(transaction, resource);
         return overLimit == null ? queue.admit(live, enlist) : overLimit;

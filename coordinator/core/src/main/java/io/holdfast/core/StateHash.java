@@ -197,6 +197,7 @@ final class StateHash {
         put(request.branch().branchId());
         put(request.branch().forwardUrl());
         put(request.branch().backwardUrl());
+        put(request.branch().payload().crc32c());
         resource(request.resource());
     }
 

@@ -243,7 +243,7 @@ final class TransactionTable {
         if (transaction.terms().kindTerms() instanceof KindTerms.Managed managed) {
             for (LockRequest request : managed.waiting()) {
                 // It also occupies a queue for each row.
-                bytes += 2 * request.resource().estimatedBytes();
+                bytes += 2 * request.resource().estimatedBytes() + request.branch().payload().sizeBytes();
             }
         }
         return bytes;

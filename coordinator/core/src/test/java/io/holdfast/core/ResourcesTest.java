@@ -105,6 +105,22 @@ class ResourcesTest {
     }
 
     @Test
+    void aWaitingRequestKeepsItsLimitedPayload() {
+        lock(GID, "1");
+        Resource resource = new Resource(ResourceType.AT, "db", CLIENT, rows("db", "1"), false);
+        Payload largest = Payload.of(new byte[LockRequest.MAX_PAYLOAD_BYTES]);
+        Payload oversized = Payload.of(new byte[LockRequest.MAX_PAYLOAD_BYTES + 1]);
+        assertRefused(s.apply(new Command.Enlist("second", new BranchSpec("a", "seata:x", "seata:x", oversized),
+                resource, WAIT_MILLIS)), ErrorCode.INVALID);
+        s.apply(new Command.Enlist("second", new BranchSpec("b", "seata:x", "seata:x", largest), resource,
+                WAIT_MILLIS));
+
+        conclude(GID, Decision.CONFIRM);
+
+        assertThat(s.last.kept()).extracting(Outcome.StoredPayload::payload).containsExactly(largest);
+    }
+
+    @Test
     void aWaitEndsAndFreesTheQueue() {
         lock(GID, "1");
         lock("second", "1", "2");

@@ -126,7 +126,7 @@ final class ResourceApplication {
 
     private void update(List<HotRow> rows, int attempts, Runnable next) {
         RowLocks locks = HotRow.locks(rows, random.nextBoolean());
-        Command.Enlist enlist = enlist(ResourceType.AT, locks.database(), locks, Payload.EMPTY);
+        Command.Enlist enlist = enlist(ResourceType.AT, locks.database(), locks, drawPayload());
         new BranchRegistration(world, requests, random, enlist, isRegistered -> {
             if (!isRegistered && attempts > 1) {
                 world.schedule.after(random.nextInt(MAX_THINK_MILLIS), () -> update(rows, attempts - 1, next));

@@ -31,7 +31,8 @@ record RandomKinds(Random random, Supplier<String> texts) {
             case 4 ->
                 new KindTerms.StateMachine(callback(), pick(RecoveryDirection.values()), callback().afterMillis());
             case 5 -> new KindTerms.Managed(random.nextBoolean(), random.nextBoolean(), some(() -> new LockRequest(
-                    millis(), millis(), new BranchSpec(texts.get(), texts.get(), texts.get(), Payload.EMPTY),
+                    millis(), millis(),
+                    new BranchSpec(texts.get(), texts.get(), texts.get(), Payload.of(new byte[]{1, 2})),
                     resource())), random.nextBoolean() ? resource() : null, false);
             default -> KindTerms.of(mode);
         };

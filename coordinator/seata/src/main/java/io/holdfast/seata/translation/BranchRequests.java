@@ -167,8 +167,9 @@ final class BranchRequests {
         Resource resource = new Resource(type, id, invocation.origin(), isAt ? locks(id, request) : RowLocks.NONE,
                 false);
         String address = Addresses.of(type, invocation.client().application(), id);
+        // Only the agent reads the data of an AT branch in phase 2.
         BranchSpec branch = new BranchSpec(Long.toString(invocation.newId()), type == ResourceType.SAGA ? "" : address,
-                address, isAt ? Payload.EMPTY : payload(request.data()));
+                address, isAt && !invocation.client().hasAgent() ? Payload.EMPTY : payload(request.data()));
         ConflictPolicy policy = new ConflictPolicy(invocation, request, options);
         int waitMillis = isAt ? policy.waitMillis() : 0;
         CompletableFuture<?> consistent = CompletionReview.isAction(resource)
