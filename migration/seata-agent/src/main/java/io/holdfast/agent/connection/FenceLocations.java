@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.BranchNote;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.table.Location;
@@ -11,6 +12,8 @@ import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Matcher;
@@ -20,37 +23,36 @@ import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the location of the fence with each branch. Elsewhere, as in another deployment or on a connection whose schema has changed, a Cancel
- * would find no fence row and succeed. Thread-safe.
+ * Stores the location and table of the fence with each branch. Elsewhere, as in another deployment or on a connection whose schema has changed,
+ * a Cancel would find no fence row and succeed. Thread-safe.
  */
 final class FenceLocations {
 
-    /** The client reads only the member {@code actionContext} of the data. */
-    private static final String MEMBER = "\"holdfastFence\":\"";
-    private static final Pattern STORED = Pattern.compile("^\\{" + MEMBER + "([^\"]++)");
     private static final Pattern USES_FENCE = Pattern.compile("\"useTCCFence\"\\s*+:\\s*+true");
     private static final Pattern ACTION = Pattern.compile("\"actionName\"\\s*+:\\s*+\"([^\"]++)");
 
     private static volatile @Nullable DataSource source;
+    private static volatile @Nullable Class<?> handler;
 
     private FenceLocations() {
     }
 
     static List<Hook> hooks() {
-        List<Hook> hooks = new ArrayList<>(Arrays.asList(
+        List<Hook> hooks = new ArrayList<>(Arrays.asList(FenceTableName.hook(),
                 Hook.onSeata("rm.AbstractResourceManager", ElementMatchers.namedOneOf("branchRegister", "branchReport"),
                         FenceLocations::store),
                 Hook.onSeata("rm.tcc.store.db.TCCFenceStoreDataBaseDAO", "queryTCCFenceDO", FenceLocations::findRow),
                 Hook.onSeata("integration.tx.api.fence.store.db.CommonFenceStoreDataBaseDAO", "queryCommonFenceDO",
                         FenceLocations::findRow)));
         Seata.FENCE_HANDLERS
-                .forEach(handler -> hooks.add(Hook.onSeata(handler, "setDataSource", FenceLocations::configure)));
+                .forEach(name -> hooks.add(Hook.onSeata(name, "setDataSource", FenceLocations::configure)));
         return hooks;
     }
 
     /** Later, the pool can return a connection whose schema a borrower has changed. */
     private static @Nullable Completion configure(Call call) {
         DataSource configured = (DataSource) call.arguments()[0];
+        handler = call.type();
         source = configured;
         try {
             if (configured != null) {
@@ -69,8 +71,9 @@ final class FenceLocations {
         String data = (String) request.arguments()[4];
         if (fence != null && data != null && data.startsWith("{") && USES_FENCE.matcher(data).find()
                 && isCovered(data)) {
-            RoutedActions.defaultOf(fence).ifPresent(location -> request.arguments()[4] = "{" + MEMBER
-                    + location.fingerprint() + "\"," + data.substring(1));
+            String named = BranchNote.FENCE_TABLE.addTo(data, FenceTableName.of(Objects.requireNonNull(handler)));
+            request.arguments()[4] = RoutedActions.defaultOf(fence)
+                    .map(location -> BranchNote.FENCE_LOCATION.addTo(named, location.fingerprint())).orElse(named);
         }
         return null;
     }
@@ -81,16 +84,28 @@ final class FenceLocations {
     }
 
     private static @Nullable Completion findRow(Call query) {
-        Matcher stored = STORED.matcher(PhaseTwo.current().filter(call -> !Waiver.PARTIAL_FENCE.lists(call.action))
-                .map(call -> call.data).orElse(""));
-        return stored.find() ? () -> {
+        String data = PhaseTwo.current().filter(call -> !Waiver.PARTIAL_FENCE.lists(call.action))
+                .map(call -> call.data).orElse("");
+        return () -> {
             if (query.failure() == null && query.result() == null) {
-                require(stored.group(1), (Connection) query.argument(0));
+                requireTable(FenceTableName.in(query.target()), data);
+                Optional<String> fingerprint = BranchNote.FENCE_LOCATION.in(data);
+                if (fingerprint.isPresent()) {
+                    requireLocation(fingerprint.get(), (Connection) query.argument(0));
+                }
             }
-        } : null;
+        };
     }
 
-    private static void require(String fingerprint, Connection connection) throws Exception {
+    private static void requireTable(String table, String data) {
+        BranchNote.FENCE_TABLE.differingFrom(table, data).ifPresent(original -> {
+            throw new IllegalStateException(Veto.refuse("phase 2 finds no fence row in " + table
+                    + ", but its Try has used the table " + original
+                    + ". Restore the log-table-name of the fence until its branches have ended"));
+        });
+    }
+
+    private static void requireLocation(String fingerprint, Connection connection) throws Exception {
         Completion leave = Scope.INTERNAL.enter();
         try {
             Location actual = RoutedActions.locationOf(connection).orElse(null);

@@ -66,7 +66,7 @@ final class FenceRow {
     private List<List<String>> read() throws Exception {
         Completion leave = Scope.INTERNAL.enter();
         try {
-            return Queries.rows(connection, "select status, gmt_modified from " + Members.field(store, "logTableName")
+            return Queries.rows(connection, "select status, gmt_modified from " + FenceTableName.in(store)
                     + " where xid = ? and branch_id = ? for update", key);
         } finally {
             leave.run();

@@ -21,7 +21,7 @@ public final class DeclarationChecks {
         hooks.addAll(ContextConversions.hooks());
         hooks.addAll(GeneratedMethods.hooks());
         hooks.addAll(Fence.hooks());
-        hooks.addAll(FenceStore.hooks());
+        hooks.addAll(FenceCleanup.hooks());
         hooks.add(Hook.onSeata("rm.DefaultResourceManager", "registerResource", ActionResource::register));
         hooks.add(Hook.on(AnnotatedTypes::contains, ElementMatchers.failSafe(Declaration::exists),
                 DeclarationChecks::enterBody));

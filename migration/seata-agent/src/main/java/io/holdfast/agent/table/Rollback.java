@@ -61,7 +61,9 @@ final class Rollback {
     static @Nullable Completion onMissingUndoLog(Call call) throws SQLException {
         Rollback rollback = CURRENT.get();
         if (rollback != null) {
-            requireUsable(new Session(rollback.dataSource, (Connection) call.argument(3)));
+            Session session = new Session(rollback.dataSource, (Connection) call.argument(3));
+            requireUsable(session);
+            RollbackLocations.requireThatOfWriter(session);
         }
         return null;
     }

@@ -3,10 +3,14 @@ package io.holdfast.agent.table;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.protocol.BranchNote;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +21,7 @@ final class RollbackLocations {
     /** By resource ID. The client also keeps each resource until the process ends. */
     private static final Map<String, Location> LOCATIONS = new ConcurrentHashMap<>();
     private static final Set<String> AMBIGUOUS = ConcurrentHashMap.newKeySet();
+    private static final ThreadLocal<String> BRANCH_DATA = new ThreadLocal<>();
 
     private RollbackLocations() {
     }
@@ -58,6 +63,40 @@ final class RollbackLocations {
             }
         }
         return null;
+    }
+
+    /** The rollback can reach a process with another configuration. */
+    static @Nullable Completion onBranch(Call registration) {
+        Location location = LOCATIONS.get(String.valueOf(registration.arguments()[1]));
+        if (location != null && String.valueOf(registration.arguments()[0]).equals(Seata.Mode.AT.name())) {
+            String data = BranchNote.UNDO_TABLE.addTo((String) registration.arguments()[4], undoTable());
+            registration.arguments()[4] = BranchNote.UNDO_LOCATION.addTo(data, location.fingerprint());
+        }
+        return null;
+    }
+
+    static Completion onRollback(Call call) {
+        return Scope.enter(BRANCH_DATA, Objects.toString(call.arguments()[4], ""));
+    }
+
+    /** For a rollback that has found no undo log. */
+    static void requireThatOfWriter(Session session) throws SQLException {
+        String data = Objects.toString(BRANCH_DATA.get(), "");
+        Optional<String> table = BranchNote.UNDO_TABLE.differingFrom(undoTable(), data);
+        if (table.isPresent()) {
+            throw new Refusal("a rollback finds no undo log in " + undoTable() + ", but its branch has used the table "
+                    + table.get() + "; restore client.undo.logTable until its transactions have ended");
+        }
+        Optional<String> fingerprint = BranchNote.UNDO_LOCATION.in(data);
+        Location actual = session.location();
+        if (fingerprint.isPresent() && !actual.matches(fingerprint.get())) {
+            throw new Refusal("a rollback finds no undo log in " + actual + ", but its branch has used another schema;"
+                    + " restore the user and search path until its transactions have ended, and name currentSchema in each URL");
+        }
+    }
+
+    static String undoTable() {
+        return String.valueOf(Members.field(Seata.type(ClientClasses.UNDO_LOGS), "UNDO_LOG_TABLE_NAME"));
     }
 
     static void require(Session session) throws SQLException {

@@ -71,7 +71,7 @@ final class TableAdmission {
     }
 
     private static void requireUndoLog(Session session) throws SQLException {
-        String name = String.valueOf(Members.field(Seata.type(ClientClasses.UNDO_LOGS), "UNDO_LOG_TABLE_NAME"));
+        String name = RollbackLocations.undoTable();
         requireBaseTable(session, name);
         if (!session.catalog.hasBranchKey(name)) {
             throw new Refusal(

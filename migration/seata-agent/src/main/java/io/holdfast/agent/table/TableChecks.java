@@ -16,6 +16,8 @@ public final class TableChecks {
     public static List<Hook> hooks() {
         return Arrays.asList(
                 Hook.onSeata("rm.datasource.DataSourceManager", "registerResource", RollbackLocations::onRegistration),
+                Hook.onSeata("rm.AbstractResourceManager", "branchRegister", RollbackLocations::onBranch),
+                Hook.onSeata("rm.datasource.DataSourceManager", "branchRollback", RollbackLocations::onRollback),
                 Hook.onSeata("rm.datasource.exec.AbstractDMLBaseExecutor", EXECUTE, Write::onExecution),
                 // The executor of upserts, which has had two names, does not call the method that it overrides.
                 Hook.onSeata("rm.datasource.exec.mysql.MySQLInsertOrUpdateExecutor", EXECUTE, Write::onExecution)

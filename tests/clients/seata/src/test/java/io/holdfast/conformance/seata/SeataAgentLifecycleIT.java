@@ -124,9 +124,16 @@ class SeataAgentLifecycleIT {
                     "insert into stock_fence_log values ('" + xid + "', 1, 'other', 3, '2020-01-01', '2020-01-01')");
             assertThat(ledger.scenario("", "RenamedFence.clean")).isEqualTo("1");
         }
+        database.execute(Database.FENCE_TABLE.replace("tcc_fence_log", "later_fence_log"));
+        try (Application ledger = launch(Application.WITH_AGENT, "driver.actions=Fenced")) {
+            ledger.scenario("", "RenamedFence.configure", "later_fence_log");
+            decide(Requests.rollback(xid));
+
+            eventually(() -> assertThat(ledger.output()).contains("its Try has used the table stock_fence_log"));
+            assertThat(database.column("select status from later_fence_log")).isEmpty();
+        }
         try (Application ledger = launch(Application.WITH_AGENT, "driver.actions=Fenced")) {
             ledger.scenario("", "RenamedFence.configure", "stock_fence_log");
-            decide(Requests.rollback(xid));
 
             eventually(() -> assertThat(database.column("select status from stock_fence_log")).containsExactly("3"));
         }

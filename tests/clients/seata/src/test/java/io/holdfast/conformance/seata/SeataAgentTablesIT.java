@@ -246,6 +246,36 @@ class SeataAgentTablesIT {
     }
 
     @Test
+    void rollbackWaitsForTheUndoTableOfItsWriter() throws Exception {
+        database.execute("create table other_log " + either("like undo_log", "(like undo_log including all)"),
+                "create sequence other_log_id_seq");
+        assertRollbackWaitsFor("client.undo.logTable=other_log", "its branch has used the table other_log");
+    }
+
+    @Test
+    void rollbackWaitsForTheSchemaOfItsWriter() throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL, "the resource ID of MariaDB names the schema");
+        database.execute("alter database shapes set search_path = tenant, public");
+        try {
+            assertRollbackWaitsFor("client.undo.logTable=undo_log", "its branch has used another schema");
+        } finally {
+            database.execute("alter database shapes reset search_path");
+        }
+    }
+
+    private void assertRollbackWaitsFor(String setting, String reason) throws Exception {
+        String table = table("int", "1");
+        String xid = shop.begin();
+        try (Application writer = application(setting)) {
+            writer.scenario(xid, "Tables.run", on(table, UPDATE));
+        }
+
+        assertThat(shop.rollback(xid)).isNotEqualTo("Rollbacked");
+        eventually(() -> assertThat(shop.output()).contains(reason));
+        assertThat(rows(table)).containsExactly("1 1 1");
+    }
+
+    @Test
     void undoLogCannotGoToAnotherSchemaThanItsWrite() throws Exception {
         String table = table("int", "1");
         String xid = shop.begin();
