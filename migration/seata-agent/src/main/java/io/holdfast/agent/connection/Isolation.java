@@ -250,6 +250,9 @@ final class Isolation {
                             ? "Send one statement at a time, or batch a PreparedStatement"
                             : "Select one row by a unique key, without a function");
         }
+        if (mode == Participation.AT && text != null) {
+            access.requireReliableVersion(table, text);
+        }
     }
 
     private void after(Call call, String table) throws SQLException {

@@ -72,6 +72,16 @@ final class TableAccess {
                 .anyMatch(selection::determines);
     }
 
+    /** A rollback restores the version, so the next write repeats the one that an outside read may have seen. */
+    void requireReliableVersion(String table, String text) throws SQLException {
+        if (Waiver.UNCOMMITTED_READS.lists(table) && !HeldLocks.include(connection, table)
+                && RowSelection.of(text, isPostgres).filter(RowSelection::comparesVersion).isPresent()) {
+            throw new SQLException(Veto.refuse("a version of " + table + " that was read under "
+                    + Waiver.UNCOMMITTED_READS.property() + " may stem from a write that was rolled back."
+                    + " Read the row with FOR UPDATE in this local transaction, and apply the change to that result"));
+        }
+    }
+
     SQLException refuse(String table, String problem, String remedy) {
         return new SQLException(Veto.refuse(describe(table, problem, remedy)));
     }

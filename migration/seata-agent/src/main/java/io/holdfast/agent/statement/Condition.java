@@ -56,6 +56,10 @@ final class Condition {
         return key.stream().allMatch(column -> equalities.containsKey(column) || castEqualities.contains(column));
     }
 
+    boolean equatesColumn(Pattern name) {
+        return equalities.keySet().stream().anyMatch(column -> name.matcher(column).matches());
+    }
+
     /** For a column that this condition {@link #determines}. */
     @Nullable
     Object valueOf(String column, Map<Integer, Object> parameters) {

@@ -3,6 +3,7 @@ package io.holdfast.agent.statement;
 import io.holdfast.agent.cache.SqlCache;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import net.sf.jsqlparser.expression.Expression;
 import net.sf.jsqlparser.schema.Table;
 import net.sf.jsqlparser.statement.Statement;
@@ -16,6 +17,8 @@ public final class RowSelection {
 
     private static final SqlCache<Optional<RowSelection>> CACHE = new SqlCache<>(
             (sql, isPostgres) -> Optional.ofNullable(of(Effects.parse(new SqlText(sql, isPostgres)))));
+
+    private static final Pattern VERSION = Pattern.compile("(.*_)?(version|revision)");
 
     /** As the statement spells it. */
     public final String table;
@@ -33,6 +36,11 @@ public final class RowSelection {
 
     public boolean determines(List<String> key) {
         return condition.selectsOneRow(key);
+    }
+
+    /** Whether it looks like an optimistic lock, by the name of a column. */
+    public boolean comparesVersion() {
+        return condition.equatesColumn(VERSION);
     }
 
     private static @Nullable RowSelection of(@Nullable Statement statement) {

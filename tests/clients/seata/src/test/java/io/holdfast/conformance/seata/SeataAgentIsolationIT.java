@@ -51,6 +51,7 @@ class SeataAgentIsolationIT {
         if (!SHOPS.containsKey(key)) {
             deployment.orders.execute("create table if not exists region (id int primary key)",
                     "create table if not exists entry (id varchar(64) primary key, owner varchar(64))",
+                    "create table if not exists draft (id varchar(64) primary key, version int)",
                     "create table if not exists receipt (id varchar(64) primary key, code varchar(64) unique)");
             // A server that knows the accounts as an AT table keeps XA branches from them.
             Server server = Deployment.launchServer();
@@ -60,7 +61,7 @@ class SeataAgentIsolationIT {
                             Application.WITH_AGENT, "driver.mode=" + mode,
                             "driver.actions=Scripted",
                             "holdfast.agent.unlockedTables=region,heading", "holdfast.agent.ownedTables=Entry:Account",
-                            "holdfast.agent.uncommittedReads=receipt",
+                            "holdfast.agent.uncommittedReads=receipt,draft",
                             "holdfast.agent.actionsWithoutFence=", "holdfast.agent.unmanagedFunctions=next_key"));
         }
         shop = SHOPS.get(key);
@@ -99,6 +100,18 @@ class SeataAgentIsolationIT {
                 withId("delete from receipt where (code = ID)"), "commit");
         assertCommits("select 1", withId("select id from account where ID = id for update"), write);
         assertThat(account.balance()).isEqualTo(102);
+    }
+
+    @Test
+    void versionFromAnUncommittedReadIsNoLock() throws Exception {
+        start("at");
+        assertCommits(withId("insert into draft (id, version) values (ID, 1)"));
+        String update = withId("update draft set version = 2 where id = ID and version = 1");
+
+        assertRefused("may stem from a write that was rolled back", update);
+        assertCommits("begin", withId("select version from draft where id = ID for update"), update, "commit");
+
+        assertThat(deployment.orders.column(withId("select version from draft where id = ID"))).containsExactly("2");
     }
 
     @ParameterizedTest
