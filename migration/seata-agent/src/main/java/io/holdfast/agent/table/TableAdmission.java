@@ -1,7 +1,5 @@
 package io.holdfast.agent.table;
 
-import io.holdfast.agent.hook.Members;
-import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.RecentVerdicts;
 import java.sql.SQLException;
