@@ -105,7 +105,7 @@ final class BranchRequests {
                     || transaction != null && Statuses.isCommitted(transaction)
                             ? incidents
                                     .record(Incident.REFUSED_BRANCH, veto.xid(), "refused", invocation.origin(),
-                                            Payload.EMPTY)
+                                            Payload.of(reason.getBytes(StandardCharsets.UTF_8)))
                                     .thenApply(recorded -> Messages.branchReported())
                             : CompletableFuture.completedFuture(Messages.branchReported());
         });

@@ -89,8 +89,8 @@ public enum Incident {
             "a state machine has failed without a compensation, although a sub-machine or an earlier attempt"
                     + " may have taken effect. Check seata_state_inst against the business data, then settle this transaction"),
     REFUSED_BRANCH(
-            "a branch or state was refused, but its transaction can end with wrong data. The log of its client,"
-                    + " or a warning in that of the server, names the reason. Check the business data, then settle this transaction"),
+            "a branch or state was refused, but its transaction can end with wrong data. The payload, or else"
+                    + " the log of its client, names the reason. Check the business data, then settle this transaction"),
     CONFIRM_WITHOUT_TRY("a transaction has committed with a TCC branch whose registration or Try may have failed, so a"
             + " retried action may be confirmed twice. Check the business data, then settle this transaction"),
     LOST_REPORT(

@@ -44,6 +44,8 @@ class SeataAgentIT {
 
             shop.scenario(committed, "Vetoes.cast", "too late");
             eventually(() -> assertThat(server.output()).contains(committed + ":late:refused"));
+            assertThat(server.get("transactions/" + committed + ":late:refused/branches/REFUSED_BRANCH/payload")
+                    .path("content").asText()).contains("too late");
         }
     }
 }
