@@ -123,6 +123,15 @@ public final class Declarations {
             case "composed" -> bean.composed(write);
             case "interface" -> new Implementation().accept(write);
             case "superclass" -> new Child().run(write);
+            case "inherited" -> asBean(beans, new Heir()).run(write);
+            case "template" -> asBean(beans, new Heir()).runSealed(write);
+            case "inheritedForInterface" -> asBean(beans, new Adapter()).accept(write);
+            case "lambda" -> Declarations.<Generic<Runnable>>asBean(beans, Runnable::run).accept(write);
+            case "inheritedWithin" -> bean.required(() -> asBean(beans, new Heir()).run(write));
+            case "plainBase" -> {
+                asBean(beans, new Heir());
+                new Plain().run(write);
+            }
             case "unlocked" -> unproxied.locked(write);
             case "notSeparate" -> bean.separate(() -> unproxied.separate(write));
             case "notSuspended" -> bean.required(() -> discard(() -> unproxied.suspended(write)));
@@ -138,6 +147,12 @@ public final class Declarations {
             default -> throw new IllegalArgumentException(arguments[0]);
         }
         return "";
+    }
+
+    /** Returns the bean without any proxy, as if the client had skipped it. */
+    private static <T> T asBean(ApplicationContext beans, T bean) {
+        beans.getAutowireCapableBeanFactory().initializeBean(bean, "skippedConfig");
+        return bean;
     }
 
     private static void afterCommit(Runnable work) {
@@ -195,6 +210,25 @@ public final class Declarations {
             work.run();
         }
     }
+
+    static class Plain {
+        public void run(Runnable work) {
+            work.run();
+        }
+
+        public final void runSealed(Runnable work) {
+            work.run();
+        }
+
+        public void accept(Runnable work) {
+            work.run();
+        }
+    }
+
+    @GlobalTransactional
+    public static class Heir extends Plain {}
+
+    static class Adapter extends Plain implements Generic<Runnable> {}
 
     public static class Bean {
 

@@ -22,6 +22,15 @@ final class AnnotatedTypes {
         }
     }
 
+    static boolean contains(Class<?> loaded) {
+        try {
+            return PLAIN.get(loaded.getName()) == null && contains(TypeDescription.ForLoadedType.of(loaded));
+        } catch (LinkageError e) {
+            // A method mentions a missing class, so the client cannot read the annotations either.
+            return false;
+        }
+    }
+
     private static boolean isAnnotated(TypeDescription type) {
         if (Types.isLibrary(type.getName())) {
             return false;

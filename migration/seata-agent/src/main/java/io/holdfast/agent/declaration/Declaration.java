@@ -62,9 +62,11 @@ final class Declaration {
     }
 
     static boolean exists(MethodDescription method) {
-        Declaration declaration = new Declaration(method.getDeclaringType(), method);
-        return !method.isSynthetic() && (declaration.transaction != null || declaration.needsLock
-                || !declaration.actionNames.isEmpty());
+        return !method.isSynthetic() && new Declaration(method.getDeclaringType(), method).applies();
+    }
+
+    boolean applies() {
+        return transaction != null || needsLock || !actionNames.isEmpty();
     }
 
     /** The class of the target decides, because it can override the annotations. */

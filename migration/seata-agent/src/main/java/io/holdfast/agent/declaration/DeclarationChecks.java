@@ -23,6 +23,7 @@ public final class DeclarationChecks {
         hooks.addAll(Fence.hooks());
         hooks.addAll(FenceCleanup.hooks());
         hooks.add(Hook.onSeata("rm.DefaultResourceManager", "registerResource", ActionResource::register));
+        hooks.addAll(new InheritedBodies(DeclarationChecks::enterBody).hooks());
         hooks.add(Hook.on(AnnotatedTypes::contains, ElementMatchers.failSafe(Declaration::exists),
                 DeclarationChecks::enterBody));
         return hooks;

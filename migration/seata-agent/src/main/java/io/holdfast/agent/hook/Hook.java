@@ -17,7 +17,7 @@ public final class Hook {
     final Interceptor interceptor;
     final boolean isRequired;
 
-    private Hook(AgentBuilder.RawMatcher types, ElementMatcher<? super MethodDescription> methods,
+    Hook(AgentBuilder.RawMatcher types, ElementMatcher<? super MethodDescription> methods,
             Interceptor interceptor, boolean isRequired) {
         this.types = types;
         this.methods = method -> method.isMethod() && !method.isAbstract() && !method.isBridge()

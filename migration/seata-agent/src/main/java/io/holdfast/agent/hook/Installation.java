@@ -1,8 +1,12 @@
 package io.holdfast.agent.hook;
 
 import java.lang.instrument.Instrumentation;
+import java.lang.instrument.UnmodifiableClassException;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.dynamic.Nexus;
@@ -13,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** Applies the hooks to classes as they load, and records whether any could not be applied. Thread-safe. */
 public final class Installation {
 
+    private static final Set<Hook> REAPPLIED = new HashSet<>();
+
+    private static volatile @Nullable Instrumentation installed;
     private static volatile List<Hook> hooks = Collections.emptyList();
     private static volatile @Nullable String failure;
 
@@ -25,11 +32,34 @@ public final class Installation {
             return;
         }
         hooks = all;
+        installed = instrumentation;
         // This unused feature calls Unsafe, about which Java 24 warns. Shading confines the property to our copy of Byte Buddy.
         System.setProperty(Nexus.PROPERTY, "true");
         ApplicationCode.install(instrumentation);
         new JdkInstallation().install(instrumentation, jdkHooks);
-        AgentBuilder builder = new AgentBuilder.Default().disableClassFormatChanges()
+        AgentBuilder builder = newBuilder();
+        for (int index = 0; index < all.size(); index++) {
+            builder = builder.type(all.get(index).types).transform(transformer(index));
+        }
+        builder.installOn(instrumentation);
+    }
+
+    /** Applies a hook to a loaded class, which it selects only now. */
+    static synchronized void reapply(Hook hook, Class<?> type) {
+        Instrumentation jvm = Objects.requireNonNull(installed);
+        if (REAPPLIED.add(hook)) {
+            jvm.addTransformer(newBuilder().type(hook.types).transform(transformer(hooks.indexOf(hook))).makeRaw(),
+                    true);
+        }
+        try {
+            jvm.retransformClasses(type);
+        } catch (UnmodifiableClassException | LinkageError e) {
+            fail("cannot instrument " + type.getName() + ": " + e);
+        }
+    }
+
+    private static AgentBuilder newBuilder() {
+        return new AgentBuilder.Default().disableClassFormatChanges()
                 .with(AgentBuilder.TypeStrategy.Default.DECORATE)
                 .ignore(ElementMatchers.nameStartsWith("io.holdfast.agent."))
                 .or(ElementMatchers.any(),
@@ -41,10 +71,6 @@ public final class Installation {
                         fail("cannot instrument " + name + ": " + cause);
                     }
                 });
-        for (int index = 0; index < all.size(); index++) {
-            builder = builder.type(all.get(index).types).transform(transformer(index));
-        }
-        builder.installOn(instrumentation);
     }
 
     private static AgentBuilder.Transformer transformer(int index) {

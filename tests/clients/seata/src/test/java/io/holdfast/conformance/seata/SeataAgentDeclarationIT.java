@@ -62,7 +62,7 @@ class SeataAgentDeclarationIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"proxied", "joined", "separate", "separateFailure", "suspended", "locked", "tolerated",
-            "completed", "lifecycle", "hookAfterInnerFailure"})
+            "completed", "lifecycle", "hookAfterInnerFailure", "inheritedWithin", "plainBase"})
     void correctMethodCommits(String usage) throws Exception {
         shop.scenario("", "Declarations.run", usage, account.update(5));
 
@@ -112,6 +112,10 @@ class SeataAgentDeclarationIT {
             composed,        has not applied
             interface,       has not applied
             superclass,      has not applied
+            inherited,       has not applied
+            template,        has not applied
+            lambda,          by a lambda
+            inheritedForInterface, has not applied
             unlocked,        has not applied @GlobalLock
             notSeparate,     REQUIRES_NEW
             notSuspended,    NOT_SUPPORTED
