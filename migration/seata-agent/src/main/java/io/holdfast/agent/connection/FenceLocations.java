@@ -7,13 +7,15 @@ import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.BranchNote;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.table.BranchLog;
 import io.holdfast.agent.table.Location;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Matcher;
@@ -84,17 +86,37 @@ final class FenceLocations {
     }
 
     private static @Nullable Completion findRow(Call query) {
-        String data = PhaseTwo.current().filter(call -> !Waiver.PARTIAL_FENCE.lists(call.action))
-                .map(call -> call.data).orElse("");
+        PhaseTwo phase = PhaseTwo.current().orElse(null);
+        if (phase == null || Waiver.PARTIAL_FENCE.lists(phase.action)) {
+            return null;
+        }
+        BranchLog.Search search = BranchLog.FENCE.beginSearch(phase.xid, (Long) query.argument(2));
         return () -> {
-            if (query.failure() == null && query.result() == null) {
-                requireTable(FenceTableName.in(query.target()), data);
-                Optional<String> fingerprint = BranchNote.FENCE_LOCATION.in(data);
-                if (fingerprint.isPresent()) {
-                    requireLocation(fingerprint.get(), (Connection) query.argument(0));
-                }
+            if (query.result() != null) {
+                search.end();
+            } else if (query.failure() == null) {
+                checkMiss(search, FenceTableName.in(query.target()), phase.data, (Connection) query.argument(0));
             }
         };
+    }
+
+    private static void checkMiss(BranchLog.Search search, String table, String data, Connection connection)
+            throws Exception {
+        requireTable(table, data);
+        Completion leave = Scope.INTERNAL.enter();
+        try {
+            Location actual = RoutedActions.locationOf(connection).orElse(null);
+            if (actual != null) {
+                BranchNote.FENCE_LOCATION.in(data).ifPresent(fingerprint -> requireLocation(fingerprint, actual));
+                DatabaseMetaData database = connection.getMetaData();
+                search.missIn(table, database.getConnection(), database.getDatabaseProductName().equals("PostgreSQL"));
+            }
+        } catch (SQLException e) {
+            // The client's method declares no checked exception.
+            throw new IllegalStateException(e.getMessage(), e);
+        } finally {
+            leave.run();
+        }
     }
 
     private static void requireTable(String table, String data) {
@@ -105,19 +127,13 @@ final class FenceLocations {
         });
     }
 
-    private static void requireLocation(String fingerprint, Connection connection) throws Exception {
-        Completion leave = Scope.INTERNAL.enter();
-        try {
-            Location actual = RoutedActions.locationOf(connection).orElse(null);
-            if (actual != null && !actual.matches(fingerprint)) {
-                throw new IllegalStateException(Veto.refuse("phase 2 finds no fence row in " + actual
-                        + ", but its Try has used another URL or schema. Give each deployment with a database of its own another"
-                        + " application id, and restore the schema of a connection before you close it. If the database has only"
-                        + " moved, list the action in " + Waiver.PARTIAL_FENCE.property()
-                        + " until its branches have ended"));
-            }
-        } finally {
-            leave.run();
+    private static void requireLocation(String fingerprint, Location actual) {
+        if (!actual.matches(fingerprint)) {
+            throw new IllegalStateException(Veto.refuse("phase 2 finds no fence row in " + actual
+                    + ", but its Try has used another URL or schema. Give each deployment with a database of its own another"
+                    + " application id, and restore the schema of a connection before you close it. If the database has only"
+                    + " moved, list the action in " + Waiver.PARTIAL_FENCE.property()
+                    + " until its branches have ended"));
         }
     }
 }

@@ -15,7 +15,7 @@ import java.util.Optional;
 final class FenceTransaction {
 
     private enum State {
-        OPEN, COMPLETING, LOST
+        OPEN, COMPLETING, COMMITTING, ROLLING_BACK, LOST
     }
 
     private final String action;
@@ -27,11 +27,20 @@ final class FenceTransaction {
 
     /** Spring is about to end it for the fence. */
     void complete() {
-        state = State.COMPLETING;
+        if (state != State.COMMITTING && state != State.ROLLING_BACK) {
+            state = State.COMPLETING;
+        }
+    }
+
+    boolean hasRequestedCommit() {
+        return state == State.COMMITTING;
     }
 
     /** A rollback proceeds, because a pool would otherwise reuse the open transaction. */
     void beforeEnd(Connection connection, boolean commits) throws SQLException {
+        if (state == State.COMPLETING) {
+            state = commits ? State.COMMITTING : State.ROLLING_BACK;
+        }
         if (state != State.OPEN) {
             return;
         }

@@ -13,6 +13,7 @@ import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.Upsert;
+import io.holdfast.agent.table.BranchLog;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -175,7 +176,15 @@ final class FencedWork {
 
     private static Completion enterTry(Call call) {
         EmptyConfirms.noteTry(call.argument(0), call.argument(1));
-        return enter((String) call.argument(0), (String) call.argument(2), Submitter.FENCED_TRY);
+        String xid = (String) call.argument(0);
+        Completion leave = enter(xid, (String) call.argument(2), Submitter.FENCED_TRY);
+        FenceTransaction transaction = Objects.requireNonNull(CURRENT.get()).transaction;
+        return () -> {
+            leave.run();
+            if (call.failure() == null && transaction.hasRequestedCommit()) {
+                BranchLog.FENCE.noteCommit(xid, (Long) call.argument(1));
+            }
+        };
     }
 
     private static Completion enterPhaseTwo(Call call, PhaseTwo phase) {

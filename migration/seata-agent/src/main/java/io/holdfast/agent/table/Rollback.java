@@ -25,13 +25,15 @@ final class Rollback {
     private static final ThreadLocal<Rollback> CURRENT = new ThreadLocal<>();
 
     private final Object dataSource;
+    private final BranchLog.Search search;
     private final Set<String> inspectedTables = new HashSet<>();
     private Map<?, ?> context = Collections.emptyMap();
     /** That of the current undo item, if it has several rows. */
     private @Nullable UndoOrder order;
 
-    private Rollback(Object dataSource) {
-        this.dataSource = dataSource;
+    private Rollback(Call undo) {
+        dataSource = undo.argument(0);
+        search = BranchLog.UNDO.beginSearch((String) undo.argument(1), (Long) undo.argument(2));
     }
 
     static void requireValidation() throws SQLException {
@@ -43,13 +45,13 @@ final class Rollback {
     }
 
     static @Nullable Completion onStart(Call call) {
-        Object dataSource = call.argument(0);
-        return Session.isSupported(dataSource) ? Scope.enter(CURRENT, new Rollback(dataSource)) : null;
+        return Session.isSupported(call.argument(0)) ? Scope.enter(CURRENT, new Rollback(call)) : null;
     }
 
     static @Nullable Completion onContext(Call call) {
         Rollback rollback = CURRENT.get();
         return rollback == null ? null : () -> {
+            rollback.search.end();
             Object parsed = call.result();
             rollback.context = parsed == null ? Collections.emptyMap() : (Map<?, ?>) parsed;
             // The client can start over in a new local transaction.
@@ -64,6 +66,7 @@ final class Rollback {
             Session session = new Session(rollback.dataSource, (Connection) call.argument(3));
             requireUsable(session);
             RollbackLocations.requireThatOfWriter(session);
+            rollback.search.missIn(RollbackLocations.undoTable(), session.connection, session.catalog.isPostgres());
         }
         return null;
     }

@@ -28,6 +28,8 @@ public final class TableChecks {
                 Hook.onSeata("rm.datasource.exec.BaseTransactionalExecutor", "prepareUndoLog", KeyLocks::onUndoItem),
                 Hook.onSeata(ClientClasses.UNDO_LOGS, "flushUndoLogs", RollbackLocations::onFlush),
                 Hook.onSeata(ClientClasses.UNDO_LOGS, "flushUndoLogs", TimeZones::onFlush),
+                Hook.onSeata(ClientClasses.UNDO_LOGS, "flushUndoLogs", UndoCommits::onFlush),
+                Hook.onSeata("rm.datasource.ConnectionProxy", "processGlobalTransactionCommit", UndoCommits::onCommit),
                 Hook.onSeata(ClientClasses.UNDO_LOGS, "buildContext", TimeZones::onNewContext),
                 Hook.onSeata(ClientClasses.UNDO_LOGS, "undo", Rollback::onStart),
                 Hook.onSeata(ClientClasses.UNDO_LOGS, "parseContext", Rollback::onContext),

@@ -305,6 +305,47 @@ class SeataAgentFenceIT {
         }
     }
 
+    @Test
+    void cancelWaitsForTheRowOfARotatedFence() throws Exception {
+        Database database = account.database();
+        try (Application deployment = startDeployment("orders")) {
+            String xid = shop.begin();
+            deployment.scenario(xid, "MovedFence.reserve", account.update(5));
+            database.execute("create table old_fence " + (dialect == Dialect.MARIADB
+                    ? "like tcc_fence_log"
+                    : "(like tcc_fence_log including all)"),
+                    "insert into old_fence select * from tcc_fence_log where xid = '" + xid + "'",
+                    "delete from tcc_fence_log where xid = '" + xid + "'");
+
+            assertThat(shop.rollback(xid)).isEqualTo("RollbackRetrying");
+            assertThat(deployment.output()).contains("has it; move the rows of " + xid);
+
+            database.execute("insert into tcc_fence_log select * from old_fence");
+            Eventually.eventually(
+                    () -> assertThat(database.column("select status from tcc_fence_log where xid = '" + xid + "'"))
+                            .containsExactly("3"));
+        } finally {
+            database.execute("drop table if exists old_fence");
+        }
+    }
+
+    @Test
+    void deletedFenceRowIsAnIncident() throws Exception {
+        try (Application deployment = startDeployment("orders")) {
+            String declined = shop.begin();
+            deployment.scenario(declined, "MovedFence.reserve", account.update(5) + " and balance < 0");
+            assertThat(shop.rollback(declined)).isEqualTo("Rollbacked");
+            String xid = shop.begin();
+            deployment.scenario(xid, "MovedFence.reserve", account.update(5));
+            account.database().execute("delete from tcc_fence_log where xid = '" + xid + "'");
+
+            shop.rollback(xid);
+
+            Eventually.eventually(() -> assertThat(server.output()).contains(xid + ":late:refused")
+                    .doesNotContain(declined + ":late:"));
+        }
+    }
+
     private Application startDeployment(String database) throws Exception {
         return new Application(ClientVersion.SELECTED, "regional", dialect, List.of(server), Application.WITH_AGENT,
                 "driver.mode=none", "driver.actions=Fenced", "driver.fenceDatabase=" + database);

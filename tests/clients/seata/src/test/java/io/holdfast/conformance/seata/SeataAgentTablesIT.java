@@ -263,6 +263,36 @@ class SeataAgentTablesIT {
         }
     }
 
+    @Test
+    void rollbackWaitsForTheRowsOfARotatedUndoLog() throws Exception {
+        String table = table("int", "1");
+        // A new process has not cached the list of similar tables.
+        try (Application writer = application("user.timezone=" + ZONE)) {
+            String xid = shop.begin();
+            writer.scenario(xid, "Tables.run", on(table, UPDATE));
+            database.execute("alter table undo_log rename to old_log",
+                    "create table undo_log " + either("like old_log", "(like old_log including all)"));
+            try {
+                assertThat(shop.rollback(xid)).isNotEqualTo("Rollbacked");
+                eventually(() -> assertThat(writer.output()).contains("has it; move the rows of " + xid));
+            } finally {
+                database.execute("alter table undo_log rename to new_log", "alter table old_log rename to undo_log",
+                        "drop table new_log");
+            }
+            eventually(() -> assertThat(rows(table)).containsExactly("1 0 1"));
+        }
+    }
+
+    @Test
+    void deletedUndoLogIsAnIncident() throws Exception {
+        String xid = write(table("int", "1"), UPDATE);
+        database.execute("delete from undo_log where xid = '" + xid + "'");
+
+        shop.rollback(xid);
+
+        eventually(() -> assertThat(server.output()).contains(xid + ":late:refused", "its undo log is missing"));
+    }
+
     private void assertRollbackWaitsFor(String setting, String reason) throws Exception {
         String table = table("int", "1");
         String xid = shop.begin();
