@@ -8,7 +8,6 @@ import javax.servlet.http.HttpServletRequest;
 import javax.servlet.http.HttpServletResponse;
 import javax.servlet.http.HttpServletResponseWrapper;
 import org.apache.seata.tm.TransactionManagerHolder;
-import org.springframework.beans.TypeMismatchException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.MethodParameter;
 import org.springframework.http.HttpOutputMessage;
@@ -26,9 +25,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.filter.CharacterEncodingFilter;
-import org.springframework.web.servlet.ModelAndView;
 import org.springframework.web.servlet.mvc.method.annotation.ResponseBodyAdvice;
-import org.springframework.web.servlet.mvc.support.DefaultHandlerExceptionResolver;
 
 /** A service that sends every response with the status 200. Its caller commits as soon as that is flushed. */
 @RestController
@@ -47,19 +44,6 @@ public record Envelopes(Runnable commit) {
         } catch (ExecutionException e) {
             return e.getMessage();
         }
-    }
-
-    /** Takes the xid. The resolver does what that of Spring 6.2 does for an exception that looks like a disconnected caller. */
-    static void discardFailure(ApplicationContext beans, String... xid) throws Exception {
-        DefaultHandlerExceptionResolver resolver = new DefaultHandlerExceptionResolver() {
-            @Override
-            protected ModelAndView handleTypeMismatch(TypeMismatchException failure, HttpServletRequest request,
-                    HttpServletResponse response, Object handler) {
-                return new ModelAndView();
-            }
-        };
-        MockMvcBuilders.standaloneSetup(new Envelopes(null)).setHandlerExceptionResolvers(resolver).build()
-                .perform(MockMvcRequestBuilders.get("/mismatch").header("TX_XID", xid[0]));
     }
 
     private StringHttpMessageConverter converter() {
@@ -94,11 +78,6 @@ public record Envelopes(Runnable commit) {
     @GetMapping("/accepted")
     ResponseEntity<String> accept() {
         return ResponseEntity.accepted().body("done");
-    }
-
-    @GetMapping("/mismatch")
-    String mismatch() {
-        throw new TypeMismatchException("value", Integer.class);
     }
 
     @GetMapping({"/entity", "/ignored"})

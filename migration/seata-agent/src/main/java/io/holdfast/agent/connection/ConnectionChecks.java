@@ -23,7 +23,8 @@ public final class ConnectionChecks {
                         ClientReads.hooks(),
                         KeyGenerators.hooks(), XaParameters.hooks(), RetriedWork.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), XaListeners.hooks(), ForwardedXid.hooks(),
-                        HandledExceptions.hooks(), HiddenRpcFailures.hooks(), SubstitutedRpcResults.hooks(),
+                        HandledExceptions.hooks(), DiscardedExceptions.hooks(), HiddenRpcFailures.hooks(),
+                        SubstitutedRpcResults.hooks(),
                         SubstitutedRpcResponses.hooks(), ServletRequests.hooks(), RpcHandler.hooks(),
                         RejectedRpcs.hooks(), Fallbacks.hooks())
                 .flatMap(List::stream)

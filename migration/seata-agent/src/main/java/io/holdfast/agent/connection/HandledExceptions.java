@@ -34,8 +34,6 @@ final class HandledExceptions {
                         call -> Members.get(call.argument(0), "getDispatcherType").toString().equals("ERROR")
                                 ? enter(call, "an error")
                                 : null),
-                Hook.on(named(MVC + "mvc.support.DefaultHandlerExceptionResolver"), named("doResolveException"),
-                        HandledExceptions::watchDefaultResolver),
                 Hook.on(named(MVC + "function.HandlerFilterFunction"), named("ofErrorHandler"),
                         HandledExceptions::watchRouter),
                 // The caller can commit as soon as the body is flushed.
@@ -62,20 +60,6 @@ final class HandledExceptions {
             PENDING.set(outer);
             if (call.failure() == null) {
                 check.run();
-            }
-        };
-    }
-
-    /** Spring can mistake the failure of another connection for a disconnected caller. No waiver applies, because the application has decided nothing. */
-    private static @Nullable Completion watchDefaultResolver(Call call) {
-        String xid = xidOfRequest();
-        Object response = call.argument(1);
-        return xid == null || (Boolean) Members.get(response, "isCommitted") ? null : () -> {
-            int status = (Integer) Members.get(response, "getStatus");
-            if (call.result() != null && status < FIRST_ERROR_STATUS) {
-                GlobalBoundaries.preventCommit(xid, "Spring has discarded an uncaught "
-                        + call.argument(3).getClass().getName() + ", and responded with the HTTP status " + status);
-                Veto.requireDelivered(xid);
             }
         };
     }

@@ -36,7 +36,10 @@ final class TransactionalBody {
                 return null;
             }
             throw notApplied(declaration, method,
-                    "Annotate a public, non-final method of a scanned singleton bean directly,"
+                    (declaration.isImplicit
+                            ? "The annotation of a class covers all its public methods, even inherited ones. "
+                            : "")
+                            + "Annotate a public, non-final method of a scanned singleton bean directly,"
                             + " and call it from another bean. The bean's name must not end in Config, Configuration or"
                             + " Properties. Leave disableGlobalTransaction and degradeCheck off");
         }

@@ -13,8 +13,12 @@ enum Hibernate {
 
     /** The JVM option for an {@link Application}. */
     String classPathOption() throws IOException, InterruptedException {
+        return "--class-path=" + classPath();
+    }
+
+    String classPath() throws IOException, InterruptedException {
         String driver = ClientVersion.SELECTED.classPath() + File.pathSeparator + Workspace.DRIVER;
-        return "--class-path=" + switch (this) {
+        return switch (this) {
             case V5 -> driver;
             case V6 -> upgrade(driver, "6.6.53.Final");
             case V7 -> upgrade(driver, "7.4.13.Final");

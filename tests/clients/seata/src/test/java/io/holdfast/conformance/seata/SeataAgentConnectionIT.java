@@ -643,11 +643,6 @@ class SeataAgentConnectionIT {
             retrying.scenario(xid, "Sessions.proxied", "begin", write, "rollback", write, "commit");
             assertThat(retrying.commit(xid)).isEqualTo("Committed");
             assertThat(account.balance()).isEqualTo(101);
-
-            String uncaught = retrying.begin();
-            retrying.scenario("", "Envelopes.discardFailure", uncaught);
-            assertThatThrownBy(() -> retrying.commit(uncaught))
-                    .hasMessageContaining("Spring has discarded an uncaught");
         }
     }
 
