@@ -128,7 +128,8 @@ public final class MachineRules {
         require(!statuses.isEmpty() && statuses.get(0).getKey().equals(ANY_EXCEPTION)
                 && statuses.get(0).getValue().asText().equals("UN"),
                 task, "begin its Status with \"" + ANY_EXCEPTION
-                        + "\": \"UN\", or an exception can count as a success or as without effect");
+                        + "\": \"UN\", or an exception can count as a success or as without effect."
+                        + " Its compensation then also follows an attempt that has changed nothing, so give both the Saga fence first");
         boolean matchesAllStrings = false;
         for (Map.Entry<String, JsonNode> status : statuses) {
             require(!matchesAllStrings || !status.getKey().endsWith("'"), task,
