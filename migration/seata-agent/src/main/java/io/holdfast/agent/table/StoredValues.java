@@ -19,6 +19,8 @@ import java.util.stream.Collectors;
 final class StoredValues {
 
     private static final Pattern TIME = Pattern.compile("date|datetime|time|timestamp|timestamptz");
+    /** MariaDB and MySQL send it with only six digits. */
+    private static final String FLOAT = "float";
     private static final Pattern BYTES = Pattern.compile(".*(blob|binary)");
     private static final Pattern TEXT = Pattern.compile(".*(char|text)");
     /** What a conversion between character sets leaves of a character that it cannot map. */
@@ -87,7 +89,8 @@ final class StoredValues {
             return value != null && TIME.matcher(type).matches();
         }
         // Drivers can read a zero date or an empty BLOB as null.
-        return TIME.matcher(type).matches() || BYTES.matcher(type).matches() || value instanceof Boolean
+        return TIME.matcher(type).matches() || BYTES.matcher(type).matches() || type.equals(FLOAT)
+                || value instanceof Boolean
                 || (value instanceof Number && exceedsSignedType((Number) value, cell.jdbcType()))
                 || (value instanceof String && TEXT.matcher(type).matches()
                         && REPLACEMENT.matcher((String) value).find());
@@ -110,6 +113,9 @@ final class StoredValues {
         String column = session.catalog.quote(cell.column());
         if (cell.value() == null) {
             return "concat(" + column + ") <=> ?";
+        }
+        if (shape.typeOf(cell.column()).equals(FLOAT)) {
+            return column + " = cast(? as float)";
         }
         // Two instants have the same local time when daylight saving time ends.
         return !session.catalog.isPostgres() && shape.typeOf(cell.column()).equals("timestamp")

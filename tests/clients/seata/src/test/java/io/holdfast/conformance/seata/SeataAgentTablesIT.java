@@ -183,6 +183,17 @@ class SeataAgentTablesIT {
     }
 
     @Test
+    void floatOfAnAcceptedTableIsNotRounded() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB, "PostgreSQL sends all digits");
+        database.execute("alter table " + table("float", "9.99") + " rename to other");
+        restores("other", DELETE);
+
+        database.execute("update other set v = 12345.67");
+
+        refuses("cannot restore a value", "other", DELETE);
+    }
+
+    @Test
     void viewsAndTemporaryTablesAreRefused() throws Exception {
         String table = table("int", "1", "create view seen as select * from %s");
         refuses("view or temporary", "seen", UPDATE);
