@@ -2,7 +2,6 @@ package io.holdfast.agent.statement;
 
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
-import io.holdfast.agent.setting.Waiver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,15 +28,10 @@ final class ReadLocks {
 
     /** Call this while the database still locks the rows. */
     static void keep(Object connectionProxy, @Nullable Object lockKeys, boolean isAutoCommit) {
-        boolean needsBranch = !Waiver.UNLOCKED_TABLES.listsAll();
-        if (needsBranch || !isAutoCommit) {
-            Members.call(connectionProxy, "appendLockKey", lockKeys);
-        }
-        if (needsBranch) {
-            requireBranch(Members.get(connectionProxy, "getContext"));
-            if (isAutoCommit) {
-                Members.call(connectionProxy, "commit");
-            }
+        Members.call(connectionProxy, "appendLockKey", lockKeys);
+        requireBranch(Members.get(connectionProxy, "getContext"));
+        if (isAutoCommit) {
+            Members.call(connectionProxy, "commit");
         }
     }
 
