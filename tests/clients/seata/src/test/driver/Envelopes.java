@@ -7,7 +7,9 @@ import javax.servlet.Filter;
 import javax.servlet.http.HttpServletRequest;
 import javax.servlet.http.HttpServletResponse;
 import javax.servlet.http.HttpServletResponseWrapper;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.apache.seata.tm.TransactionManagerHolder;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.MethodParameter;
 import org.springframework.http.HttpOutputMessage;
@@ -29,13 +31,19 @@ import org.springframework.web.servlet.mvc.method.annotation.ResponseBodyAdvice;
 
 /** A service that sends every response with the status 200. Its caller commits as soon as that is flushed. */
 @RestController
-public record Envelopes(Runnable commit) {
+public class Envelopes {
+
+    private final Runnable commit;
+
+    Envelopes(Runnable commit) {
+        this.commit = commit;
+    }
 
     /** Takes the xid and a path. Returns the outcome of the commit. */
     static Object call(ApplicationContext beans, String... arguments) throws Exception {
         FutureTask<?> commit = new FutureTask<>(() -> TransactionManagerHolder.get().commit(arguments[0]));
         Envelopes service = new Envelopes(commit);
-        MockMvcBuilders.standaloneSetup(service).setControllerAdvice(new Advice())
+        MockMvcBuilders.standaloneSetup(service.advised()).setControllerAdvice(new Advice())
                 .setMessageConverters(service.converter())
                 .addFilters(new CharacterEncodingFilter("UTF-8"), service.filter()).build()
                 .perform(MockMvcRequestBuilders.get(arguments[1]).header("TX_XID", arguments[0]));
@@ -44,6 +52,19 @@ public record Envelopes(Runnable commit) {
         } catch (ExecutionException e) {
             return e.getMessage();
         }
+    }
+
+    private Object advised() {
+        ProxyFactory proxy = new ProxyFactory(this);
+        proxy.setProxyTargetClass(true);
+        proxy.addAdvice((MethodInterceptor) invocation -> {
+            try {
+                return invocation.proceed();
+            } catch (ArithmeticException e) {
+                return "{code:500}";
+            }
+        });
+        return proxy.getProxy();
     }
 
     private StringHttpMessageConverter converter() {
@@ -78,6 +99,11 @@ public record Envelopes(Runnable commit) {
     @GetMapping("/accepted")
     ResponseEntity<String> accept() {
         return ResponseEntity.accepted().body("done");
+    }
+
+    @GetMapping("/advised")
+    String overflow() {
+        throw new ArithmeticException();
     }
 
     @GetMapping({"/entity", "/ignored"})

@@ -5,6 +5,7 @@ import static net.bytebuddy.matcher.ElementMatchers.namedOneOf;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Interceptor;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.protocol.Veto;
@@ -27,13 +28,17 @@ final class FencedAdvice {
     private int writes;
 
     static Hook hook() {
+        return hookOnInvocations(call -> {
+            FencedWork fence = FencedWork.running();
+            return fence == null ? null : fence.advice.follow(call);
+        }, "proceed", "invokeJoinpoint");
+    }
+
+    static Hook hookOnInvocations(Interceptor interceptor, String... methods) {
         return Hook.on(
                 namedOneOf("org.springframework.aop.framework.ReflectiveMethodInvocation",
                         "org.springframework.aop.framework.CglibAopProxy$CglibMethodInvocation"),
-                namedOneOf("proceed", "invokeJoinpoint"), call -> {
-                    FencedWork fence = FencedWork.running();
-                    return fence == null ? null : fence.advice.follow(call);
-                });
+                namedOneOf(methods), interceptor);
     }
 
     void expectPhaseTwo(Object bean, String name) {

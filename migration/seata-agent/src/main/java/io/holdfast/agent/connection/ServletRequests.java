@@ -26,7 +26,7 @@ final class ServletRequests {
     static List<Hook> hooks() {
         return Stream.of(RejectedRequests.hooks(), ServletEntries.hooksOnSending(ServletRequests::beforeSending),
                 Stream.of(UndeliveredVetoes.hookOnControllers(), ServletEntries.hook(ServletRequests::serve)),
-                SubstitutedResponses.hooks()).flatMap(Function.identity())
+                SubstitutedResponses.hooks(), HandlerAdvice.hooks()).flatMap(Function.identity())
                 .collect(Collectors.toList());
     }
 

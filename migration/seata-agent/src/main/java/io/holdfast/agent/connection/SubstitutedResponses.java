@@ -76,7 +76,11 @@ final class SubstitutedResponses {
         current().ifPresent(SubstitutedResponses::check);
     }
 
-    private static Optional<SubstitutedResponses> current() {
+    void noteFailure() {
+        hasFailed = true;
+    }
+
+    static Optional<SubstitutedResponses> current() {
         return Optional.ofNullable(CURRENT.get());
     }
 

@@ -456,7 +456,7 @@ class SeataAgentConnectionIT {
 
     @Test
     void vetoPrecedesAResponseThatHidesAFailure() {
-        for (String path : List.of("/handled", "/entity", "/ignored", "/login", "/flushed")) {
+        for (String path : List.of("/handled", "/entity", "/ignored", "/login", "/flushed", "/advised")) {
             assertThat(shop.scenario("", "Envelopes.call", shop.begin(), path)).as(path)
                     .contains("with the HTTP status 200");
         }
@@ -633,6 +633,18 @@ class SeataAgentConnectionIT {
             assertThat(balanced.commit(xid)).isEqualTo("Committed");
             assertThat(account.balance()).isEqualTo(120);
         }
+    }
+
+    @Test
+    void lockingReadKeepsItsLockAlthoughAllTablesAreUnlocked() {
+        String reader = shop.begin();
+        assertThat(shop.scenario(reader, "Sessions.proxied", lock)).isEmpty();
+
+        String rival = shop.begin();
+        assertThat(shop.scenario(rival, "Sessions.proxied", write)).containsIgnoringCase("lock");
+        shop.rollback(rival);
+
+        assertThat(shop.commit(reader)).isEqualTo("Committed");
     }
 
     @Test
