@@ -8,7 +8,10 @@ import java.util.stream.Collectors;
 /** The settings without which a database crash loses a branch that its client has acknowledged. */
 public final class CommitSettings {
 
-    private static final String POSTGRES = "select name || '=on' from unnest(array['fsync', 'synchronous_commit']) name where current_setting(name) = 'off'";
+    private static final String POSTGRES = "select name || '=on' from unnest(array['fsync', 'synchronous_commit']) name where current_setting(name) = 'off'"
+            // Only a warning reveals a cancelled wait for the standby.
+            + " union all select 'client_min_messages=warning' where current_setting('client_min_messages') = 'error'"
+            + " and current_setting('synchronous_standby_names') <> ''";
     private static final String MYSQL = "select 'innodb_flush_log_at_trx_commit=1' from dual where @@innodb_flush_log_at_trx_commit in (0, 2)"
             + " union select 'sync_binlog=1' from dual where @@log_bin and @@sync_binlog <> 1 and @@innodb_flush_log_at_trx_commit = 1";
 

@@ -5,8 +5,9 @@ import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.RecentVerdicts;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -20,7 +21,10 @@ public final class DurableCommits {
     }
 
     public static void require(Connection connection, boolean isPostgres) throws SQLException {
-        VERIFIED.get(Collections.singletonList(connection.getMetaData().getURL()), () -> {
+        // A role's new setting reaches only the sessions that begin later.
+        DatabaseMetaData database = connection.getMetaData();
+        String session = isPostgres ? Integer.toString(System.identityHashCode(database.getConnection())) : "";
+        VERIFIED.get(Arrays.asList(database.getURL(), session), () -> {
             require(Catalog.of(connection, isPostgres));
             return true;
         });

@@ -38,6 +38,7 @@ class SeataAgentDurabilityIT {
     void restoreSettings() throws SQLException {
         configure("synchronous_standby_names", "");
         configure("synchronous_commit", "on");
+        configure("client_min_messages", "notice");
     }
 
     @AfterAll
@@ -82,6 +83,17 @@ class SeataAgentDurabilityIT {
         withoutStandby(() -> shop.rollback(xid));
 
         eventually(() -> assertThat(server.output()).contains(xid + ":late:refused"));
+    }
+
+    @Test
+    void suppressedWarningsAreRefusedWithAStandby() throws Exception {
+        configure("client_min_messages", "error");
+        configure("synchronous_standby_names", "absent");
+
+        // It changes no row, so it never waits for the standby.
+        eventually(() -> assertThat(
+                shop.scenario(shop.begin(), "Sessions.proxied", "update account set balance = 0 where id = ''"))
+                .contains("set client_min_messages=warning"));
     }
 
     @Test
