@@ -92,9 +92,8 @@ final class FenceLocations {
         }
         BranchLog.Search search = BranchLog.FENCE.beginSearch(phase.xid, (Long) query.argument(2));
         return () -> {
-            if (query.result() != null) {
-                search.end();
-            } else if (query.failure() == null) {
+            // Phase 2 keeps the row, so a repetition expects it too.
+            if (query.failure() == null && query.result() == null) {
                 checkMiss(search, FenceTableName.in(query.target()), phase.data, (Connection) query.argument(0));
             }
         };

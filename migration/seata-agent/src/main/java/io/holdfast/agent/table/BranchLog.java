@@ -32,7 +32,7 @@ public final class BranchLog {
     private final String distinctiveColumn;
     private final String statusColumn;
     private final int pendingStatus;
-    /** Whether each branch has committed in this process, and no phase 2 has found its row here. */
+    /** Whether each branch has committed in this process, and must still have its row. */
     private final Recent<AtomicBoolean> pending = new Recent<>();
     private final RecentVerdicts<List<String>> similarTables = new RecentVerdicts<>();
 
@@ -67,8 +67,8 @@ public final class BranchLog {
             expectsRow = isPending != null && isPending.get();
         }
 
-        /** A repeated phase 2 may find no row. This one can also have overtaken the note of the commit. */
-        public void end() {
+        /** From now on, the row may be missing. This can overtake the note of the commit. */
+        void end() {
             pending.add(key, new AtomicBoolean());
             AtomicBoolean isPending = pending.get(key);
             if (isPending != null) {
@@ -84,7 +84,8 @@ public final class BranchLog {
                         "select 1 from " + other + " where xid = ? and branch_id = ? and " + statusColumn + " = ?",
                         Arrays.asList(xid, branchId, pendingStatus)).isEmpty()) {
                     throw new Refusal("phase 2 finds no " + rowName + " in " + table + ", but " + other
-                            + " has it; move the rows of " + xid + " to the table that the application uses now");
+                            + " has it; move the rows of " + xid + " to the table that the application uses now."
+                            + " If you have repaired the branch and that table is a backup, delete them there");
                 }
             }
             if (expectsRow) {

@@ -45,13 +45,29 @@ final class Rollback {
     }
 
     static @Nullable Completion onStart(Call call) {
-        return Session.isSupported(call.argument(0)) ? Scope.enter(CURRENT, new Rollback(call)) : null;
+        if (!Session.isSupported(call.argument(0))) {
+            return null;
+        }
+        Rollback rollback = new Rollback(call);
+        Completion leave = Scope.enter(CURRENT, rollback);
+        return () -> {
+            leave.run();
+            Throwable failure = call.failure();
+            // The repair of a blocked branch deletes its undo log.
+            if (failure == null || isBlocking(failure)) {
+                rollback.search.end();
+            }
+        };
+    }
+
+    private static boolean isBlocking(Throwable failure) {
+        return Members.has(failure, "getCode")
+                && String.valueOf(Members.call(failure, "getCode")).equals("BranchRollbackFailed_Unretriable");
     }
 
     static @Nullable Completion onContext(Call call) {
         Rollback rollback = CURRENT.get();
         return rollback == null ? null : () -> {
-            rollback.search.end();
             Object parsed = call.result();
             rollback.context = parsed == null ? Collections.emptyMap() : (Map<?, ?>) parsed;
             // The client can start over in a new local transaction.

@@ -295,11 +295,15 @@ class SeataAgentTablesIT {
     }
 
     @Test
-    void deletedUndoLogIsAnIncident() throws Exception {
-        String xid = write(table("int", "1"), UPDATE);
-        database.execute("delete from undo_log where xid = '" + xid + "'");
-
-        shop.rollback(xid);
+    void deletedUndoLogIsAnIncidentEvenAfterAFailedAttempt() throws Exception {
+        String xid = write(table("date", "'2027-01-02'"), DELETE);
+        shop.scenario("", "Tables.moveTo", "America/New_York");
+        try {
+            assertThat(shop.rollback(xid)).isNotEqualTo("Rollbacked");
+            database.execute("delete from undo_log where xid = '" + xid + "'");
+        } finally {
+            shop.scenario("", "Tables.moveTo", ZONE);
+        }
 
         eventually(() -> assertThat(server.output()).contains(xid + ":late:refused", "its undo log is missing"));
     }
