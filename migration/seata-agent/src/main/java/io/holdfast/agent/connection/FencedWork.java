@@ -52,6 +52,7 @@ final class FencedWork {
     private @Nullable String failure;
     /** That of the first write, which is the fence row. */
     private @Nullable Connection fenced;
+    private final MissedUpdates missedUpdates = new MissedUpdates();
     private @Nullable FenceRow row;
     /** Null in a Try or Cancel. */
     private @Nullable EmptyConfirms confirm;
@@ -286,6 +287,9 @@ final class FencedWork {
         } else if ((confirm != null || !Waiver.EMPTY_TRY.lists(action)) && !Waiver.PARTIAL_FENCE.lists(action)) {
             reviewWithoutChanges();
         }
+        if (hasChangedRows) {
+            missedUpdates.requireNone(action);
+        }
     }
 
     private void reviewWithoutChanges() {
@@ -365,6 +369,9 @@ final class FencedWork {
             boolean isChange = call.failure() == null && RowCounts.indicateChange(call, statements)
                     && (current.submitter != Submitter.FENCED_TRY || !Upsert.of(statements.get(0)).hidesDuplicate());
             current.hasChangedRows |= isChange;
+            if (call.failure() == null && current.submitter == Submitter.FENCED_TRY) {
+                current.missedUpdates.note(call, statements.get(0));
+            }
             current.hasMissedRows |= !isChange
                     && statements.stream().anyMatch(sql -> sql.is(0, "update", "delete", "merge", "with")
                             || sql.is(0, "insert") && sql.contains("select") && !sql.skipsDuplicates());

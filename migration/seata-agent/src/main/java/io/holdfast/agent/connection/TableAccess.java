@@ -36,7 +36,7 @@ final class TableAccess {
 
     void requireReadable(String table) throws SQLException {
         requireReadable(table, "is read without a lock",
-                "Read it by a unique key with FOR UPDATE, even if this transaction has already locked the row");
+                "Read it by a unique key in a SELECT of its own with FOR UPDATE, even if this transaction has already locked the row");
     }
 
     void requireReadable(String table, String problem, String remedy) throws SQLException {

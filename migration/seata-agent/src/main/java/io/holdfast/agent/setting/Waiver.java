@@ -41,6 +41,7 @@ public enum Waiver {
     SHARED_METHODS("actionsWithSharedMethods"),
     NO_FENCE("actionsWithoutFence"),
     EMPTY_TRY("actionsWithEmptyTry"),
+    OPTIONAL_UPDATES("actionsWithOptionalUpdates"),
     EMPTY_PHASE_TWO("actionsWithEmptyPhaseTwo"),
     PARTIAL_FENCE("actionsWithPartialFence"),
     /** Saga actions whose compensation needs no {@code TccHook}. */

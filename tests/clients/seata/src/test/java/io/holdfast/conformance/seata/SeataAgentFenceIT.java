@@ -187,6 +187,25 @@ class SeataAgentFenceIT {
         }
     }
 
+    @Test
+    void tryCannotIgnoreAnUpdateThatHasMissedItsRow() throws Exception {
+        String insertion = "insert into allotment (id) values ('" + account.id() + "')";
+        try (Application strict = startStrict("holdfast.agent.actionsWithOptionalUpdates=")) {
+            String ignored = strict.begin();
+            assertThatThrownBy(() -> strict.scenario(ignored, "Fenced.execute", insertion,
+                    account.update(-500) + " and balance >= 500"))
+                    .hasMessageContaining("an update of account has matched no row");
+            assertThat(account.database().column("select id from allotment where id = '" + account.id() + "'"))
+                    .isEmpty();
+
+            String created = strict.begin();
+            strict.scenario(created, "Fenced.execute",
+                    "update allotment set owner = 'x' where id = '" + account.id() + "'",
+                    insertion);
+            assertThat(strict.commit(created)).isEqualTo("Committed");
+        }
+    }
+
     /** Its own application id keeps the retries of one test from the next. */
     private Application startStrict(String setting) throws Exception {
         return new Application(ClientVersion.SELECTED, "strict-" + Database.newId().substring(0, 8), dialect,
