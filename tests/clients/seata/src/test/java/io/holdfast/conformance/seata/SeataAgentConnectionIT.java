@@ -93,7 +93,7 @@ class SeataAgentConnectionIT {
     @Test
     void correctUsageCommits() throws Exception {
         assertCommits(lock, write, "unwrap", account.select());
-        assertCommits("begin", lock, "rollback", write, lock, "commit", write, "autoCommit");
+        assertCommits("begin", account.select(), "rollback", write, lock, "commit", write, "autoCommit");
         assertCommits("begin", write, "unbind", account.select(), "resume", "commit");
         assertCommits("begin", "suspend", write, "commit", "resume", write, "commit");
         assertThat(run("", "begin", write, "unwrap", write, "commit")).isEmpty();
@@ -645,6 +645,7 @@ class SeataAgentConnectionIT {
         shop.rollback(rival);
 
         assertThat(shop.commit(reader)).isEqualTo("Committed");
+        assertRefused("with row locks or AT writes was rolled back", "begin", lock, "rollback");
     }
 
     @Test
