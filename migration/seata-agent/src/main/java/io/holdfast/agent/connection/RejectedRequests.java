@@ -10,6 +10,7 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.setting.Waiver;
 import java.net.HttpURLConnection;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +37,7 @@ final class RejectedRequests {
     static Stream<Hook> hooks() {
         return Stream.of(
                 Hook.onSeata("rm.datasource.undo.AbstractUndoLogManager", "flushUndoLogs",
-                        call -> (Boolean) Members.get(Members.get(call.argument(0), "getContext"), "hasUndoLog")
-                                ? noteWrite()
-                                : null),
+                        RejectedRequests::noteFlush),
                 Hook.onSeata("rm.AbstractResourceManager", "branchRegister",
                         call -> call.argument(0).toString().equals("AT") ? null : noteWrite()),
                 // The caller can commit as soon as the body is flushed.
@@ -59,6 +58,12 @@ final class RejectedRequests {
             request.effects.stop();
             request.check();
         };
+    }
+
+    /** The branch of a locking read has an empty undo log, and can be repeated. */
+    private static @Nullable Completion noteFlush(Call flush) {
+        List<?> items = (List<?>) Members.get(Members.get(flush.argument(0), "getContext"), "getUndoItems");
+        return items.isEmpty() ? null : noteWrite();
     }
 
     private static @Nullable Completion noteWrite() {
