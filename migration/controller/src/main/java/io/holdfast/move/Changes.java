@@ -18,7 +18,7 @@ final class Changes {
     /** How rows say that the guard has gone back. */
     static final String GUARD = "guard";
     private static final String BACK = "{}";
-    private static final int TRIES = 20;
+    private static final int TRIES = 500;
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
