@@ -24,6 +24,7 @@ public enum Waiver {
     SHARED_TABLES("sharedTables"),
     HIDDEN_TRIGGERS("acceptHiddenTriggers"),
     NON_DURABLE_COMMITS("acceptNonDurableCommits"),
+    SEMI_SYNCHRONOUS_REPLICATION("acceptSemiSynchronousReplication"),
     LOCAL_ROLLBACKS("acceptLocalRollbacks"),
     ROUTED_ACTIONS("acceptRoutedActions"),
     BOUND_TASKS("acceptBoundTasks"),

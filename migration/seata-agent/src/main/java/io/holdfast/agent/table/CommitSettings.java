@@ -1,11 +1,13 @@
 package io.holdfast.agent.table;
 
+import io.holdfast.agent.setting.Waiver;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The settings without which a database crash loses a branch that its client has acknowledged. */
+/** The settings without which a database crash or failover loses a branch that its client has acknowledged. */
 public final class CommitSettings {
 
     private static final String POSTGRES = "select name || '=on' from unnest(array['fsync', 'synchronous_commit']) name where current_setting(name) = 'off'"
@@ -14,6 +16,9 @@ public final class CommitSettings {
             + " and current_setting('synchronous_standby_names') <> ''";
     private static final String MYSQL = "select 'innodb_flush_log_at_trx_commit=1' from dual where @@innodb_flush_log_at_trx_commit in (0, 2)"
             + " union select 'sync_binlog=1' from dual where @@log_bin and @@sync_binlog <> 1 and @@innodb_flush_log_at_trx_commit = 1";
+    /** MySQL 8.0.26 has renamed the variable. */
+    private static final String SEMI_SYNCHRONOUS = "show global variables where value = 'ON' and variable_name in"
+            + " ('rpl_semi_sync_master_enabled', 'rpl_semi_sync_source_enabled')";
 
     private CommitSettings() {
     }
@@ -28,5 +33,16 @@ public final class CommitSettings {
         }
         return settings.stream().map(setting -> "set " + setting + ", or a crash loses committed branches")
                 .collect(Collectors.toList());
+    }
+
+    /** Unlike PostgreSQL, MariaDB and MySQL do not tell a session that its commit has stopped waiting for a replica. */
+    public static Optional<String> objectionToReplication(Catalog catalog) throws SQLException {
+        if (catalog.isPostgres()) {
+            return Optional.empty();
+        }
+        return catalog.column(SEMI_SYNCHRONOUS).stream().findFirst().map(variable -> variable
+                + " is on, but after its timeout or a KILL QUERY, it acknowledges a commit that a failover can lose."
+                + " If you promote only a replica that has the whole binary log, set "
+                + Waiver.SEMI_SYNCHRONOUS_REPLICATION.property() + "=true");
     }
 }

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Refuses writes to a database that can lose an acknowledged commit. Thread-safe. */
 public final class DurableCommits {
@@ -52,6 +53,12 @@ public final class DurableCommits {
             throw new Refusal(
                     String.join("; ", corrections) + ". To accept that, set " + Waiver.NON_DURABLE_COMMITS.property()
                             + "=true");
+        }
+        if (!Waiver.SEMI_SYNCHRONOUS_REPLICATION.isSet()) {
+            Optional<String> objection = CommitSettings.objectionToReplication(catalog);
+            if (objection.isPresent()) {
+                throw new Refusal(objection.get());
+            }
         }
     }
 }

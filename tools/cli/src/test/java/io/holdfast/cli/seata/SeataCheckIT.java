@@ -66,7 +66,9 @@ class SeataCheckIT {
             execute("drop table item");
             execute("set global innodb_flush_log_at_trx_commit = 2");
             assertThat(CheckRun.ofSchema("--non-at-database " + url).output()).contains("a crash loses");
-            execute("set global innodb_flush_log_at_trx_commit = 1");
+            execute("set global innodb_flush_log_at_trx_commit = 1", "set global rpl_semi_sync_master_enabled = 1");
+            assertThat(CheckRun.ofSchema("--non-at-database " + url).output()).contains("a failover can lose");
+            execute("set global rpl_semi_sync_master_enabled = 0");
             checksHiddenFence();
             prepareOnMariaDb("'of-another-program'");
             expect(0, "Safe", "");

@@ -203,6 +203,23 @@ class SeataAgentTablesIT {
     }
 
     @Test
+    void semiSynchronousReplicationNeedsItsWaiver() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        database.execute("set global rpl_semi_sync_master_enabled = 1");
+        try {
+            refuses("a failover can lose", table("int", "1"), UPDATE);
+
+            shop.close();
+            shop = application("holdfast.agent.acceptSemiSynchronousReplication=true");
+            restores(table("int", "1"), UPDATE);
+        } finally {
+            database.execute("set global rpl_semi_sync_master_enabled = 0");
+            shop.close();
+            shop = application("user.timezone=" + ZONE);
+        }
+    }
+
+    @Test
     void unsafeDatabaseIsRefused() throws Exception {
         inSession(either("set global innodb_flush_log_at_trx_commit = 2", "set synchronous_commit = off"));
         try {
