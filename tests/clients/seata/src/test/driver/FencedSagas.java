@@ -76,6 +76,13 @@ final class FencedSagas {
         });
     }
 
+    /** Debits the same account in the database of the fence and in another. */
+    static boolean debitInTwoDatabases(String sagaId, String step, String account, int amount) {
+        String debit = "update account set balance = balance - ? where id = ?";
+        return FENCE.run(sagaId, step, () -> JDBC.update(debit, amount, account)
+                + new JdbcTemplate(Databases.pool("billing")).update(debit, amount, account) == 2);
+    }
+
     static Object debitInLocalTransaction(ApplicationContext beans, String... arguments) {
         return new TransactionTemplate(new DataSourceTransactionManager(DATABASE))
                 .execute(status -> debit(beans, arguments));

@@ -201,6 +201,10 @@ public final class Machines {
         return FencedSagas.ACCOUNTS.debit(sagaId, "Debit", account, amount) ? "OK" : "DECLINED";
     }
 
+    public boolean debitInTwoDatabases(String sagaId, String step, String account, int amount) {
+        return FencedSagas.debitInTwoDatabases(sagaId, step, account, amount);
+    }
+
     private static String outcome(Object instance) {
         BeanWrapperImpl properties = new BeanWrapperImpl(instance);
         return properties.getPropertyValue("status") + "/" + properties.getPropertyValue("compensationStatus") + " "

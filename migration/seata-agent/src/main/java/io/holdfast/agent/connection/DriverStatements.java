@@ -251,6 +251,9 @@ final class DriverStatements {
                 ProxyConnections.noteWrite(transaction);
             }
         }
+        if (effect == Effect.WRITE && participation == Participation.ACTION) {
+            OwnFence.checkWrite(connection, sql);
+        }
     }
 
     private static void refuseInheritedTcc(Tokens sql) throws SQLException {

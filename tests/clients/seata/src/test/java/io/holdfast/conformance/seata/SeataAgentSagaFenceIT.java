@@ -65,14 +65,30 @@ class SeataAgentSagaFenceIT {
 
     @Test
     void stateMachinePaysUntilItIsDeclined() throws Exception {
-        deploy(Files.readString(Workspace.MANUAL.resolve("seata-saga.md")).split("```json", -1)[1].split("```", -1)[0]);
+        deploy(definitionOfManual());
+        int earlierOutput = server.output().length();
 
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("SU/null");
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("SU/null");
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("UN/SU");
 
         assertThat(account.balance()).isEqualTo(20);
-        assertThat(server.output()).doesNotContain(":late:");
+        assertThat(server.output().substring(earlierOutput)).doesNotContain(":late:");
+    }
+
+    @Test
+    void writeToASecondDatabaseIsRefused() throws Exception {
+        Database billing = dialect.database("billing");
+        billing.execute("insert into account (id, balance) values ('" + account.id() + "', 100)");
+        deploy(definitionOfManual().replace("\"accounts\", \"ServiceMethod\": \"debit\"",
+                "\"shop\", \"ServiceMethod\": \"debitInTwoDatabases\""));
+
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("UN/SU");
+
+        assertThat(account.balance()).isEqualTo(100);
+        assertThat(billing.column("select balance from account where id = '" + account.id() + "'"))
+                .containsExactly("100");
+        eventually(() -> assertThat(server.output()).contains("writes on a second connection"));
     }
 
     @Test
@@ -171,6 +187,10 @@ class SeataAgentSagaFenceIT {
         sagaId = sagaId.toUpperCase(Locale.ROOT);
 
         assertThatThrownBy(() -> call("debit", 10)).hasMessageContaining("collation");
+    }
+
+    private static String definitionOfManual() throws Exception {
+        return Files.readString(Workspace.MANUAL.resolve("seata-saga.md")).split("```json", -1)[1].split("```", -1)[0];
     }
 
     private static void deploy(String definition) throws Exception {
