@@ -12,7 +12,6 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
-import io.holdfast.agent.sql.Upsert;
 import io.holdfast.agent.table.BranchLog;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -47,15 +46,13 @@ final class FencedWork {
     private final Set<String> insertedTables = new HashSet<>();
     private final Set<String> missedTables = new HashSet<>();
     private final FenceTransaction transaction;
+    private final FencedChanges changes;
     private final Runnable stopObserving;
     /** Why the fence must not commit, even if the method or an aspect has caught the exception. */
     private @Nullable String failure;
     /** That of the first write, which is the fence row. */
     private @Nullable Connection fenced;
-    private final MissedUpdates missedUpdates = new MissedUpdates();
     private @Nullable FenceRow row;
-    /** Null in a Try or Cancel. */
-    private @Nullable EmptyConfirms confirm;
     /** The open Spring transactions that have joined that of the fence. */
     private int joined;
     /** That of the outermost of them, which Spring ignores. */
@@ -66,17 +63,12 @@ final class FencedWork {
     /** Whether the outermost of them has begun with the snapshot and entities of an earlier read. */
     private boolean inheritsReads;
     private boolean hasWrittenSinceJoin;
-    /** Whether a statement after that of the fence row may have changed a row. */
-    private boolean hasChangedRows;
-    /** It stands for a change only if no statement has missed its rows, because it may only compute a value. */
-    private boolean hasRunRoutine;
-    /** Whether an update, a deletion or a query of phase 2 has matched no row, or a write of these has failed. */
-    private boolean hasMissedRows;
 
     private FencedWork(String xid, String action, Submitter submitter) {
         this.action = action;
         this.submitter = submitter;
         transaction = new FenceTransaction(action);
+        changes = new FencedChanges(action, submitter, advice);
         stopFollowingTasks = Waiver.PARTIAL_FENCE.lists(action) ? null : LostXid.followFence(xid, submitter);
         stopObserving = Veto.observe(reason -> failure = reason);
     }
@@ -194,7 +186,7 @@ final class FencedWork {
         FencedWork work = Objects.requireNonNull(CURRENT.get());
         work.advice.expectPhaseTwo(call.argument(1), method.getName());
         if (call.name().equals("commitFence")) {
-            work.confirm = EmptyConfirms.beginAttempt(phase.action, call.argument(2), call.argument(3));
+            work.changes.beginConfirm(call.argument(2), call.argument(3));
         }
         FencedSessions.enterMethod(call.argument(1), method.getName());
         return leave;
@@ -282,38 +274,7 @@ final class FencedWork {
                     "the action " + action + " would get a phase 2 without its Try. Let no aspect or cache skip it,"
                             + " and implement it in a class that has or inherits its annotation"));
         }
-        if (hasChangedRows || hasRunRoutine && !hasMissedRows) {
-            Optional.ofNullable(confirm).ifPresent(EmptyConfirms::noteWrite);
-        } else if ((confirm != null || !Waiver.EMPTY_TRY.lists(action)) && !Waiver.PARTIAL_FENCE.lists(action)) {
-            reviewWithoutChanges();
-        }
-        if (hasChangedRows) {
-            missedUpdates.requireNone(action);
-        }
-    }
-
-    private void reviewWithoutChanges() {
-        if (submitter == Submitter.FENCED_TRY) {
-            throw new IllegalStateException(Veto.refuse("the Try of " + action
-                    + " has changed no row, but would still be confirmed or cancelled. Throw or return false for a decline or a"
-                    + " duplicate. An upsert that overwrites does not count, so use a plain INSERT. A batch needs a driver that counts its rows. If it never reserves anything, as for a credit, list it in "
-                    + Waiver.EMPTY_TRY.property()));
-        }
-        if (Waiver.EMPTY_PHASE_TWO.lists(action) || row != null && !row.isUpdate) {
-            return;
-        }
-        if (hasMissedRows) {
-            throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
-                    + " has found no row to change, so the reservation of its Try may remain. Throw after an SQL error, and pass all keys and the tenant in the"
-                    + " context. A batch needs a driver that counts its rows, and useAffectedRows must be off. If that is expected, list it in "
-                    + Waiver.EMPTY_PHASE_TWO.property()));
-        }
-        if (confirm == null || !confirm.admit()) {
-            throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
-                    + " has written nothing, so the reservation of its Try may remain. Do not let it depend on the memory of a"
-                    + " process, such as a ResultHolder: it can be repeated, or run elsewhere. If it has no work, list it in "
-                    + Waiver.EMPTY_PHASE_TWO.property()));
-        }
+        changes.review(row);
     }
 
     /** They would run after the rest of the method. After a crash, the fence would skip the retry that repeats one. */
@@ -350,37 +311,7 @@ final class FencedWork {
     /** Call this before {@link #check}. Returns the code that notes the result of a statement of the method. */
     static @Nullable Completion countRows(Call call, Connection connection, List<Tokens> statements, Effect effect) {
         FencedWork current = running();
-        if (current == null || !current.uses(connection)) {
-            return null;
-        }
-        if (effect != Effect.WRITE) {
-            // JPA looks for a row before it changes it.
-            return current.submitter == Submitter.FENCED_PHASE_TWO && Tables.isBusinessQuery(statements.get(0))
-                    ? () -> current.hasMissedRows |= call.failure() == null
-                            && RowCounts.mayHaveMissed(call, statements.get(0))
-                    : null;
-        }
-        return () -> {
-            if (call.failure() == null && RowCounts.areUnknown(statements)) {
-                current.hasRunRoutine = true;
-                current.advice.noteWrite();
-                return;
-            }
-            boolean isChange = call.failure() == null && RowCounts.indicateChange(call, statements)
-                    && (current.submitter != Submitter.FENCED_TRY || !Upsert.of(statements.get(0)).hidesDuplicate());
-            current.hasChangedRows |= isChange;
-            if (call.failure() == null && current.submitter == Submitter.FENCED_TRY) {
-                current.missedUpdates.note(call, statements.get(0));
-            }
-            current.hasMissedRows |= !isChange
-                    && statements.stream().anyMatch(sql -> sql.is(0, "update", "delete", "merge", "with")
-                            || sql.is(0, "insert") && sql.contains("select") && !sql.skipsDuplicates());
-            // An ambiguous count can stand for an inserted row, which a repetition would find.
-            if (call.failure() == null
-                    && (isChange || statements.size() > 1 || RowCounts.of(call).anyMatch(count -> count != 0))) {
-                current.advice.noteWrite();
-            }
-        };
+        return current == null || !current.uses(connection) ? null : current.changes.count(call, statements, effect);
     }
 
     private void checkWrite(Connection connection, Tokens sql) throws SQLException {

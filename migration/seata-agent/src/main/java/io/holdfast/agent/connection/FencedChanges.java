@@ -1,0 +1,109 @@
+package io.holdfast.agent.connection;
+
+import io.holdfast.agent.handoff.Submitter;
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.Effect;
+import io.holdfast.agent.sql.Tokens;
+import io.holdfast.agent.sql.Upsert;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses a fenced method that succeeds without the changes that its phase implies. Confined to its thread. */
+final class FencedChanges {
+
+    private final String action;
+    private final Submitter submitter;
+    private final FencedAdvice advice;
+    private final MissedUpdates missedUpdates = new MissedUpdates();
+    /** Null in a Try or Cancel. */
+    private @Nullable EmptyConfirms confirm;
+    /** Whether a statement after that of the fence row may have changed a row. */
+    private boolean hasChangedRows;
+    /** It stands for a change only if no statement has missed its rows, because it may only compute a value. */
+    private boolean hasRunRoutine;
+    /** Whether an update, a deletion or a query of phase 2 has matched no row, or a write of these has failed. */
+    private boolean hasMissedRows;
+
+    FencedChanges(String action, Submitter submitter, FencedAdvice advice) {
+        this.action = action;
+        this.submitter = submitter;
+        this.advice = advice;
+    }
+
+    void beginConfirm(Object xid, Object branch) {
+        confirm = EmptyConfirms.beginAttempt(action, xid, branch);
+    }
+
+    /** Returns the code that notes the result of a statement. */
+    @Nullable
+    Completion count(Call call, List<Tokens> statements, Effect effect) {
+        if (effect != Effect.WRITE) {
+            // JPA looks for a row before it changes it.
+            return submitter == Submitter.FENCED_PHASE_TWO && Tables.isBusinessQuery(statements.get(0))
+                    ? () -> hasMissedRows |= call.failure() == null
+                            && RowCounts.mayHaveMissed(call, statements.get(0))
+                    : null;
+        }
+        return () -> {
+            if (call.failure() == null && RowCounts.areUnknown(statements)) {
+                hasRunRoutine = true;
+                advice.noteWrite();
+                return;
+            }
+            boolean isChange = call.failure() == null && RowCounts.indicateChange(call, statements)
+                    && (submitter != Submitter.FENCED_TRY || !Upsert.of(statements.get(0)).hidesDuplicate());
+            hasChangedRows |= isChange;
+            if (call.failure() == null && submitter == Submitter.FENCED_TRY) {
+                missedUpdates.note(call, statements.get(0));
+            }
+            hasMissedRows |= !isChange
+                    && statements.stream().anyMatch(sql -> sql.is(0, "update", "delete", "merge", "with")
+                            || sql.is(0, "insert") && sql.contains("select") && !sql.skipsDuplicates());
+            // An ambiguous count can stand for an inserted row, which a repetition would find.
+            if (call.failure() == null
+                    && (isChange || statements.size() > 1 || RowCounts.of(call).anyMatch(count -> count != 0))) {
+                advice.noteWrite();
+            }
+        };
+    }
+
+    /** Call this before the fence commits. */
+    void review(@Nullable FenceRow row) {
+        if (hasChangedRows || hasRunRoutine && !hasMissedRows) {
+            Optional.ofNullable(confirm).ifPresent(EmptyConfirms::noteWrite);
+        } else if ((confirm != null || !Waiver.EMPTY_TRY.lists(action)) && !Waiver.PARTIAL_FENCE.lists(action)) {
+            reviewWithoutChanges(row);
+        }
+        if (hasChangedRows) {
+            missedUpdates.requireNone(action);
+        }
+    }
+
+    private void reviewWithoutChanges(@Nullable FenceRow row) {
+        if (submitter == Submitter.FENCED_TRY) {
+            throw new IllegalStateException(Veto.refuse("the Try of " + action
+                    + " has changed no row, but would still be confirmed or cancelled. Throw or return false for a decline or a"
+                    + " duplicate. An upsert that overwrites does not count, so use a plain INSERT. A batch needs a driver that counts its rows. If it never reserves anything, as for a credit, list it in "
+                    + Waiver.EMPTY_TRY.property()));
+        }
+        if (Waiver.EMPTY_PHASE_TWO.lists(action) || row != null && !row.isUpdate) {
+            return;
+        }
+        if (hasMissedRows) {
+            throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
+                    + " has found no row to change, so the reservation of its Try may remain. Throw after an SQL error, and pass all keys and the tenant in the"
+                    + " context. A batch needs a driver that counts its rows, and useAffectedRows must be off. If that is expected, list it in "
+                    + Waiver.EMPTY_PHASE_TWO.property()));
+        }
+        if (confirm == null || !confirm.admit()) {
+            throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
+                    + " has written nothing, so the reservation of its Try may remain. Do not let it depend on the memory of a"
+                    + " process, such as a ResultHolder: it can be repeated, or run elsewhere. If it has no work, list it in "
+                    + Waiver.EMPTY_PHASE_TWO.property()));
+        }
+    }
+}
