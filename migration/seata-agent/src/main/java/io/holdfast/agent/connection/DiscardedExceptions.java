@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DiscardedExceptions {
 
-    private static final String MVC = "org.springframework.web.servlet.mvc.";
-    private static final int FIRST_ERROR_STATUS = 400;
+    private static final String MVC = HandledExceptions.MVC + "mvc.";
     private static final int SERVER_ERROR = 500;
     /** Whether the running {@code @ExceptionHandler} has thrown. */
     private static final ThreadLocal<@Nullable AtomicBoolean> HAS_THROWN = new ThreadLocal<>();
@@ -54,7 +53,7 @@ final class DiscardedExceptions {
     private static void correctStatus(Call resolver) {
         Object response = resolver.argument(1);
         if (resolver.result() != null && !(Boolean) Members.get(response, "isCommitted")
-                && (Integer) Members.get(response, "getStatus") < FIRST_ERROR_STATUS) {
+                && (Integer) Members.get(response, "getStatus") < HandledExceptions.FIRST_ERROR_STATUS) {
             Members.call(response, "setStatus", SERVER_ERROR);
         }
     }

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** Keeps Spring MVC's handlers of exceptions and errors from hiding the failure of a service behind a successful response. */
 final class HandledExceptions {
 
-    private static final String MVC = "org.springframework.web.servlet.";
+    static final String MVC = "org.springframework.web.servlet.";
     static final String BODY_WRITER = MVC + "mvc.method.annotation.AbstractMessageConverterMethodProcessor";
-    private static final int FIRST_ERROR_STATUS = 400;
+    static final int FIRST_ERROR_STATUS = 400;
     /** The check of the handler that this thread is running. */
     private static final ThreadLocal<@Nullable Runnable> PENDING = new ThreadLocal<>();
 

@@ -10,7 +10,6 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.setting.Waiver;
 import java.net.HttpURLConnection;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +61,7 @@ final class RejectedRequests {
 
     /** The branch of a locking read has an empty undo log, and can be repeated. */
     private static @Nullable Completion noteFlush(Call flush) {
-        List<?> items = (List<?>) Members.get(Members.get(flush.argument(0), "getContext"), "getUndoItems");
-        return items.isEmpty() ? null : noteWrite();
+        return Seata.undoItemsOf(flush.argument(0)).isEmpty() ? null : noteWrite();
     }
 
     private static @Nullable Completion noteWrite() {

@@ -90,6 +90,11 @@ public final class Seata {
         }
     }
 
+    /** The writes that a {@code ConnectionProxy} has recorded in its local transaction. */
+    public static List<?> undoItemsOf(Object proxy) {
+        return (List<?>) Members.get(Members.get(proxy, "getContext"), "getUndoItems");
+    }
+
     /** Asks the server, and returns the name of a {@code GlobalStatus}. */
     public static String statusOf(String xid) {
         return Members.get(Members.get(type("tm.TransactionManagerHolder"), "get"), "getStatus", xid).toString();

@@ -7,7 +7,6 @@ import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.BranchNote;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -52,7 +51,7 @@ final class RollbackLocations {
     /** The undo log goes to the schema of the commit, which can differ from that of its writes. */
     static @Nullable Completion onFlush(Call call) throws SQLException {
         Object proxy = call.argument(0);
-        if (!((List<?>) Members.get(Members.get(proxy, "getContext"), "getUndoItems")).isEmpty()) {
+        if (!Seata.undoItemsOf(proxy).isEmpty()) {
             Session session = Session.of(proxy);
             try {
                 require(session);

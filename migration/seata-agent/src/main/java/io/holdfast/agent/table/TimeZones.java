@@ -2,7 +2,7 @@ package io.holdfast.agent.table;
 
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
-import io.holdfast.agent.hook.Members;
+import io.holdfast.agent.hook.Seata;
 import java.sql.SQLException;
 import java.sql.Timestamp;
 import java.time.ZoneId;
@@ -29,7 +29,7 @@ final class TimeZones {
 
     static @Nullable Completion onFlush(Call call) throws SQLException {
         Object proxy = call.argument(0);
-        boolean hasTimes = ((List<?>) Members.get(Members.get(proxy, "getContext"), "getUndoItems")).stream()
+        boolean hasTimes = Seata.undoItemsOf(proxy).stream()
                 .flatMap(item -> Stream.of(Image.before(item), Image.after(item)))
                 .flatMap(image -> image.rows().stream()).flatMap(List::stream)
                 .anyMatch(cell -> cell.value() instanceof Date || cell.value() instanceof Temporal);

@@ -3,7 +3,7 @@ package io.holdfast.agent.table;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
-import java.util.List;
+import io.holdfast.agent.hook.Seata;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the {@link BranchLog} which undo logs this process has committed. Thread-safe. */
@@ -29,7 +29,7 @@ final class UndoCommits {
     static @Nullable Completion onFlush(Call call) {
         Object context = Members.get(call.argument(0), "getContext");
         Long branchId = (Long) Members.call(context, "getBranchId");
-        if (branchId != null && !((List<?>) Members.get(context, "getUndoItems")).isEmpty()) {
+        if (branchId != null && !Seata.undoItemsOf(call.argument(0)).isEmpty()) {
             String xid = (String) Members.get(context, "getXid");
             NOTE.set(() -> BranchLog.UNDO.noteCommit(xid, branchId));
         }
