@@ -23,7 +23,10 @@ public final class SagaFence {
 
     private enum State {
         NEW,
-        /** Never committed. The row loses this state if the database aborts the transaction and the work catches that error. */
+        /**
+         * The row loses this state if the database aborts the transaction and the work catches that error. It keeps it if the work commits, as a
+         * procedure can, and then fails.
+         */
         RUNNING,
         DONE,
         DECLINED,
@@ -54,9 +57,9 @@ public final class SagaFence {
      *
      * @param sagaId identifies one run of the Saga, and is never used again
      * @param step identifies the step within that run
-     * @param work returns false to decline, which rolls back its writes. It must write only in the transaction of the fence
+     * @param work returns false to decline, which rolls back its writes. It must write only in the transaction of the fence, and not commit it
      * @return true if the work is in effect, and false if the step is declined permanently
-     * @throws IllegalStateException if the step has been compensated
+     * @throws IllegalStateException if the step has been compensated, or an earlier call has committed a part of its work
      */
     public boolean run(String sagaId, String step, BooleanSupplier work) {
         Row row = insert(sagaId, step);
@@ -80,7 +83,10 @@ public final class SagaFence {
                 return found == State.NEW ? row.change(found, State.DECLINED) : found;
             });
         }
-        if (state != State.DONE && state != State.DECLINED) {
+        if (state == State.RUNNING) {
+            throw row.refusePartialWork();
+        }
+        if (state == State.COMPENSATED) {
             throw new IllegalStateException(row + " is " + state);
         }
         return state == State.DONE;
@@ -91,11 +97,15 @@ public final class SagaFence {
      *
      * @param step as in {@link #run}, not the name of the compensation
      * @param undo must throw if it fails, and write only in the transaction of the fence
+     * @throws IllegalStateException if an earlier call has committed a part of its work
      */
     public void compensate(String sagaId, String step, Runnable undo) {
         Row row = insert(sagaId, step);
         transactions.execute(transaction -> {
             State found = row.lock();
+            if (found == State.RUNNING) {
+                throw row.refusePartialWork();
+            }
             row.change(found, State.RUNNING);
             if (found == State.DONE) {
                 undo.run();
@@ -155,6 +165,11 @@ public final class SagaFence {
                 throw new IllegalStateException("the local transaction of " + this + " has ended early");
             }
             return to;
+        }
+
+        IllegalStateException refusePartialWork() {
+            return new IllegalStateException(this + " has committed a part of its work. Undo that step completely,"
+                    + " set its state to COMPENSATED, and remove the commit from the work or its procedure");
         }
 
         @Override
