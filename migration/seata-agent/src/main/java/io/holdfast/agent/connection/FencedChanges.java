@@ -57,7 +57,7 @@ final class FencedChanges {
             boolean isChange = call.failure() == null && RowCounts.indicateChange(call, statements)
                     && (submitter != Submitter.FENCED_TRY || !Upsert.of(statements.get(0)).hidesDuplicate());
             hasChangedRows |= isChange;
-            if (call.failure() == null && submitter == Submitter.FENCED_TRY) {
+            if (call.failure() == null) {
                 missedUpdates.note(call, statements.get(0));
             }
             hasMissedRows |= !isChange
@@ -75,12 +75,19 @@ final class FencedChanges {
     void review(@Nullable FenceRow row) {
         if (hasChangedRows || hasRunRoutine && !hasMissedRows) {
             Optional.ofNullable(confirm).ifPresent(EmptyConfirms::noteWrite);
-        } else if ((confirm != null || !Waiver.EMPTY_TRY.lists(action)) && !Waiver.PARTIAL_FENCE.lists(action)) {
+        } else if (expectsReservation() && !Waiver.PARTIAL_FENCE.lists(action)) {
             reviewWithoutChanges(row);
         }
-        if (hasChangedRows) {
-            missedUpdates.requireNone(action);
+        if (hasChangedRows && submitter == Submitter.FENCED_TRY) {
+            missedUpdates.requireNone("the Try", action);
+        } else if (hasChangedRows && !Waiver.EMPTY_PHASE_TWO.lists(action) && expectsReservation()) {
+            missedUpdates.requireNone("the phase 2", action);
         }
+    }
+
+    /** The Cancel of an action with an empty Try finds none. */
+    private boolean expectsReservation() {
+        return confirm != null || !Waiver.EMPTY_TRY.lists(action);
     }
 
     private void reviewWithoutChanges(@Nullable FenceRow row) {

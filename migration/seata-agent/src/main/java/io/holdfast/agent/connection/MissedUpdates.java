@@ -4,34 +4,43 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Tokens;
+import io.holdfast.agent.sql.Upsert;
 import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** The updates of a Try that have matched no row, such as a guarded debit whose count is ignored. Confined to its thread. */
+/** The updates of a fenced method that have matched no row, such as a guarded debit whose count is ignored. Confined to its thread. */
 final class MissedUpdates {
 
-    private final Set<String> tables = new LinkedHashSet<>();
+    /** Tables that may lack the row. An insertion can create it. */
+    private final Set<String> incomplete = new LinkedHashSet<>();
+    /** Tables whose row may have failed a guard, such as a limit. */
+    private final Set<String> declined = new LinkedHashSet<>();
 
-    /** For a write that has succeeded. An insertion can create the row that an update has missed. */
+    /** For a write that has succeeded. */
     void note(Call write, Tokens sql) throws SQLException {
         List<String> named = Tables.of(sql);
         if (named.isEmpty()) {
             return;
         }
-        if (sql.is(0, "insert")) {
-            tables.remove(named.get(0));
-        } else if (sql.is(0, "update") && RowCounts.of(write).anyMatch(count -> count == 0)) {
-            tables.add(named.get(0));
+        boolean isUpsert = Upsert.of(sql).isConditional();
+        if ((isUpsert || sql.is(0, "update")) && RowCounts.of(write).anyMatch(count -> count == 0)) {
+            (isUpsert || sql.contains("<") || sql.contains(">") ? declined : incomplete).add(named.get(0));
+        } else if (sql.is(0, "insert")) {
+            incomplete.remove(named.get(0));
         }
     }
 
-    void requireNone(String action) {
-        if (!tables.isEmpty() && !Waiver.OPTIONAL_UPDATES.lists(action) && !Waiver.PARTIAL_FENCE.lists(action)) {
-            throw new IllegalStateException(Veto.refuse("the Try of " + action
-                    + " has succeeded, although an update of "
-                    + tables.iterator().next() + " has matched no row. Check its count, and throw or return false."
+    /** @param phase begins the message, such as {@code the Try} */
+    void requireNone(String phase, String action) {
+        Optional<String> table = Stream.concat(declined.stream(), incomplete.stream()).findFirst();
+        if (table.isPresent() && !Waiver.OPTIONAL_UPDATES.lists(action) && !Waiver.PARTIAL_FENCE.lists(action)) {
+            throw new IllegalStateException(Veto.refuse(phase + " of " + action
+                    + " has succeeded, although an update of " + table.get()
+                    + " has matched no row. Check its count, and throw or return false."
                     + " If the update is optional, list the action in " + Waiver.OPTIONAL_UPDATES.property()));
         }
     }

@@ -5,17 +5,20 @@ import java.util.stream.IntStream;
 /** What an insertion does to a duplicate row. Immutable. */
 public final class Upsert {
 
-    private static final Upsert NONE = new Upsert(false, false, false);
-    private static final Upsert REPLACE = new Upsert(true, true, false);
+    private static final Upsert NONE = new Upsert(false, false, false, false);
+    private static final Upsert REPLACE = new Upsert(true, true, false, false);
+    private static final Upsert CONDITIONAL = new Upsert(true, false, true, true);
 
     private final boolean updates;
     private final boolean overwrites;
     private final boolean isDistinct;
+    private final boolean isConditional;
 
-    private Upsert(boolean updates, boolean overwrites, boolean isDistinct) {
+    private Upsert(boolean updates, boolean overwrites, boolean isDistinct, boolean isConditional) {
         this.updates = updates;
         this.overwrites = overwrites;
         this.isDistinct = isDistinct;
+        this.isConditional = isConditional;
     }
 
     public static Upsert of(Tokens sql) {
@@ -38,7 +41,7 @@ public final class Upsert {
                 start = i + 1;
             }
             if (isEnd) {
-                return sql.is(i, "where") ? new Upsert(true, false, true) : new Upsert(true, overwrites, hasIncrement);
+                return sql.is(i, "where") ? CONDITIONAL : new Upsert(true, overwrites, hasIncrement, false);
             }
             depth += sql.is(i, "(") ? 1 : sql.is(i, ")") ? -1 : 0;
         }
@@ -55,6 +58,11 @@ public final class Upsert {
     /** Drivers count such a duplicate like a new row. An increment is a change, and a condition makes the count exact. */
     public boolean hidesDuplicate() {
         return updates && !isDistinct;
+    }
+
+    /** Whether a {@code WHERE} can leave a duplicate unchanged. */
+    public boolean isConditional() {
+        return isConditional;
     }
 
     /** Whether the values of a duplicate can be lost. */

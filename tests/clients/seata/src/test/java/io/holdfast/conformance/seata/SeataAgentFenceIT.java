@@ -203,6 +203,33 @@ class SeataAgentFenceIT {
                     "update allotment set owner = 'x' where id = '" + account.id() + "'",
                     insertion);
             assertThat(strict.commit(created)).isEqualTo("Committed");
+
+            assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute",
+                    account.update(-500) + " and balance >= 500",
+                    "insert into account values ('" + Database.newId() + "', 500)"))
+                    .hasMessageContaining("an update of account has matched no row");
+            if (dialect == Dialect.POSTGRESQL) {
+                assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute",
+                        "insert into allotment (id) values ('" + Database.newId() + "')",
+                        "insert into account values ('" + account.id() + "', 0) on conflict (id)"
+                                + " do update set balance = account.balance - 500 where account.balance >= 500"))
+                        .hasMessageContaining("an update of account has matched no row");
+            }
+        }
+    }
+
+    @Test
+    void confirmCannotIgnoreAnUpdateThatHasMissedItsRow() throws Exception {
+        try (Application strict = startStrict("holdfast.agent.actionsWithOptionalUpdates=")) {
+            String xid = strict.begin();
+            strict.scenario(xid, "Fenced.confirming", account.update(5), account.update(-10),
+                    "update account set balance = balance + 10 where id = 'closed'");
+
+            strict.commit(xid);
+
+            assertThat(strict.output()).contains("the phase 2 of fenced has succeeded, although an update of account");
+            assertThat(strict.status(xid)).isNotEqualTo("Committed");
+            assertThat(account.balance()).isEqualTo(105);
         }
     }
 
