@@ -95,8 +95,7 @@ public final class MachineRules {
                 .forEach(choice -> requireForm(MachineExpression.CONDITION, choice.path("Expression"), state));
         state.json().path("Choices").forEach(
                 choice -> require(!choice.path("Next").asText("").isEmpty(), state, "give each of its Choices a Next"));
-        boolean writes = !state.compensation().isEmpty() || state.json().path("IsForUpdate").booleanValue()
-                || machine.isCompensation(state);
+        boolean writes = state.declaresWrites() || machine.isCompensation(state);
         for (Map.Entry<String, JsonNode> status : state.json().path("Status").properties()) {
             if (!status.getKey().equals(ANY_EXCEPTION)) {
                 requireForm(MachineExpression.STATUS, TextNode.valueOf(status.getKey()), state);
@@ -158,7 +157,7 @@ public final class MachineRules {
                 "list Exceptions in each Catch, or it never applies");
         checkEffects(task);
         checkVariables(task);
-        checkFenceKey(task);
+        task.fenceKey().ifPresent(key -> checkFenceKey(task, key));
     }
 
     private void checkRetry(MachineState task, JsonNode rule) {
@@ -193,18 +192,15 @@ public final class MachineRules {
                 "a compensation would leave its writes. Add a CompensateState, or use the RecoverStrategy Forward and no later CompensationTrigger");
     }
 
-    /** A state passes its own name as the key of a fence, which skips a call with the key of another state. */
-    private void checkFenceKey(MachineState task) {
-        if (!task.passesConstant(task.name())) {
-            return;
-        }
+    /** A fence skips a call with the key of another state. */
+    private void checkFenceKey(MachineState task, String key) {
         for (MachineState other : machine.states().values()) {
             if (other.name().equals(task.compensation())) {
-                require(other.passesConstant(task.name()), other,
-                        "pass '" + task.name() + "' as its state does, or a fence finds nothing to undo");
+                require(other.passesConstant(key), other,
+                        "pass '" + key + "' as its state does, or a fence finds nothing to undo");
             } else {
-                require(other.equals(task) || !other.passesConstant(task.name()), other, "replace its Input '"
-                        + task.name() + "', or a fence takes it for a call of that state");
+                require(other.equals(task) || !other.passesConstant(key), other,
+                        "replace its Input '" + key + "', or a fence takes it for a call of " + task.name());
             }
         }
     }

@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A state in the definition of a state machine. */
@@ -37,6 +39,7 @@ final class MachineState {
         }
     }
 
+    private static final String SAGA_ID = "$.[sagaId]";
     private static final Pattern VARIABLE_OR_TEXT = Pattern.compile("\\['?(\\w+)'?]|'[^']*'");
 
     private final String name;
@@ -69,6 +72,11 @@ final class MachineState {
         return text("CompensateState");
     }
 
+    /** A compensation writes without such a declaration. */
+    boolean declaresWrites() {
+        return !compensation().isEmpty() || json.path("IsForUpdate").booleanValue();
+    }
+
     /** The states that can follow without an exception. */
     List<String> regularSuccessors() {
         return Stream
@@ -99,6 +107,17 @@ final class MachineState {
 
     boolean passesConstant(String text) {
         return json.path("Input").valueStream().anyMatch(input -> input.asText().equals(text));
+    }
+
+    /** The constant that names its step in a fence: its own name, or else the text that follows the variable {@code sagaId}. */
+    Optional<String> fenceKey() {
+        if (passesConstant(name)) {
+            return Optional.of(name);
+        }
+        JsonNode inputs = json.path("Input");
+        return IntStream.range(1, inputs.size())
+                .filter(i -> inputs.path(i - 1).asText().replace("'", "").equals(SAGA_ID) && inputs.path(i).isTextual())
+                .mapToObj(i -> inputs.path(i).asText()).filter(text -> !text.startsWith("$")).findFirst();
     }
 
     List<String> outputs() {

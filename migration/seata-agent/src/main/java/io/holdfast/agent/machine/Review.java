@@ -26,6 +26,7 @@ final class Review {
     final Set<String> outputs;
     /** The variables that some state reads and none assigns. */
     final Set<String> parameters;
+    final Set<String> readOnlyStates;
     final Comparisons comparisons;
     final StateOrder order;
 
@@ -36,6 +37,9 @@ final class Review {
         outputs = states.stream().flatMap(state -> state.outputs().stream()).collect(Collectors.toSet());
         parameters = states.stream().flatMap(state -> state.readVariables().stream())
                 .filter(variable -> !outputs.contains(variable)).collect(Collectors.toSet());
+        Set<String> compensations = states.stream().map(MachineState::compensation).collect(Collectors.toSet());
+        readOnlyStates = states.stream().filter(state -> !state.declaresWrites()).map(MachineState::name)
+                .filter(state -> !compensations.contains(state)).collect(Collectors.toSet());
         comparisons = new Comparisons(states);
     }
 

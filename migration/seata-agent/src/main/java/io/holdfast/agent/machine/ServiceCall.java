@@ -60,7 +60,8 @@ final class ServiceCall {
         String before = review.isStrict() ? log.fingerprint(shared) : null;
         BooleanSupplier hasRolledBack = LocalRollbacks.watchMarks();
         Runnable leave = RoutedActions.enterState(step.run.isAsynchronous());
-        Runnable leaveState = RunningState.enter();
+        String state = (String) Members.get(step.run.state(), "getName");
+        Runnable leaveState = RunningState.enter(state, review.isStrict() && review.readOnlyStates.contains(state));
         return () -> {
             leaveState.run();
             leave.run();

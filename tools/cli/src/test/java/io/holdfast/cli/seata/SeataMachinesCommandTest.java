@@ -86,6 +86,8 @@ class SeataMachinesCommandTest {
             /States/Refund | {"Input": ["$.[order]", "$.[other]"]}           | a missing one is null
             /States/Refund | {"Input": ["$.[sagaId]", "debit"]}              | pass 'Debit'
             /States/Done   | {"Type": "ServiceTask", "Input": ["Debit"]}     | replace its Input 'Debit'
+            /States/Debit  | {"Input": ["$.[sagaId]", "debit"]}              | pass 'debit'
+            /States/Done   | {"Type": "ServiceTask", "Input": ["$.['sagaId']", "Debit"]} | Debit: replace its Input
             /States/Failed | {"ErrorCode": null}                             | and an ErrorCode
             /States/Failed | {"Message": ""}                                 | add a Message
             /States/Done   | {"Type": "ServiceTask", "Output": {"paid": ""}} | rename its Output 'paid'

@@ -105,6 +105,20 @@ class SeataAgentSagaFenceIT {
     }
 
     @Test
+    void stateThatIsDeclaredAsReadOnlyCannotWrite() throws Exception {
+        deploy("""
+                {"Name": "pay", "Version": "3", "StartState": "Debit", "States": {
+                  "Debit": {"Type": "ServiceTask", "ServiceName": "shop", "ServiceMethod": "debit", "IsForUpdate": false,
+                    "Input": ["$.[sagaId]", "$.[account]", "$.[amount]"], "Next": "Done",
+                    "Status": {"$Exception{java.lang.Throwable}": "UN", "#root == 'OK'": "SU"}},
+                  "Done": {"Type": "Succeed"}}}""");
+
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).doesNotStartWith("SU")
+                .contains("declares in IsForUpdate that it only reads");
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
     void declinedActionIsNotRefunded() throws Exception {
         assumeTrue(HAS_SAGA_ACTIONS, "older clients lack the annotation");
         Step debit = new Step("action", "debit", account.id());
@@ -158,6 +172,17 @@ class SeataAgentSagaFenceIT {
                 .hasMessageContaining("has ended early");
 
         assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void stepThatHasCommittedEarlyIsNotReportedAsCompensated() throws Exception {
+        assertThatThrownBy(
+                () -> shop.scenario("", "FencedSagas.run", sagaId, "true", account.update(-1), "commit", "nonsense"))
+                .hasMessageContaining("nonsense");
+
+        assertThatThrownBy(() -> call("refund", 1)).hasMessageContaining("has committed a part of its work");
+        assertThatThrownBy(() -> call("debit", 1)).hasMessageContaining("has committed a part of its work");
+        assertThat(account.balance()).isEqualTo(99);
     }
 
     @ParameterizedTest
