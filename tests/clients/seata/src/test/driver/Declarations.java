@@ -4,6 +4,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.seata.core.context.RootContext;
 import org.apache.seata.core.exception.TransactionException;
 import org.apache.seata.spring.annotation.GlobalLock;
@@ -143,6 +144,7 @@ public final class Declarations {
             case "nestedName" -> discard(() -> bean.pending(write, new Declined.Pending()));
             case "unlisted" -> bean.narrow(failing);
             case "unfinished" -> bean.returning(write, new CompletableFuture<>());
+            case "stream" -> bean.returning(write, Stream.of(1).map(Object::toString));
             case "failedFuture" -> bean.returning(write, CompletableFuture.failedFuture(new SQLException()));
             default -> throw new IllegalArgumentException(arguments[0]);
         }

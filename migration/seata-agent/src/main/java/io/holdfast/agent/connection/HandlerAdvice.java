@@ -46,10 +46,16 @@ final class HandlerAdvice {
         };
     }
 
+    /** For a handler, the status of its response decides. */
+    static boolean follows(Call joinPoint) {
+        HandlerAdvice advice = CURRENT.get();
+        return advice != null && advice.isHandler(joinPoint.target());
+    }
+
     /** The last attempt counts. */
     private static @Nullable Completion follow(Call joinPoint) {
         HandlerAdvice advice = CURRENT.get();
-        return advice != null && advice.isHandler(joinPoint.target())
+        return advice != null && follows(joinPoint)
                 ? () -> advice.hasThrown = joinPoint.failure() != null
                 : null;
     }

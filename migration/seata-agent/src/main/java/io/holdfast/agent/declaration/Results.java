@@ -14,7 +14,7 @@ final class Results {
     private static final Pattern TWO_PHASE = Pattern.compile(".*\\.seata\\..*\\.TwoPhaseResult");
     private static final Pattern DEFERRED = Pattern.compile("java\\.util\\.concurrent\\.(CompletionStage|Callable"
             + "|Flow\\$Publisher)|org\\.reactivestreams\\.Publisher|(io\\.reactivex|rx|io\\.smallrye\\.mutiny)\\..*"
-            + "|kotlin\\.coroutines\\.intrinsics\\..*|kotlinx\\.coroutines\\.(Job|flow\\.Flow)"
+            + "|java\\.util\\.stream\\.BaseStream|kotlin\\.coroutines\\.intrinsics\\..*|kotlinx\\.coroutines\\.(Job|flow\\.Flow)"
             + "|org\\.springframework\\.web\\..*\\.(DeferredResult|WebAsyncTask|StreamingResponseBody)");
 
     private Results() {

@@ -124,6 +124,7 @@ class SeataAgentDeclarationIT {
             similarName,     PostponedTooOften
             unlisted,        business failure
             unfinished,      unfinished work
+            stream,          unfinished work
             inAction,        within an action or a state
             failedHook,      the client only logs
             refusedSuspended,     cannot commit

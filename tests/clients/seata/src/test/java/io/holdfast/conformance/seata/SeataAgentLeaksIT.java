@@ -64,6 +64,22 @@ class SeataAgentLeaksIT {
     }
 
     @Test
+    void aspectCannotReplaceTheFailureOfAService() throws Exception {
+        Account account = database.newAccount();
+        for (String reaction : List.of("repeat", "rethrow")) {
+            String xid = shop.begin();
+            shop.scenario(xid, "Aspects.run", reaction, account.update(5));
+            assertThat(shop.commit(xid)).isEqualTo("Committed");
+        }
+
+        String hidden = shop.begin(account.add(7));
+        assertThat(shop.scenario(hidden, "Aspects.run", "replace", "")).isEqualTo("code 500");
+
+        assertThatThrownBy(() -> shop.commit(hidden)).hasMessageContaining("an aspect has replaced the exception");
+        eventually(() -> assertThat(account.balance()).isEqualTo(110));
+    }
+
+    @Test
     void onlyTheOutermostAspectCanCommit() throws Exception {
         Account account = database.newAccount();
 
