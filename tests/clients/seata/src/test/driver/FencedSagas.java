@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.springframework.context.ApplicationContext;
@@ -68,19 +70,28 @@ final class FencedSagas {
         }
     }
 
-    /** Takes the id of the Saga, the result of the work, and its statements. */
+    /** Also takes the result of the work, and its statements. */
     static Object run(ApplicationContext beans, String... arguments) {
-        return FENCE.run(arguments[0], STEP, () -> {
-            List.of(arguments).subList(2, arguments.length).forEach(JDBC::execute);
-            return Boolean.parseBoolean(arguments[1]);
+        return FENCE.run(arguments[0], STEP, arguments[1] + " " + arguments[2], () -> {
+            List.of(arguments).subList(4, arguments.length).forEach(JDBC::execute);
+            return Boolean.parseBoolean(arguments[3]);
         });
     }
 
-    /** Debits the same account in the database of the fence and in another. */
-    static boolean debitInTwoDatabases(String sagaId, String step, String account, int amount) {
+    /** A debit with the named mistake. */
+    static boolean debitWrongly(String mistake, String sagaId, String step, String account, int amount) {
         String debit = "update account set balance = balance - ? where id = ?";
-        return FENCE.run(sagaId, step, () -> JDBC.update(debit, amount, account)
-                + new JdbcTemplate(Databases.pool("billing")).update(debit, amount, account) == 2);
+        BooleanSupplier work = switch (mistake) {
+            case "twoDatabases" -> () -> JDBC.update(debit, amount, account)
+                    + new JdbcTemplate(Databases.pool("billing")).update(debit, amount, account) == 2;
+            case "ignoredCount" ->
+                () -> JDBC.update(debit, amount, account) + JDBC.update(debit, -amount, "closed") > 0;
+            case "task" -> () -> CompletableFuture.supplyAsync(() -> JDBC.update(debit, amount, account)).join() > 1;
+            case "myIsam" -> () -> JDBC.update("insert into legacy_debit values (?)", amount) == 1;
+            case "secondCall" -> () -> JDBC.update(debit, amount, account) == 1;
+            default -> throw new IllegalArgumentException(mistake);
+        };
+        return FENCE.run(sagaId, step, account, work) && FENCE.run(sagaId, step, account, work);
     }
 
     static Object debitInLocalTransaction(ApplicationContext beans, String... arguments) {

@@ -201,8 +201,8 @@ public final class Machines {
         return FencedSagas.ACCOUNTS.debit(sagaId, "Debit", account, amount) ? "OK" : "DECLINED";
     }
 
-    public boolean debitInTwoDatabases(String sagaId, String step, String account, int amount) {
-        return FencedSagas.debitInTwoDatabases(sagaId, step, account, amount);
+    public boolean debitWrongly(String mistake, String sagaId, String step, String account, int amount) {
+        return FencedSagas.debitWrongly(mistake, sagaId, step, account, amount);
     }
 
     private static String outcome(Object instance) {

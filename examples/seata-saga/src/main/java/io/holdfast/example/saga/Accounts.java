@@ -19,7 +19,7 @@ public class Accounts {
      * @param step the name of the calling state, so that one Saga can debit twice. Its refund receives the same name
      */
     public boolean debit(String sagaId, String step, String account, int amount) {
-        return fence.run(sagaId, step, () -> jdbc.update(
+        return fence.run(sagaId, step, account + " " + amount, () -> jdbc.update(
                 "update account set balance = balance - ? where id = ? and balance >= ?", amount, account,
                 amount) == 1);
     }

@@ -1,5 +1,9 @@
 package io.holdfast.example.saga;
 
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
@@ -10,16 +14,19 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Lets a step of a Seata Saga and its compensation take effect at most once, whatever the order of their calls. Copy it into your application. It
- * needs Java 8, Spring JDBC, and {@link #CREATE_TABLE} in the business database: PostgreSQL, or MariaDB or MySQL with InnoDB. Thread-safe.
+ * Lets a step of a Seata Saga and its compensation take effect at most once, whatever the order of their calls. Copy it into your application, and keep
+ * its name and signatures, by which Holdfast's agent recognizes it. It needs Java 8, Spring JDBC, and {@link #CREATE_TABLE} in the business
+ * database: PostgreSQL, or MariaDB or MySQL with InnoDB. Thread-safe.
  */
 public final class SagaFence {
 
     public static final String CREATE_TABLE = "create table saga_fence (saga_id varchar(128) not null,"
-            + " step varchar(128) not null, state varchar(16) not null,"
+            + " step varchar(128) not null, state varchar(16) not null, arguments varchar(44) not null,"
             + " created_at timestamp default current_timestamp, primary key (saga_id, step))";
 
     private static final int MAX_KEY_LENGTH = 128;
+    /** The digest for a compensation. */
+    private static final String ANY_ARGUMENTS = "";
 
     private enum State {
         NEW,
@@ -48,7 +55,7 @@ public final class SagaFence {
         transactions = new TransactionTemplate(transactionManager);
         String product = jdbc
                 .execute((ConnectionCallback<String>) connection -> connection.getMetaData().getDatabaseProductName());
-        insertion = "insert into saga_fence (saga_id, step, state) values (?, ?, 'NEW') "
+        insertion = "insert into saga_fence (saga_id, step, state, arguments) values (?, ?, 'NEW', ?) "
                 + ("PostgreSQL".equals(product) ? "on conflict do nothing" : "on duplicate key update state = state");
     }
 
@@ -57,12 +64,13 @@ public final class SagaFence {
      *
      * @param sagaId identifies one run of the Saga, and is never used again
      * @param step identifies the step within that run
+     * @param arguments tell a retry from a second use of the step, such as the account and the amount. Only their digest is stored
      * @param work returns false to decline, which rolls back its writes. It must write only in the transaction of the fence, and not commit it
      * @return true if the work is in effect, and false if the step is declined permanently
-     * @throws IllegalStateException if the step has been compensated, or an earlier call has committed a part of its work
+     * @throws IllegalStateException if the step has been compensated, or an earlier call had other arguments or has committed a part of its work
      */
-    public boolean run(String sagaId, String step, BooleanSupplier work) {
-        Row row = insert(sagaId, step);
+    public boolean run(String sagaId, String step, String arguments, BooleanSupplier work) {
+        Row row = insert(sagaId, step, digest(arguments));
         State state;
         try {
             state = transactions.execute(transaction -> {
@@ -100,7 +108,7 @@ public final class SagaFence {
      * @throws IllegalStateException if an earlier call has committed a part of its work
      */
     public void compensate(String sagaId, String step, Runnable undo) {
-        Row row = insert(sagaId, step);
+        Row row = insert(sagaId, step, ANY_ARGUMENTS);
         transactions.execute(transaction -> {
             State found = row.lock();
             if (found == State.RUNNING) {
@@ -115,16 +123,16 @@ public final class SagaFence {
     }
 
     /** The row is committed first, because the rollback of an insertion deadlocks the calls that wait for it. */
-    private Row insert(String sagaId, String step) {
+    private Row insert(String sagaId, String step, String digest) {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalStateException("call the fence outside a local transaction, because it begins its own");
         }
-        Row row = new Row(requireKey("sagaId", sagaId), requireKey("step", step));
+        Row row = new Row(requireKey("sagaId", sagaId), requireKey("step", step), digest);
         transactions.execute(transaction -> {
             if (!TransactionSynchronizationManager.hasResource(dataSource)) {
                 throw new IllegalStateException("the transaction manager of the fence must manage its data source");
             }
-            return jdbc.update(insertion, sagaId, step);
+            return jdbc.update(insertion, sagaId, step, digest);
         });
         return row;
     }
@@ -137,23 +145,39 @@ public final class SagaFence {
         return value;
     }
 
+    private static String digest(String arguments) {
+        try {
+            return Base64.getEncoder().encodeToString(
+                    MessageDigest.getInstance("SHA-256").digest(arguments.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     /** The row of one step. */
     private final class Row {
         private final String sagaId;
         private final String step;
+        private final String digest;
 
-        Row(String sagaId, String step) {
+        Row(String sagaId, String step, String digest) {
             this.sagaId = sagaId;
             this.step = step;
+            this.digest = digest;
         }
 
         State lock() {
             return Objects.requireNonNull(jdbc.queryForObject(
-                    "select saga_id, step, state from saga_fence where saga_id = ? and step = ? for update",
+                    "select saga_id, step, state, arguments from saga_fence where saga_id = ? and step = ? for update",
                     (result, number) -> {
                         if (!sagaId.equals(result.getString(1)) || !step.equals(result.getString(2))) {
                             throw new IllegalStateException(
                                     "the collation of saga_fence confuses " + this + " with another key");
+                        }
+                        String first = result.getString(4);
+                        if (!digest.equals(ANY_ARGUMENTS) && !first.equals(ANY_ARGUMENTS) && !digest.equals(first)) {
+                            throw new IllegalStateException(this + " has been called with other arguments."
+                                    + " Do all its work in one call, or give each part a step of its own");
                         }
                         return State.valueOf(result.getString(3));
                     }, sagaId, step));

@@ -26,7 +26,7 @@ public final class ConnectionChecks {
                         HandledExceptions.hooks(), DiscardedExceptions.hooks(), HiddenRpcFailures.hooks(),
                         SubstitutedRpcResults.hooks(),
                         SubstitutedRpcResponses.hooks(), ServletRequests.hooks(), RpcHandler.hooks(),
-                        RejectedRpcs.hooks(), Fallbacks.hooks(), FallbackAdvice.hooks())
+                        RejectedRpcs.hooks(), Fallbacks.hooks(), FallbackAdvice.hooks(), SagaStep.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());
     }

@@ -64,7 +64,7 @@ final class DriverStatements {
         }
         Participation participation = Participation.current();
         if (participation == Participation.NONE && !ForwardedXid.isIgnored() && !LostXid.isPresent()
-                && !FencedWork.isOn(connection) && !canMixWithBranch(call, connection)) {
+                && !FencedWork.isOn(connection) && !SagaStep.isRunning() && !canMixWithBranch(call, connection)) {
             return checkOutside(call, connection);
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
@@ -103,9 +103,10 @@ final class DriverStatements {
             Optional.ofNullable(FencedWork.countRows(call, connection, statements, effect))
                     .ifPresent(resultChecks::add);
             // The row of the fence has a check of its own.
-            boolean isFenced = FencedWork.isOn(connection);
+            boolean isFenced = FencedWork.isOn(connection) || SagaStep.isRunning();
             FencedWork.check(connection, sql, effect, isPostgres);
-            if (effect == Effect.WRITE && !isPostgres && FencedWork.isOn(connection) && !Tables.areUnmanaged(sql)) {
+            if (effect == Effect.WRITE && !isPostgres && (isFenced || FencedWork.isOn(connection))
+                    && !Tables.areUnmanaged(sql)) {
                 requireTransactionalEngine(connection, sql);
             }
             if (effect == Effect.WRITE && isPostgres && (isFenced || participation == Participation.XA)) {
@@ -116,6 +117,7 @@ final class DriverStatements {
             }
             if (effect == Effect.WRITE) {
                 resultChecks.add(() -> RetriedWork.noteWrite(call));
+                SagaStep.countRows(call, statements.get(0)).ifPresent(resultChecks::add);
             }
             if (effect == Effect.WRITE && participation != Participation.AT && Seata.xid() != null) {
                 requireDurableCommits(connection, isPostgres);

@@ -80,9 +80,13 @@ final class FencedChanges {
         }
         if (hasChangedRows && submitter == Submitter.FENCED_TRY) {
             missedUpdates.requireNone("the Try", action);
-        } else if (hasChangedRows && !Waiver.EMPTY_PHASE_TWO.lists(action) && expectsReservation()) {
+        } else if (hasChangedRows && !waiverOfPhaseTwo().lists(action) && expectsReservation()) {
             missedUpdates.requireNone("the phase 2", action);
         }
+    }
+
+    private Waiver waiverOfPhaseTwo() {
+        return confirm == null ? Waiver.EMPTY_CANCEL : Waiver.EMPTY_CONFIRM;
     }
 
     /** The Cancel of an action with an empty Try finds none. */
@@ -97,20 +101,20 @@ final class FencedChanges {
                     + " duplicate. An upsert that overwrites does not count, so use a plain INSERT. A batch needs a driver that counts its rows. If it never reserves anything, as for a credit, list it in "
                     + Waiver.EMPTY_TRY.property()));
         }
-        if (Waiver.EMPTY_PHASE_TWO.lists(action) || row != null && !row.isUpdate) {
+        if (waiverOfPhaseTwo().lists(action) || row != null && !row.isUpdate) {
             return;
         }
         if (hasMissedRows) {
             throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
                     + " has found no row to change, so the reservation of its Try may remain. Throw after an SQL error, and pass all keys and the tenant in the"
                     + " context. A batch needs a driver that counts its rows, and useAffectedRows must be off. If that is expected, list it in "
-                    + Waiver.EMPTY_PHASE_TWO.property()));
+                    + waiverOfPhaseTwo().property()));
         }
         if (confirm == null || !confirm.admit()) {
             throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
                     + " has written nothing, so the reservation of its Try may remain. Do not let it depend on the memory of a"
                     + " process, such as a ResultHolder: it can be repeated, or run elsewhere. If it has no work, list it in "
-                    + Waiver.EMPTY_PHASE_TWO.property()));
+                    + waiverOfPhaseTwo().property()));
         }
     }
 }

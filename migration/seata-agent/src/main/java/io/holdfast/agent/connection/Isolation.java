@@ -273,7 +273,7 @@ final class Isolation {
             if (effect == Effect.LOCK && keepsGlobalLock()) {
                 HeldLocks.noteMiss(connection, table);
             }
-        } else if (!isInsertion() || sql.skipsDuplicates()) {
+        } else if (!isInsertion() || sql.skipsDuplicates() || Upsert.of(sql).isConditional()) {
             String xid = Seata.xid();
             String reason = access.describe(table,
                     "had no confirmed match for a statement, which has thus locked nothing",

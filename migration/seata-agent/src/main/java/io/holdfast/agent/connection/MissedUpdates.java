@@ -6,14 +6,17 @@ import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.Upsert;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The updates of a fenced method that have matched no row, such as a guarded debit whose count is ignored. Confined to its thread. */
+/** The updates and deletions of a fenced method that have matched no row, such as a guarded debit whose count is ignored. Confined to its thread. */
 final class MissedUpdates {
+
+    private static final List<String> GUARDS = Arrays.asList("<", ">", "!", "between");
 
     /** Tables that may lack the row. An insertion can create it. */
     private final Set<String> incomplete = new LinkedHashSet<>();
@@ -27,8 +30,9 @@ final class MissedUpdates {
             return;
         }
         boolean isUpsert = Upsert.of(sql).isConditional();
-        if ((isUpsert || sql.is(0, "update")) && RowCounts.of(write).anyMatch(count -> count == 0)) {
-            (isUpsert || sql.contains("<") || sql.contains(">") ? declined : incomplete).add(named.get(0));
+        // A batch without counts may have missed, too.
+        if ((isUpsert || sql.is(0, "update", "delete")) && RowCounts.of(write).anyMatch(count -> count <= 0)) {
+            (isUpsert || GUARDS.stream().anyMatch(sql::contains) ? declined : incomplete).add(named.get(0));
         } else if (sql.is(0, "insert")) {
             incomplete.remove(named.get(0));
         }
@@ -39,9 +43,10 @@ final class MissedUpdates {
         Optional<String> table = Stream.concat(declined.stream(), incomplete.stream()).findFirst();
         if (table.isPresent() && !Waiver.OPTIONAL_UPDATES.lists(action) && !Waiver.PARTIAL_FENCE.lists(action)) {
             throw new IllegalStateException(Veto.refuse(phase + " of " + action
-                    + " has succeeded, although an update of " + table.get()
-                    + " has matched no row. Check its count, and throw or return false."
-                    + " If the update is optional, list the action in " + Waiver.OPTIONAL_UPDATES.property()));
+                    + " has succeeded, although an update or deletion of " + table.get()
+                    + " has matched no row. Check its count, and throw or return false. A batch needs a driver that counts its rows."
+                    + " If the write is optional or has a fallback, list " + action + " in "
+                    + Waiver.OPTIONAL_UPDATES.property()));
         }
     }
 }

@@ -50,7 +50,7 @@ final class OwnFence {
                 && Objects.equals(xid, currentXid());
     }
 
-    private static @Nullable String currentXid() {
+    static @Nullable String currentXid() {
         return RunningState.xid().orElse(PhaseTwo.current().map(phase -> phase.xid).orElse(Seata.xid()));
     }
 }

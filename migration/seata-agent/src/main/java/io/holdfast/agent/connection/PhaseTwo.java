@@ -6,14 +6,16 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
-/** A running Confirm, Cancel or compensation, for which the client binds no xid. Immutable. */
+/** A running Confirm, Cancel or compensation, for which the client binds no xid. Confined to its thread. */
 final class PhaseTwo {
 
     private static final List<String> COMPLETED = Arrays.asList("PhaseTwo_Committed", "PhaseTwo_Rollbacked");
@@ -23,6 +25,8 @@ final class PhaseTwo {
     final String action;
     /** What the branch has registered or last reported. */
     final String data;
+    /** The keys of a {@link SagaStep} in this attempt. */
+    final Set<Object> completedSteps = new HashSet<>();
 
     private PhaseTwo(Call call) {
         xid = (String) call.argument(1);

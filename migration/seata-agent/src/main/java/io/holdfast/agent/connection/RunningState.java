@@ -5,7 +5,9 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The method of a state on this thread. Its local work stays part of the state machine while it suspends the xid for a call. */
@@ -16,6 +18,7 @@ public final class RunningState {
     private final @Nullable String xid = Seata.xid();
     private final String name;
     private final boolean isReadOnly;
+    private final Set<Object> completedSteps = new HashSet<>();
 
     private RunningState(String name, boolean isReadOnly) {
         this.name = name;
@@ -40,6 +43,11 @@ public final class RunningState {
 
     static Optional<String> xid() {
         return Optional.ofNullable(CURRENT.get()).map(state -> state.xid);
+    }
+
+    /** The keys of a {@link SagaStep} in this attempt. */
+    static Optional<Set<Object>> completedSteps() {
+        return Optional.ofNullable(CURRENT.get()).map(state -> state.completedSteps);
     }
 
     static void checkWrite(Tokens sql) throws SQLException {

@@ -159,7 +159,7 @@ class Origin {
         // A cancelled task could not wait for the server.
         boolean isInterrupted = Thread.interrupted();
         try {
-            if (submitter == Submitter.FENCED_PHASE_TWO) {
+            if (submitter.isFinal()) {
                 Veto.raiseIncident(xid, reason);
                 return true;
             }

@@ -11,13 +11,20 @@ public enum Submitter {
     /** Work whose xid is {@linkplain MisplacedXid#HANDED_OVER handed over}. Its tasks must not write, with or without that xid. */
     HANDOVER,
     FENCED_TRY,
-    FENCED_PHASE_TWO;
+    FENCED_PHASE_TWO,
+    /** The work or the compensation within the Saga fence. */
+    SAGA_STEP;
 
     boolean isRequest() {
         return this == UNBOUND_REQUEST || this == SUSPENDED_REQUEST;
     }
 
     boolean isFenced() {
-        return this == FENCED_TRY || this == FENCED_PHASE_TWO;
+        return this == FENCED_TRY || isFinal();
+    }
+
+    /** Whether no global rollback undoes its work, so that a refusal is an incident instead of a veto. */
+    boolean isFinal() {
+        return this == FENCED_PHASE_TWO || this == SAGA_STEP;
     }
 }

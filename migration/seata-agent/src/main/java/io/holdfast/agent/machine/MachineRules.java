@@ -198,6 +198,10 @@ public final class MachineRules {
             if (other.name().equals(task.compensation())) {
                 require(other.passesConstant(key), other,
                         "pass '" + key + "' as its state does, or a fence finds nothing to undo");
+                require(!other.passesConstant(key) || !task.inputBefore(key).equals(MachineState.SAGA_ID)
+                        || other.inputBefore(key).equals(MachineState.SAGA_ID), other,
+                        "pass " + MachineState.SAGA_ID + " before '" + key
+                                + "' as its state does, or a fence finds nothing to undo");
             } else {
                 require(other.equals(task) || !other.passesConstant(key), other,
                         "replace its Input '" + key + "', or a fence takes it for a call of " + task.name());

@@ -39,7 +39,7 @@ final class MachineState {
         }
     }
 
-    private static final String SAGA_ID = "$.[sagaId]";
+    static final String SAGA_ID = "$.[sagaId]";
     private static final Pattern VARIABLE_OR_TEXT = Pattern.compile("\\['?(\\w+)'?]|'[^']*'");
 
     private final String name;
@@ -118,6 +118,13 @@ final class MachineState {
         return IntStream.range(1, inputs.size())
                 .filter(i -> inputs.path(i - 1).asText().replace("'", "").equals(SAGA_ID) && inputs.path(i).isTextual())
                 .mapToObj(i -> inputs.path(i).asText()).filter(text -> !text.startsWith("$")).findFirst();
+    }
+
+    /** The Input before a constant, where a fence expects the id of the Saga. Empty if there is none. */
+    String inputBefore(String constant) {
+        JsonNode inputs = json.path("Input");
+        return IntStream.range(1, inputs.size()).filter(i -> inputs.path(i).asText().equals(constant))
+                .mapToObj(i -> inputs.path(i - 1).asText().replace("'", "")).findFirst().orElse("");
     }
 
     List<String> outputs() {

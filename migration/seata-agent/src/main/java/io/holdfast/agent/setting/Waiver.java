@@ -43,7 +43,8 @@ public enum Waiver {
     NO_FENCE("actionsWithoutFence"),
     EMPTY_TRY("actionsWithEmptyTry"),
     OPTIONAL_UPDATES("actionsWithOptionalUpdates"),
-    EMPTY_PHASE_TWO("actionsWithEmptyPhaseTwo"),
+    EMPTY_CONFIRM("actionsWithEmptyConfirm"),
+    EMPTY_CANCEL("actionsWithEmptyCancel"),
     PARTIAL_FENCE("actionsWithPartialFence"),
     /** Saga actions whose compensation needs no {@code TccHook}. */
     NO_ROLLBACK_HOOKS("actionsWithoutRollbackHooks"),

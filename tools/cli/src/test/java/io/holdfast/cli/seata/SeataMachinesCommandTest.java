@@ -88,6 +88,7 @@ class SeataMachinesCommandTest {
             /States/Done   | {"Type": "ServiceTask", "Input": ["Debit"]}     | replace its Input 'Debit'
             /States/Debit  | {"Input": ["$.[sagaId]", "debit"]}              | pass 'debit'
             /States/Done   | {"Type": "ServiceTask", "Input": ["$.['sagaId']", "Debit"]} | Debit: replace its Input
+            /States/Refund | {"Input": ["$.[account]", "Debit", "$.[sagaId]"]} | before 'Debit'
             /States/Failed | {"ErrorCode": null}                             | and an ErrorCode
             /States/Failed | {"Message": ""}                                 | add a Message
             /States/Done   | {"Type": "ServiceTask", "Output": {"paid": ""}} | rename its Output 'paid'

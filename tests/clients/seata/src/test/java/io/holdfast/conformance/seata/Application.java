@@ -65,7 +65,7 @@ final class Application implements AutoCloseable {
         // These general checks would hide the specific ones. SeataAgentIsolationIT enables them.
         arguments.addAll(List.of("-Dholdfast.agent.unlockedTables=*", "-Dholdfast.agent.actionsWithoutFence=*",
                 "-Dholdfast.agent.acceptSharedXaBranches=true", "-Dholdfast.agent.actionsWithEmptyTry=fenced",
-                "-Dholdfast.agent.actionsWithEmptyPhaseTwo=fenced",
+                "-Dholdfast.agent.actionsWithEmptyConfirm=fenced", "-Dholdfast.agent.actionsWithEmptyCancel=fenced",
                 "-Dholdfast.agent.actionsWithOptionalUpdates=fenced"));
         // The driver receives xids in its commands. SeataAgentXidSourcesIT enables this check.
         arguments.add("-Dholdfast.agent.acceptHandedOverXids=true");

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
@@ -194,7 +195,7 @@ class SeataAgentFenceIT {
             String ignored = strict.begin();
             assertThatThrownBy(() -> strict.scenario(ignored, "Fenced.execute", insertion,
                     account.update(-500) + " and balance >= 500"))
-                    .hasMessageContaining("an update of account has matched no row");
+                    .hasMessageContaining("an update or deletion of account has matched no row");
             assertThat(account.database().column("select id from allotment where id = '" + account.id() + "'"))
                     .isEmpty();
 
@@ -207,14 +208,31 @@ class SeataAgentFenceIT {
             assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute",
                     account.update(-500) + " and balance >= 500",
                     "insert into account values ('" + Database.newId() + "', 500)"))
-                    .hasMessageContaining("an update of account has matched no row");
+                    .hasMessageContaining("an update or deletion of account has matched no row");
+            assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute",
+                    "delete from voucher where id = 'spent'", account.update(10)))
+                    .hasMessageContaining("an update or deletion of voucher has matched no row");
             if (dialect == Dialect.POSTGRESQL) {
                 assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute",
                         "insert into allotment (id) values ('" + Database.newId() + "')",
                         "insert into account values ('" + account.id() + "', 0) on conflict (id)"
                                 + " do update set balance = account.balance - 500 where account.balance >= 500"))
-                        .hasMessageContaining("an update of account has matched no row");
+                        .hasMessageContaining("an update or deletion of account has matched no row");
             }
+        }
+    }
+
+    @Test
+    void waiverOfAnEmptyConfirmDoesNotCoverTheCancel() throws Exception {
+        try (Application strict = startStrict("holdfast.agent.actionsWithEmptyConfirm=fenced",
+                "holdfast.agent.actionsWithEmptyTry=")) {
+            String xid = strict.begin();
+            strict.scenario(xid, "Fenced.execute", account.update(5));
+
+            strict.rollback(xid);
+
+            assertThat(strict.output()).contains("list it in holdfast.agent.actionsWithEmptyCancel");
+            assertThat(strict.status(xid)).isNotEqualTo("Rollbacked");
         }
     }
 
@@ -227,17 +245,21 @@ class SeataAgentFenceIT {
 
             strict.commit(xid);
 
-            assertThat(strict.output()).contains("the phase 2 of fenced has succeeded, although an update of account");
+            assertThat(strict.output())
+                    .contains("the phase 2 of fenced has succeeded, although an update or deletion of account");
             assertThat(strict.status(xid)).isNotEqualTo("Committed");
             assertThat(account.balance()).isEqualTo(105);
         }
     }
 
     /** Its own application id keeps the retries of one test from the next. */
-    private Application startStrict(String setting) throws Exception {
+    private Application startStrict(String... settings) throws Exception {
+        List<String> properties = new ArrayList<>(List.of(Application.WITH_AGENT, "driver.mode=none",
+                "driver.actions=Fenced", "holdfast.agent.actionsWithEmptyConfirm=",
+                "holdfast.agent.actionsWithEmptyCancel="));
+        properties.addAll(List.of(settings));
         return new Application(ClientVersion.SELECTED, "strict-" + Database.newId().substring(0, 8), dialect,
-                List.of(server), Application.WITH_AGENT, "driver.mode=none", "driver.actions=Fenced",
-                "holdfast.agent.actionsWithEmptyPhaseTwo=", setting);
+                List.of(server), properties.toArray(String[]::new));
     }
 
     @Test

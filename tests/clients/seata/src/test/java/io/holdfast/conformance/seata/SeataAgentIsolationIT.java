@@ -348,6 +348,10 @@ class SeataAgentIsolationIT {
                 : "insert ignore into receipt (id) values %s";
         assertCommits(withId(skipping.formatted("(ID)")));
         assertRefused("no confirmed match", withId(skipping.formatted("(ID)")), write);
+        if (dialect == Dialect.POSTGRESQL) {
+            assertRefused("no confirmed match", withId("insert into account values (ID, 0) on conflict (id)"
+                    + " do update set balance = account.balance - 500 where account.balance >= 500"), write);
+        }
         assertRefused("one row at a time", withId(skipping.formatted("(ID), ('other')")), write);
         assertRefused("cannot commit", "begin", withId("insert into receipt (id) values (ID)"), write, "commit");
     }

@@ -76,19 +76,35 @@ class SeataAgentSagaFenceIT {
         assertThat(server.output().substring(earlierOutput)).doesNotContain(":late:");
     }
 
-    @Test
-    void writeToASecondDatabaseIsRefused() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"twoDatabases, writes on a second connection", "ignoredCount, has matched no row",
+            "task, has handed it to another thread", "myIsam, has the engine MyISAM",
+            "secondCall, to the Saga fence twice"})
+    void mistakeOfAStepIsRefusedAndCompensated(String mistake, String reason) throws Exception {
+        if (mistake.equals("myIsam")) {
+            assumeTrue(dialect == Dialect.MARIADB);
+            account.database().execute("create table if not exists legacy_debit (amount int) engine MyISAM");
+        }
         Database billing = dialect.database("billing");
         billing.execute("insert into account (id, balance) values ('" + account.id() + "', 100)");
-        deploy(definitionOfManual().replace("\"accounts\", \"ServiceMethod\": \"debit\"",
-                "\"shop\", \"ServiceMethod\": \"debitInTwoDatabases\""));
+        deploy(definitionOfManual()
+                .replace("\"accounts\", \"ServiceMethod\": \"debit\"", "\"shop\", \"ServiceMethod\": \"debitWrongly\"")
+                .replaceFirst("\"Input\": \\[", "$0\"" + mistake + "\", "));
 
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("UN/SU");
 
         assertThat(account.balance()).isEqualTo(100);
         assertThat(billing.column("select balance from account where id = '" + account.id() + "'"))
                 .containsExactly("100");
-        eventually(() -> assertThat(server.output()).contains("writes on a second connection"));
+        eventually(() -> assertThat(server.output()).contains(reason));
+    }
+
+    @Test
+    void stepCannotBeUsedWithOtherArguments() throws Exception {
+        call("debit", 10);
+
+        assertThatThrownBy(() -> call("debit", 20)).hasMessageContaining("other arguments");
+        assertThat(account.balance()).isEqualTo(90);
     }
 
     @Test
@@ -150,7 +166,8 @@ class SeataAgentSagaFenceIT {
 
     @Test
     void declineIsPermanentAndHasNoEffect() throws Exception {
-        assertThat(shop.scenario("", "FencedSagas.run", sagaId, "false", account.update(-1))).isEqualTo("false");
+        assertThat(shop.scenario("", "FencedSagas.run", sagaId, account.id(), "60", "false", account.update(-1)))
+                .isEqualTo("false");
 
         assertThat(call("debit", 60)).isEqualTo("false");
         call("refund", 60);
@@ -159,7 +176,8 @@ class SeataAgentSagaFenceIT {
 
     @Test
     void failedStepCanBeRepeated() throws Exception {
-        assertThatThrownBy(() -> shop.scenario("", "FencedSagas.run", sagaId, "true", account.update(-1), "nonsense"))
+        assertThatThrownBy(() -> shop.scenario("", "FencedSagas.run", sagaId, account.id(), "60", "true",
+                account.update(-1), "nonsense"))
                 .hasMessageContaining("nonsense");
 
         assertThat(call("debit", 60)).isEqualTo("true");
@@ -168,7 +186,8 @@ class SeataAgentSagaFenceIT {
 
     @Test
     void stepFailsIfItsTransactionHasEnded() throws Exception {
-        assertThatThrownBy(() -> shop.scenario("", "FencedSagas.run", sagaId, "true", account.update(-1), "rollback"))
+        assertThatThrownBy(() -> shop.scenario("", "FencedSagas.run", sagaId, account.id(), "60", "true",
+                account.update(-1), "rollback"))
                 .hasMessageContaining("has ended early");
 
         assertThat(account.balance()).isEqualTo(100);
@@ -177,11 +196,12 @@ class SeataAgentSagaFenceIT {
     @Test
     void stepThatHasCommittedEarlyIsNotReportedAsCompensated() throws Exception {
         assertThatThrownBy(
-                () -> shop.scenario("", "FencedSagas.run", sagaId, "true", account.update(-1), "commit", "nonsense"))
+                () -> shop.scenario("", "FencedSagas.run", sagaId, account.id(), "60", "true", account.update(-1),
+                        "commit", "nonsense"))
                 .hasMessageContaining("nonsense");
 
-        assertThatThrownBy(() -> call("refund", 1)).hasMessageContaining("has committed a part of its work");
-        assertThatThrownBy(() -> call("debit", 1)).hasMessageContaining("has committed a part of its work");
+        assertThatThrownBy(() -> call("refund", 60)).hasMessageContaining("has committed a part of its work");
+        assertThatThrownBy(() -> call("debit", 60)).hasMessageContaining("has committed a part of its work");
         assertThat(account.balance()).isEqualTo(99);
     }
 
