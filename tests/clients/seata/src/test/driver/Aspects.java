@@ -18,6 +18,9 @@ final class Aspects {
         AtomicInteger calls = new AtomicInteger();
         ProxyFactory service = new ProxyFactory((Callable<Object>) () -> {
             if (calls.getAndIncrement() == 0) {
+                if (arguments[0].equals("repeatWrite")) {
+                    Sessions.proxied(beans, arguments[1]);
+                }
                 throw new ArithmeticException("insufficient funds");
             }
             return Sessions.proxied(beans, arguments[1]);
@@ -30,12 +33,17 @@ final class Aspects {
             } catch (ArithmeticException e) {
                 audit.run();
                 return switch (arguments[0]) {
-                    case "replace" -> "code 500";
-                    case "repeat" -> invocation.invocableClone().proceed();
+                    case "replace", "replaceValidation" -> "code 500";
+                    case "repeat", "repeatWrite" -> invocation.invocableClone().proceed();
                     default -> throw e;
                 };
             }
         });
+        if (arguments[0].equals("replaceValidation")) {
+            service.addAdvice((MethodInterceptor) call -> {
+                throw new ArithmeticException("above the limit");
+            });
+        }
         try {
             return advised.call();
         } catch (ArithmeticException e) {

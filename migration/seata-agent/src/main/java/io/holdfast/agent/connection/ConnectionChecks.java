@@ -26,7 +26,7 @@ public final class ConnectionChecks {
                         HandledExceptions.hooks(), DiscardedExceptions.hooks(), HiddenRpcFailures.hooks(),
                         SubstitutedRpcResults.hooks(),
                         SubstitutedRpcResponses.hooks(), ServletRequests.hooks(), RpcHandler.hooks(),
-                        RejectedRpcs.hooks(), Fallbacks.hooks(), FallbackAdvice.hooks(), SagaStep.hooks())
+                        RejectedRpcs.hooks(), Fallbacks.hooks(), SagaStep.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());
     }
@@ -46,6 +46,7 @@ public final class ConnectionChecks {
                 IsolationChanges.hook(),
                 ApplicationStatement.hook(),
                 FencedAdvice.hook(),
+                AdvisedCall.hook(),
                 ParticipantDecisions.hook(),
                 HiddenFailures.hook(),
                 HiddenFailures.hookOnTccHooks(),

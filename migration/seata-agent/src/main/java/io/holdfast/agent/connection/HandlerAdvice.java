@@ -24,10 +24,9 @@ final class HandlerAdvice {
     }
 
     static Stream<Hook> hooks() {
-        return Stream.of(
-                Hook.on(named("org.springframework.web.method.support.InvocableHandlerMethod"), named("doInvoke"),
-                        HandlerAdvice::enter),
-                FencedAdvice.hookOnInvocations(HandlerAdvice::follow, "invokeJoinpoint"));
+        return Stream
+                .of(Hook.on(named("org.springframework.web.method.support.InvocableHandlerMethod"), named("doInvoke"),
+                        HandlerAdvice::enter));
     }
 
     private static @Nullable Completion enter(Call call) {
@@ -46,24 +45,23 @@ final class HandlerAdvice {
         };
     }
 
-    /** For a handler, the status of its response decides. */
-    static boolean follows(Call joinPoint) {
-        HandlerAdvice advice = CURRENT.get();
-        return advice != null && advice.isHandler(joinPoint.target());
+    static boolean isActive() {
+        return CURRENT.get() != null;
     }
 
-    /** The last attempt counts. */
-    private static @Nullable Completion follow(Call joinPoint) {
+    /** Returns whether the method is the running handler, for which the status of the response decides. */
+    static boolean noteReplacement(Method method, @Nullable Object bean) {
         HandlerAdvice advice = CURRENT.get();
-        return advice != null && follows(joinPoint)
-                ? () -> advice.hasThrown = joinPoint.failure() != null
-                : null;
+        if (advice == null || !advice.isHandler(method, bean)) {
+            return false;
+        }
+        advice.hasThrown = true;
+        return true;
     }
 
-    private boolean isHandler(Object invocation) {
-        Method method = (Method) Members.get(invocation, "getMethod");
+    private boolean isHandler(Method method, @Nullable Object bean) {
         return method.getName().equals(handler.getName())
                 && Arrays.equals(method.getParameterTypes(), handler.getParameterTypes())
-                && handler.getDeclaringClass().isInstance(Members.call(invocation, "getThis"));
+                && handler.getDeclaringClass().isInstance(bean);
     }
 }

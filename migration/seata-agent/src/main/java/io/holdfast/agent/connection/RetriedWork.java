@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Vetoes an AT or XA transaction in which a retry of Spring or Resilience4j could repeat work that has taken effect. Confined to its thread. */
+/** Vetoes an AT or XA transaction in which a retry of Spring, Resilience4j or an aspect could repeat work that has taken effect. Confined to its thread. */
 final class RetriedWork {
 
     private static final String SPRING = "org.springframework.retry.support.RetryTemplate";
@@ -32,8 +32,34 @@ final class RetriedWork {
     private final boolean isOfLoadBalancer;
     private boolean hasWritten;
 
-    private RetriedWork(String xid, Call retry) {
-        isOfLoadBalancer = retry.argument(0).getClass().getName().startsWith("org.springframework.cloud.");
+    /** The work from its creation to its {@link #end}, which a retry may repeat. */
+    static final class Attempt {
+        private final @Nullable RetriedWork outer = CURRENT.get();
+        private final @Nullable RetriedWork work;
+
+        private Attempt(boolean isOfLoadBalancer) {
+            String xid = Seata.xid();
+            Seata.Mode mode = Seata.mode();
+            work = xid != null && (mode == Seata.Mode.AT || mode == Seata.Mode.XA) && !Waiver.REPEATED_CALLS.isSet()
+                    ? new RetriedWork(xid, isOfLoadBalancer)
+                    : null;
+            CURRENT.set(work);
+        }
+
+        void end() {
+            CURRENT.set(outer);
+            if (work != null) {
+                work.effects.stop();
+            }
+        }
+
+        boolean hasEffects() {
+            return work != null && work.hasEffects();
+        }
+    }
+
+    private RetriedWork(String xid, boolean isOfLoadBalancer) {
+        this.isOfLoadBalancer = isOfLoadBalancer;
         this.xid = xid;
         effects = RecordedEffects.record(xid);
     }
@@ -55,21 +81,13 @@ final class RetriedWork {
                         RetriedWork::failAttempt));
     }
 
-    private static Completion enter(Call call) {
-        String xid = Seata.xid();
-        Seata.Mode mode = Seata.mode();
-        RetriedWork outer = CURRENT.get();
-        RetriedWork work = xid != null && (mode == Seata.Mode.AT || mode == Seata.Mode.XA)
-                && !Waiver.REPEATED_CALLS.isSet()
-                        ? new RetriedWork(xid, call)
-                        : null;
-        CURRENT.set(work);
-        return () -> {
-            CURRENT.set(outer);
-            if (work != null) {
-                work.effects.stop();
-            }
-        };
+    private static Completion enter(Call retry) {
+        return new Attempt(retry.arguments().length > 0 && retry.arguments()[0] != null
+                && retry.argument(0).getClass().getName().startsWith("org.springframework.cloud."))::end;
+    }
+
+    static Attempt beginAttempt() {
+        return new Attempt(false);
     }
 
     static void noteWrite(Call statement) {
@@ -92,15 +110,23 @@ final class RetriedWork {
         if (work == null) {
             return null;
         }
-        if (work.effects.mayIncludeWrites() || work.keepsLocalWrites()) {
-            GlobalBoundaries.preventCommit(work.xid,
-                    "an attempt of a retry has failed after it has written, left unflushed changes, or called"
-                            + " another service with its xid. Retry the whole transaction, and flush earlier changes before a retry."
-                            + " If that work is idempotent, set " + Waiver.REPEATED_CALLS.property());
+        if (work.hasEffects()) {
+            preventCommit(work.xid);
         } else if (!work.isOfLoadBalancer) {
             BoundSessions.expireCachedObjects();
         }
         return null;
+    }
+
+    static void preventCommit(String xid) {
+        GlobalBoundaries.preventCommit(xid,
+                "an attempt of a retry has failed after it has written, left unflushed changes, or called"
+                        + " another service with its xid. Retry the whole transaction, and flush earlier changes before a retry."
+                        + " If that work is idempotent, set " + Waiver.REPEATED_CALLS.property());
+    }
+
+    private boolean hasEffects() {
+        return effects.mayIncludeWrites() || keepsLocalWrites();
     }
 
     /** Those of a failed attempt remain in a local transaction around the retry. */

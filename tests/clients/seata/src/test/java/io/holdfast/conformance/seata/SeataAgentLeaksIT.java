@@ -72,11 +72,24 @@ class SeataAgentLeaksIT {
             assertThat(shop.commit(xid)).isEqualTo("Committed");
         }
 
-        String hidden = shop.begin(account.add(7));
-        assertThat(shop.scenario(hidden, "Aspects.run", "replace", "")).isEqualTo("code 500");
+        for (String reaction : List.of("replace", "replaceValidation")) {
+            String hidden = shop.begin(account.add(7));
+            assertThat(shop.scenario(hidden, "Aspects.run", reaction, "")).isEqualTo("code 500");
 
-        assertThatThrownBy(() -> shop.commit(hidden)).hasMessageContaining("an aspect has replaced the exception");
-        eventually(() -> assertThat(account.balance()).isEqualTo(110));
+            assertThatThrownBy(() -> shop.commit(hidden)).hasMessageContaining("an aspect has replaced the exception");
+            eventually(() -> assertThat(account.balance()).isEqualTo(110));
+        }
+    }
+
+    @Test
+    void aspectCannotRepeatAWrite() throws Exception {
+        Account account = database.newAccount();
+        String xid = shop.begin();
+
+        shop.scenario(xid, "Aspects.run", "repeatWrite", account.update(5));
+
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("an attempt of a retry has failed");
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
     }
 
     @Test
