@@ -2,18 +2,22 @@ package driver;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.scheduling.support.TaskUtils;
 
-/** A service whose first call fails, behind an aspect that catches the exception. */
+/** Services whose failures Spring's aspects and error handlers catch. */
 final class Aspects {
 
     private Aspects() {
     }
 
-    /** Takes what the aspect does then, and the steps of {@link Sessions} for a later call. */
+    /** The first call fails. Takes what the aspect does then, and the steps of {@link Sessions} for a later call. */
     static Object run(ApplicationContext beans, String... arguments) throws Exception {
         AtomicInteger calls = new AtomicInteger();
         ProxyFactory service = new ProxyFactory((Callable<Object>) () -> {
@@ -49,6 +53,40 @@ final class Aspects {
         } catch (ArithmeticException e) {
             return advised.call();
         }
+    }
+
+    /** Takes two steps of {@link Sessions}. An aspect passes each to the service, and logs any failure. */
+    @SuppressWarnings("unchecked")
+    static void proceedTwice(ApplicationContext beans, String... steps) {
+        Consumer<String> service = step -> {
+            try {
+                if (step.equals("decline")) {
+                    throw new ArithmeticException("insufficient funds");
+                }
+                Sessions.proxied(beans, step);
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        };
+        ((Consumer<String>) advised(new ProxyFactory(service), call -> {
+            for (String step : steps) {
+                try {
+                    ((ProxyMethodInvocation) call).invocableClone(step).proceed();
+                } catch (IllegalStateException e) {
+                    System.err.println(e);
+                }
+            }
+            return null;
+        })).accept("");
+    }
+
+    static void suppressListener(ApplicationContext beans, String... none) {
+        SimpleApplicationEventMulticaster multicaster = new SimpleApplicationEventMulticaster();
+        multicaster.setErrorHandler(TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER);
+        multicaster.addApplicationListener(event -> {
+            throw new ArithmeticException("insufficient funds");
+        });
+        multicaster.multicastEvent(new PayloadApplicationEvent<>(beans, "order"));
     }
 
     private static Object advised(ProxyFactory factory, MethodInterceptor aspect) {

@@ -6,6 +6,7 @@ import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,9 @@ final class AdvisedCall {
     private boolean hasFailed;
     /** That in which the exception was thrown. An aspect can have suspended it. */
     private @Nullable String failedXid;
-    private boolean hasFailedWithEffects;
+    /** The last step that has ended, unless another has begun since. */
+    private RetriedWork.@Nullable Attempt ended;
+    private Object[] endedArguments = {};
 
     private AdvisedCall(Method method, @Nullable Object bean) {
         this.method = method;
@@ -44,33 +47,37 @@ final class AdvisedCall {
         AdvisedCall call = outer != null && outer.method.equals(method) && outer.bean == bean
                 ? outer
                 : new AdvisedCall(method, bean);
-        call.beginAttempt();
+        Object[] arguments = ((Object[]) Members.get(step.target(), "getArguments")).clone();
+        call.beginStep(arguments);
         CURRENT.set(call);
         RetriedWork.Attempt attempt = RetriedWork.beginAttempt();
         return () -> {
             CURRENT.set(outer);
             attempt.end();
+            call.ended = attempt;
+            call.endedArguments = arguments;
             if (step.failure() != null) {
-                call.noteFailure(attempt);
+                call.noteFailure();
             } else if (call.hasFailed) {
                 call.noteReplacement();
             }
         };
     }
 
-    private void beginAttempt() {
-        if (hasFailed && hasFailedWithEffects && failedXid != null && failedXid.equals(Seata.xid())) {
-            RetriedWork.preventCommit(failedXid);
+    /** With other arguments, as for the next chunk, it does not make up for a failure. */
+    private void beginStep(Object[] arguments) {
+        if (ended != null && (hasFailed || Arrays.equals(arguments, endedArguments))) {
+            ended.beforeRepetition();
+            hasFailed &= !Arrays.equals(arguments, endedArguments);
         }
-        hasFailed = false;
+        ended = null;
     }
 
-    private void noteFailure(RetriedWork.Attempt attempt) {
+    private void noteFailure() {
         if (!hasFailed) {
             hasFailed = true;
             failedXid = Participation.current() == Participation.ACTION ? null : Seata.xid();
         }
-        hasFailedWithEffects = attempt.hasEffects();
     }
 
     private void noteReplacement() {

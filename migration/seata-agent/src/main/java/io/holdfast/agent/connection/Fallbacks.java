@@ -14,6 +14,7 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Callbacks;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
@@ -44,6 +45,8 @@ final class Fallbacks {
                         "handleFallback", "handleBlockException"),
                 onResult("Sentinel", "com.alibaba.cloud.sentinel.custom.SentinelProtectInterceptor",
                         "handleBlockException"),
+                Hook.on(named("org.springframework.context.event.SimpleApplicationEventMulticaster"),
+                        named("doInvokeListener"), call -> () -> checkListener(call)),
                 // The handlers of Sentinel and Hystrix call the fallback itself by reflection.
                 Hook.on(failSafe(hasSuperType(namedOneOf("org.springframework.cloud.openfeign.FallbackFactory",
                         "feign.hystrix.FallbackFactory"))), named("create"), call -> () -> veto("a Feign client")),
@@ -66,6 +69,12 @@ final class Fallbacks {
                 veto(library);
             }
         });
+    }
+
+    private static void checkListener(Call call) {
+        if (call.failure() != null && Members.field(call.target(), "errorHandler") != null) {
+            LocalRollbacks.mark(Seata.xid(), "an event listener has failed, and its multicaster has an error handler");
+        }
     }
 
     /** For a method whose last argument is the fallback. */

@@ -15,6 +15,7 @@ import io.holdfast.agent.persistence.BoundSessions;
 import io.holdfast.agent.setting.Waiver;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Vetoes an AT or XA transaction in which a retry of Spring, Resilience4j or an aspect could repeat work that has taken effect. Confined to its thread. */
@@ -53,8 +54,10 @@ final class RetriedWork {
             }
         }
 
-        boolean hasEffects() {
-            return work != null && work.hasEffects();
+        void beforeRepetition() {
+            if (work != null && work.xid.equals(Seata.xid())) {
+                work.beforeRepetition();
+            }
         }
     }
 
@@ -106,27 +109,19 @@ final class RetriedWork {
     }
 
     private static @Nullable Completion failAttempt(Call call) {
-        RetriedWork work = CURRENT.get();
-        if (work == null) {
-            return null;
-        }
-        if (work.hasEffects()) {
-            preventCommit(work.xid);
-        } else if (!work.isOfLoadBalancer) {
-            BoundSessions.expireCachedObjects();
-        }
+        Optional.ofNullable(CURRENT.get()).ifPresent(RetriedWork::beforeRepetition);
         return null;
     }
 
-    static void preventCommit(String xid) {
-        GlobalBoundaries.preventCommit(xid,
-                "an attempt of a retry has failed after it has written, left unflushed changes, or called"
-                        + " another service with its xid. Retry the whole transaction, and flush earlier changes before a retry."
-                        + " If that work is idempotent, set " + Waiver.REPEATED_CALLS.property());
-    }
-
-    private boolean hasEffects() {
-        return effects.mayIncludeWrites() || keepsLocalWrites();
+    private void beforeRepetition() {
+        if (effects.mayIncludeWrites() || keepsLocalWrites()) {
+            GlobalBoundaries.preventCommit(xid,
+                    "an attempt of a retry has failed after it has written, left unflushed changes, or called"
+                            + " another service with its xid. Retry the whole transaction, and flush earlier changes before a retry."
+                            + " If that work is idempotent, set " + Waiver.REPEATED_CALLS.property());
+        } else if (!isOfLoadBalancer) {
+            BoundSessions.expireCachedObjects();
+        }
     }
 
     /** Those of a failed attempt remain in a local transaction around the retry. */

@@ -82,6 +82,31 @@ class SeataAgentLeaksIT {
     }
 
     @Test
+    void aspectCanProceedInChunksThatSucceedOnce() throws Exception {
+        Account account = database.newAccount();
+        String chunks = shop.begin();
+        shop.scenario(chunks, "Aspects.proceedTwice", account.update(5), account.update(7));
+        assertThat(shop.commit(chunks)).isEqualTo("Committed");
+
+        for (String first : List.of("decline", account.update(1))) {
+            String xid = shop.begin();
+            shop.scenario(xid, "Aspects.proceedTwice", first, account.update(1));
+
+            assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("cannot commit");
+            eventually(() -> assertThat(account.balance()).isEqualTo(112));
+        }
+    }
+
+    @Test
+    void multicasterCannotSuppressTheFailureOfAListener() {
+        String xid = shop.begin();
+
+        shop.scenario(xid, "Aspects.suppressListener");
+
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("its multicaster has an error handler");
+    }
+
+    @Test
     void aspectCannotRepeatAWrite() throws Exception {
         Account account = database.newAccount();
         String xid = shop.begin();
