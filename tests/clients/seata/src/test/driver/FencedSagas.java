@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.springframework.context.ApplicationContext;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -88,10 +89,25 @@ final class FencedSagas {
                 () -> JDBC.update(debit, amount, account) + JDBC.update(debit, -amount, "closed") > 0;
             case "task" -> () -> CompletableFuture.supplyAsync(() -> JDBC.update(debit, amount, account)).join() > 1;
             case "myIsam" -> () -> JDBC.update("insert into legacy_debit values (?)", amount) == 1;
-            case "secondCall" -> () -> JDBC.update(debit, amount, account) == 1;
+            case "caughtFailure" -> () -> {
+                try {
+                    JDBC.update("update account set balance = null where id = ?", account);
+                } catch (DataAccessException e) {
+                    System.err.println(e);
+                }
+                return true;
+            };
+            case "noWrite" -> () -> true;
+            case "ignoredDecline" -> () -> false;
+            case "secondCall", "noFence", "otherStep" -> () -> JDBC.update(debit, amount, account) == 1;
             default -> throw new IllegalArgumentException(mistake);
         };
-        return FENCE.run(sagaId, step, account, work) && FENCE.run(sagaId, step, account, work);
+        return switch (mistake) {
+            case "noFence" -> work.getAsBoolean();
+            case "ignoredDecline" -> !FENCE.run(sagaId, step, account, work);
+            case "otherStep" -> !FENCE.run(sagaId, "debit-1", account, work);
+            default -> FENCE.run(sagaId, step, account, work) && FENCE.run(sagaId, step, account, work);
+        };
     }
 
     static Object debitInLocalTransaction(ApplicationContext beans, String... arguments) {

@@ -81,7 +81,8 @@ final class DriverStatements {
             checkOutside(call, connection);
         }
         for (Tokens sql : statements) {
-            boolean hidesWrite = (participation == Participation.ACTION || FencedWork.isOn(connection))
+            boolean hidesWrite = (participation == Participation.ACTION || FencedWork.isOn(connection)
+                    || SagaStep.isRunning())
                     && sql.is(0, SELECT, "with", "values", "set")
                     && writingFunction(connection, sql, isPostgres) != null;
             Effect effect = hidesWrite ? Effect.WRITE : Effect.of(sql);

@@ -18,7 +18,7 @@ final class FencedChanges {
     private final String action;
     private final Submitter submitter;
     private final FencedAdvice advice;
-    private final MissedUpdates missedUpdates = new MissedUpdates();
+    private final MissedWrites missedWrites = new MissedWrites();
     /** Null in a Try or Cancel. */
     private @Nullable EmptyConfirms confirm;
     /** Whether a statement after that of the fence row may have changed a row. */
@@ -57,9 +57,7 @@ final class FencedChanges {
             boolean isChange = call.failure() == null && RowCounts.indicateChange(call, statements)
                     && (submitter != Submitter.FENCED_TRY || !Upsert.of(statements.get(0)).hidesDuplicate());
             hasChangedRows |= isChange;
-            if (call.failure() == null) {
-                missedUpdates.note(call, statements.get(0));
-            }
+            missedWrites.note(call, statements.get(0));
             hasMissedRows |= !isChange
                     && statements.stream().anyMatch(sql -> sql.is(0, "update", "delete", "merge", "with")
                             || sql.is(0, "insert") && sql.contains("select") && !sql.skipsDuplicates());
@@ -79,9 +77,9 @@ final class FencedChanges {
             reviewWithoutChanges(row);
         }
         if (hasChangedRows && submitter == Submitter.FENCED_TRY) {
-            missedUpdates.requireNone("the Try", action);
+            missedWrites.requireNone("the Try", action);
         } else if (hasChangedRows && !waiverOfPhaseTwo().lists(action) && expectsReservation()) {
-            missedUpdates.requireNone("the phase 2", action);
+            missedWrites.requireNone("the phase 2", action);
         }
     }
 

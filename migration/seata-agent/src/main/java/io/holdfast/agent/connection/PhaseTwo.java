@@ -6,11 +6,9 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.protocol.Veto;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +23,7 @@ final class PhaseTwo {
     final String action;
     /** What the branch has registered or last reported. */
     final String data;
-    /** The keys of a {@link SagaStep} in this attempt. */
-    final Set<Object> completedSteps = new HashSet<>();
+    final StepCalls stepCalls = new StepCalls(null);
 
     private PhaseTwo(Call call) {
         xid = (String) call.argument(1);

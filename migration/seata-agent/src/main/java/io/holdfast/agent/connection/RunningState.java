@@ -1,13 +1,12 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.connection.StateDeclaration.Access;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.SQLException;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The method of a state on this thread. Its local work stays part of the state machine while it suspends the xid for a call. */
@@ -16,47 +15,60 @@ public final class RunningState {
     private static final ThreadLocal<@Nullable RunningState> CURRENT = new ThreadLocal<>();
 
     private final @Nullable String xid = Seata.xid();
-    private final String name;
-    private final boolean isReadOnly;
-    private final Set<Object> completedSteps = new HashSet<>();
+    private final StateDeclaration declaration;
+    private final StepCalls stepCalls;
+    private final Runnable stopObserving;
 
-    private RunningState(String name, boolean isReadOnly) {
-        this.name = name;
-        this.isReadOnly = isReadOnly;
-    }
-
-    /** Returns the code that leaves the method. */
-    public static Runnable enter(String name, boolean isReadOnly) {
-        RunningState state = new RunningState(name, isReadOnly);
-        String xid = state.xid;
-        CURRENT.set(state);
-        Runnable stopObserving = Veto.observe(reason -> {
+    private RunningState(StateDeclaration declaration) {
+        this.declaration = declaration;
+        stepCalls = new StepCalls(declaration);
+        stopObserving = Veto.observe(reason -> {
             if (xid != null && Seata.xid() == null) {
                 Veto.cast(xid, reason);
             }
         });
-        return () -> {
-            stopObserving.run();
-            CURRENT.remove();
-        };
+    }
+
+    public static RunningState enter(StateDeclaration declaration) {
+        RunningState state = new RunningState(declaration);
+        CURRENT.set(state);
+        return state;
+    }
+
+    public void leave() {
+        stopObserving.run();
+        CURRENT.remove();
+    }
+
+    /** For a method that has returned. Names the mistake, if that result contradicts its calls of the Saga fence. */
+    public Optional<String> objectionTo(@Nullable Object result) {
+        return stepCalls.objectionTo(result);
     }
 
     static Optional<String> xid() {
         return Optional.ofNullable(CURRENT.get()).map(state -> state.xid);
     }
 
-    /** The keys of a {@link SagaStep} in this attempt. */
-    static Optional<Set<Object>> completedSteps() {
-        return Optional.ofNullable(CURRENT.get()).map(state -> state.completedSteps);
+    static Optional<StepCalls> stepCalls() {
+        return Optional.ofNullable(CURRENT.get()).map(state -> state.stepCalls);
     }
 
     static void checkWrite(Tokens sql) throws SQLException {
         RunningState state = CURRENT.get();
-        if (state != null && state.isReadOnly && !Tables.areUnmanaged(sql)) {
-            throw new SQLException(Veto.refuse("the state " + state.name
+        if (state == null || state.declaration.access == Access.UNCHECKED || Tables.areUnmanaged(sql)) {
+            return;
+        }
+        String name = state.declaration.name;
+        if (state.declaration.access == Access.READ) {
+            throw new SQLException(Veto.refuse("the state " + name
                     + " declares in IsForUpdate that it only reads, so no compensation would undo its write."
                     + " Give it a CompensateState. If the write may remain, list its table in "
                     + Waiver.UNMANAGED_TABLES.property()));
+        }
+        if (!state.stepCalls.isInFence() && !Waiver.NO_FENCE.lists(name)) {
+            throw new SQLException(Veto.refuse("the state " + name
+                    + " writes outside the Saga fence, so a retry could repeat its work, and a compensation undo what it has not done."
+                    + " Use SagaFence. If it has a fence of its own, list it in " + Waiver.NO_FENCE.property()));
         }
     }
 }

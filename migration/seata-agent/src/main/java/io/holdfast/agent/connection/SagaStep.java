@@ -9,24 +9,38 @@ import io.holdfast.agent.handoff.Submitter;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.persistence.BoundSessions;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Tokens;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the work and the keys of the {@code SagaFence} that applications copy from the example. Confined to its thread. */
+/** Checks the work within the {@code SagaFence} that applications copy from the example. Confined to its thread. */
 final class SagaStep {
+
+    private enum Phase {
+        WORK("the work", Waiver.EMPTY_TRY), COMPENSATION("the compensation", Waiver.EMPTY_CANCEL);
+
+        final String text;
+        final Waiver emptiness;
+
+        Phase(String text, Waiver emptiness) {
+            this.text = text;
+            this.emptiness = emptiness;
+        }
+    }
 
     private static final String FENCE = ".SagaFence";
     private static final ThreadLocal<@Nullable SagaStep> CURRENT = new ThreadLocal<>();
 
     private final String name;
-    private final MissedUpdates missedUpdates = new MissedUpdates();
+    private final MissedWrites missedWrites = new MissedWrites();
+    private boolean hasWritten;
 
     private SagaStep(String name) {
         this.name = name;
@@ -46,28 +60,27 @@ final class SagaStep {
     /** Returns the code that notes the result of a write. */
     static Optional<Completion> countRows(Call write, Tokens sql) {
         return Optional.ofNullable(CURRENT.get()).map(step -> () -> {
-            if (write.failure() == null) {
-                step.missedUpdates.note(write, sql);
-            }
+            step.hasWritten = true;
+            step.missedWrites.note(write, sql);
         });
     }
 
-    private static Completion run(Call call) {
+    private static @Nullable Completion run(Call call) {
         BooleanSupplier work = (BooleanSupplier) call.argument(3);
-        call.arguments()[3] = (BooleanSupplier) () -> new SagaStep((String) call.argument(1)).check("the step", work);
-        return requireNewKey(call);
+        call.arguments()[3] = (BooleanSupplier) () -> new SagaStep((String) call.argument(1)).check(Phase.WORK, work);
+        return checkKey(call);
     }
 
-    private static Completion compensate(Call call) {
+    private static @Nullable Completion compensate(Call call) {
         Runnable undo = (Runnable) call.argument(2);
-        call.arguments()[2] = (Runnable) () -> new SagaStep((String) call.argument(1)).check("the compensation", () -> {
+        call.arguments()[2] = (Runnable) () -> new SagaStep((String) call.argument(1)).check(Phase.COMPENSATION, () -> {
             undo.run();
             return true;
         });
-        return requireNewKey(call);
+        return checkKey(call);
     }
 
-    private boolean check(String phase, BooleanSupplier work) {
+    private boolean check(Phase phase, BooleanSupplier work) {
         SagaStep outer = CURRENT.get();
         String xid = Participation.current() == Participation.ACTION ? OwnFence.currentXid() : null;
         Runnable stopFollowingTasks = xid == null ? null : LostXid.followFence(xid, Submitter.SAGA_STEP);
@@ -75,7 +88,8 @@ final class SagaStep {
         try {
             boolean hasSucceeded = work.getAsBoolean();
             if (hasSucceeded) {
-                missedUpdates.requireNone(phase, name);
+                requireWrite(phase);
+                missedWrites.requireNone(phase.text, name);
             }
             return hasSucceeded;
         } finally {
@@ -86,20 +100,18 @@ final class SagaStep {
         }
     }
 
-    /** The fence takes a second call for a retry, and skips it. A real retry follows a failure, or is another attempt of the state. */
-    private static Completion requireNewKey(Call call) {
-        List<Object> key = Arrays.asList(call.name(), call.arguments()[0], call.arguments()[1]);
-        Set<Object> completed = RunningState.completedSteps()
-                .orElse(PhaseTwo.current().map(phase -> phase.completedSteps).orElseGet(HashSet::new));
-        if (completed.contains(key)) {
-            throw new IllegalStateException(Veto.refuse("one call of a state or compensation passes the step '"
-                    + call.argument(1) + "' to the Saga fence twice, which would skip the second."
-                    + " Do all its work in one call of the fence, or give each part a key of its own"));
+    /** JPA and a MyBatis batch write only when the fence commits. */
+    private void requireWrite(Phase phase) {
+        if (!hasWritten && !phase.emptiness.lists(name) && !BoundSessions.haveDeferredWrites(Seata.xid())) {
+            throw new IllegalStateException(Veto.refuse(phase.text + " of " + name
+                    + " has succeeded without a write. Throw if it finds no row, or return false for a decline."
+                    + " If that is expected, list " + name + " in " + phase.emptiness.property()));
         }
-        return () -> {
-            if (call.failure() == null) {
-                completed.add(key);
-            }
-        };
+    }
+
+    private static @Nullable Completion checkKey(Call call) {
+        StepCalls calls = RunningState.stepCalls()
+                .orElse(PhaseTwo.current().map(phase -> phase.stepCalls).orElse(null));
+        return calls == null ? null : calls.enter(call);
     }
 }

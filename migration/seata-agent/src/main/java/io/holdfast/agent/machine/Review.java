@@ -1,5 +1,7 @@
 package io.holdfast.agent.machine;
 
+import io.holdfast.agent.connection.StateDeclaration;
+import io.holdfast.agent.connection.StateDeclaration.Access;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
@@ -8,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,9 +29,11 @@ final class Review {
     final Set<String> outputs;
     /** The variables that some state reads and none assigns. */
     final Set<String> parameters;
-    final Set<String> readOnlyStates;
     final Comparisons comparisons;
     final StateOrder order;
+    private final Set<String> writingStates;
+    /** The state that each compensation undoes. */
+    private final Map<String, String> compensatedStates = new HashMap<>();
 
     private Review(String name, List<String> violations, Collection<MachineState> states, StateOrder order) {
         this.order = order;
@@ -37,9 +42,9 @@ final class Review {
         outputs = states.stream().flatMap(state -> state.outputs().stream()).collect(Collectors.toSet());
         parameters = states.stream().flatMap(state -> state.readVariables().stream())
                 .filter(variable -> !outputs.contains(variable)).collect(Collectors.toSet());
-        Set<String> compensations = states.stream().map(MachineState::compensation).collect(Collectors.toSet());
-        readOnlyStates = states.stream().filter(state -> !state.declaresWrites()).map(MachineState::name)
-                .filter(state -> !compensations.contains(state)).collect(Collectors.toSet());
+        writingStates = states.stream().filter(MachineState::declaresWrites).map(MachineState::name)
+                .collect(Collectors.toSet());
+        states.forEach(state -> compensatedStates.put(state.compensation(), state.name()));
         comparisons = new Comparisons(states);
     }
 
@@ -76,6 +81,12 @@ final class Review {
     /** Also false in the recovery of an instance whose start the agent would have refused. */
     boolean isStrict() {
         return violations.isEmpty() && !isWaived();
+    }
+
+    StateDeclaration declarationOf(String state) {
+        String compensated = compensatedStates.get(state);
+        Access access = compensated != null || writingStates.contains(state) ? Access.WRITE : Access.READ;
+        return new StateDeclaration(state, isStrict() ? access : Access.UNCHECKED, compensated);
     }
 
     void require(boolean holds, String remedy) {

@@ -60,10 +60,10 @@ final class ServiceCall {
         String before = review.isStrict() ? log.fingerprint(shared) : null;
         BooleanSupplier hasRolledBack = LocalRollbacks.watchMarks();
         Runnable leave = RoutedActions.enterState(step.run.isAsynchronous());
-        String state = (String) Members.get(step.run.state(), "getName");
-        Runnable leaveState = RunningState.enter(state, review.isStrict() && review.readOnlyStates.contains(state));
+        RunningState state = RunningState
+                .enter(review.declarationOf((String) Members.get(step.run.state(), "getName")));
         return () -> {
-            leaveState.run();
+            state.leave();
             leave.run();
             List<String> modified = restoreVariables();
             step.require(before == null || before.equals(log.fingerprint(shared)),
@@ -76,6 +76,9 @@ final class ServiceCall {
             Object result = call.result();
             step.require(!hasRolledBack.getAsBoolean() || call.failure() != null || Objects.equals(result, false),
                     "it has returned normally after setRollbackOnly() or a fallback, or a session has discarded its queued writes. Throw an exception, or return false");
+            if (call.failure() == null) {
+                state.objectionTo(result).ifPresent(mistake -> step.require(false, mistake));
+            }
             if (result != null) {
                 checkResult(result);
             } else if (call.failure() == null) {

@@ -89,7 +89,7 @@ public final class BoundSessions {
     }
 
     /** Includes the MyBatis batches of the global transaction. */
-    public static boolean haveDeferredWrites(String xid) {
+    public static boolean haveDeferredWrites(@Nullable String xid) {
         return havePendingChanges() || Spring.isInWritingTransaction() && MyBatisBatches.arePending(xid);
     }
 

@@ -73,8 +73,8 @@ final class MyBatisBatches {
         return null;
     }
 
-    static boolean arePending(String xid) {
-        return new ArrayList<>(PENDING.values()).stream().anyMatch(owner -> xid.equals(owner.xid));
+    static boolean arePending(@Nullable String xid) {
+        return new ArrayList<>(PENDING.values()).stream().anyMatch(owner -> Objects.equals(xid, owner.xid));
     }
 
     /** The context of the thread that has created it. */

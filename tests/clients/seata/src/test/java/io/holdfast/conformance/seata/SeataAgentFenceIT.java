@@ -195,7 +195,7 @@ class SeataAgentFenceIT {
             String ignored = strict.begin();
             assertThatThrownBy(() -> strict.scenario(ignored, "Fenced.execute", insertion,
                     account.update(-500) + " and balance >= 500"))
-                    .hasMessageContaining("an update or deletion of account has matched no row");
+                    .hasMessageContaining("a write of account has failed or changed no row");
             assertThat(account.database().column("select id from allotment where id = '" + account.id() + "'"))
                     .isEmpty();
 
@@ -208,16 +208,25 @@ class SeataAgentFenceIT {
             assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute",
                     account.update(-500) + " and balance >= 500",
                     "insert into account values ('" + Database.newId() + "', 500)"))
-                    .hasMessageContaining("an update or deletion of account has matched no row");
+                    .hasMessageContaining("a write of account has failed or changed no row");
             assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute",
                     "delete from voucher where id = 'spent'", account.update(10)))
-                    .hasMessageContaining("an update or deletion of voucher has matched no row");
+                    .hasMessageContaining("a write of voucher has failed or changed no row");
+            String duplicate = dialect == Dialect.POSTGRESQL
+                    ? insertion + " on conflict do nothing"
+                    : insertion.replace("insert", "insert ignore");
+            assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute", account.update(-10), duplicate))
+                    .hasMessageContaining("a write of allotment has failed or changed no row");
+            String ensured = strict.begin();
+            strict.scenario(ensured, "Fenced.execute", duplicate,
+                    "update allotment set owner = 'y' where id = '" + account.id() + "'");
+            assertThat(strict.commit(ensured)).isEqualTo("Committed");
             if (dialect == Dialect.POSTGRESQL) {
                 assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute",
                         "insert into allotment (id) values ('" + Database.newId() + "')",
                         "insert into account values ('" + account.id() + "', 0) on conflict (id)"
                                 + " do update set balance = account.balance - 500 where account.balance >= 500"))
-                        .hasMessageContaining("an update or deletion of account has matched no row");
+                        .hasMessageContaining("a write of account has failed or changed no row");
             }
         }
     }
@@ -246,7 +255,7 @@ class SeataAgentFenceIT {
             strict.commit(xid);
 
             assertThat(strict.output())
-                    .contains("the phase 2 of fenced has succeeded, although an update or deletion of account");
+                    .contains("the phase 2 of fenced has succeeded, although a write of account");
             assertThat(strict.status(xid)).isNotEqualTo("Committed");
             assertThat(account.balance()).isEqualTo(105);
         }

@@ -46,7 +46,7 @@ class SeataAgentSagaFenceIT {
         dialect.database("orders");
         dialect.database("billing");
         shop = new Application(ClientVersion.SELECTED, "shop", dialect, List.of(server), Application.WITH_AGENT,
-                "driver.actions=" + (HAS_SAGA_ACTIONS ? "Debit" : ""));
+                "driver.actions=" + (HAS_SAGA_ACTIONS ? "Debit" : ""), "holdfast.agent.actionsWithoutFence=");
         shop.scenario("", "FencedSagas.createTable");
     }
 
@@ -77,9 +77,11 @@ class SeataAgentSagaFenceIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"twoDatabases, writes on a second connection", "ignoredCount, has matched no row",
+    @CsvSource({"twoDatabases, writes on a second connection", "ignoredCount, changed no row",
             "task, has handed it to another thread", "myIsam, has the engine MyISAM",
-            "secondCall, to the Saga fence twice"})
+            "secondCall, to the Saga fence twice", "caughtFailure, has failed or changed no row",
+            "noWrite, has succeeded without a write", "ignoredDecline, has declined its step",
+            "noFence, writes outside the Saga fence"})
     void mistakeOfAStepIsRefusedAndCompensated(String mistake, String reason) throws Exception {
         if (mistake.equals("myIsam")) {
             assumeTrue(dialect == Dialect.MARIADB);
@@ -87,16 +89,24 @@ class SeataAgentSagaFenceIT {
         }
         Database billing = dialect.database("billing");
         billing.execute("insert into account (id, balance) values ('" + account.id() + "', 100)");
-        deploy(definitionOfManual()
-                .replace("\"accounts\", \"ServiceMethod\": \"debit\"", "\"shop\", \"ServiceMethod\": \"debitWrongly\"")
-                .replaceFirst("\"Input\": \\[", "$0\"" + mistake + "\", "));
+        deployWith(mistake);
+        int earlierOutput = server.output().length();
 
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("UN/SU");
 
         assertThat(account.balance()).isEqualTo(100);
         assertThat(billing.column("select balance from account where id = '" + account.id() + "'"))
                 .containsExactly("100");
-        eventually(() -> assertThat(server.output()).contains(reason));
+        eventually(() -> assertThat(server.output().substring(earlierOutput)).contains(reason));
+    }
+
+    @Test
+    void compensationOfAnotherStepFails() throws Exception {
+        deployWith("otherStep");
+
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("UN/UN");
+
+        eventually(() -> assertThat(server.output()).contains("has not passed the sagaId and each step of Debit"));
     }
 
     @Test
@@ -232,6 +242,12 @@ class SeataAgentSagaFenceIT {
         sagaId = sagaId.toUpperCase(Locale.ROOT);
 
         assertThatThrownBy(() -> call("debit", 10)).hasMessageContaining("collation");
+    }
+
+    private static void deployWith(String mistake) throws Exception {
+        deploy(definitionOfManual()
+                .replace("\"accounts\", \"ServiceMethod\": \"debit\"", "\"shop\", \"ServiceMethod\": \"debitWrongly\"")
+                .replaceFirst("\"Input\": \\[", "$0\"" + mistake + "\", "));
     }
 
     private static String definitionOfManual() throws Exception {

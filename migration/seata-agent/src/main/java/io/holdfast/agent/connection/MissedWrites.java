@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The updates and deletions of a fenced method that have matched no row, such as a guarded debit whose count is ignored. Confined to its thread. */
-final class MissedUpdates {
+/** The writes of a fenced method that have failed or changed no row, such as a guarded debit whose count is ignored. Confined to its thread. */
+final class MissedWrites {
 
     private static final List<String> GUARDS = Arrays.asList("<", ">", "!", "between");
 
@@ -22,29 +22,40 @@ final class MissedUpdates {
     private final Set<String> incomplete = new LinkedHashSet<>();
     /** Tables whose row may have failed a guard, such as a limit. */
     private final Set<String> declined = new LinkedHashSet<>();
+    /** Tables that may already have the row of an insertion. An update can change it instead. */
+    private final Set<String> duplicated = new LinkedHashSet<>();
 
-    /** For a write that has succeeded. */
     void note(Call write, Tokens sql) throws SQLException {
         List<String> named = Tables.of(sql);
         if (named.isEmpty()) {
             return;
         }
+        String table = named.get(0);
+        boolean hasFailed = write.failure() != null;
         boolean isUpsert = Upsert.of(sql).isConditional();
-        // A batch without counts may have missed, too.
-        if ((isUpsert || sql.is(0, "update", "delete")) && RowCounts.of(write).anyMatch(count -> count <= 0)) {
-            (isUpsert || GUARDS.stream().anyMatch(sql::contains) ? declined : incomplete).add(named.get(0));
+        if (isUpsert || sql.is(0, "update", "delete")) {
+            // A batch without counts may have missed, too.
+            if (hasFailed || RowCounts.of(write).anyMatch(count -> count <= 0)) {
+                (hasFailed || isUpsert || GUARDS.stream().anyMatch(sql::contains) ? declined : incomplete).add(table);
+            } else {
+                duplicated.remove(table);
+            }
         } else if (sql.is(0, "insert")) {
-            incomplete.remove(named.get(0));
+            if (hasFailed || RowCounts.of(write).anyMatch(count -> count == 0)) {
+                duplicated.add(table);
+            } else {
+                incomplete.remove(table);
+            }
         }
     }
 
     /** @param phase begins the message, such as {@code the Try} */
     void requireNone(String phase, String action) {
-        Optional<String> table = Stream.concat(declined.stream(), incomplete.stream()).findFirst();
+        Optional<String> table = Stream.of(declined, incomplete, duplicated).flatMap(Set::stream).findFirst();
         if (table.isPresent() && !Waiver.OPTIONAL_UPDATES.lists(action) && !Waiver.PARTIAL_FENCE.lists(action)) {
             throw new IllegalStateException(Veto.refuse(phase + " of " + action
-                    + " has succeeded, although an update or deletion of " + table.get()
-                    + " has matched no row. Check its count, and throw or return false. A batch needs a driver that counts its rows."
+                    + " has succeeded, although a write of " + table.get()
+                    + " has failed or changed no row. Check its count, and throw or return false. A batch needs a driver that counts its rows."
                     + " If the write is optional or has a fallback, list " + action + " in "
                     + Waiver.OPTIONAL_UPDATES.property()));
         }

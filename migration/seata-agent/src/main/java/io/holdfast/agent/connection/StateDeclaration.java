@@ -1,0 +1,25 @@
+package io.holdfast.agent.connection;
+
+import org.jspecify.annotations.Nullable;
+
+/** What the definition of a state machine says about one of its service tasks. Immutable. */
+public final class StateDeclaration {
+
+    public enum Access {
+        READ,
+        WRITE,
+        /** The definition is unsupported or waived. */
+        UNCHECKED
+    }
+
+    final String name;
+    final Access access;
+    /** Null unless it is a compensation. */
+    final @Nullable String compensated;
+
+    public StateDeclaration(String name, Access access, @Nullable String compensated) {
+        this.name = name;
+        this.access = access;
+        this.compensated = compensated;
+    }
+}

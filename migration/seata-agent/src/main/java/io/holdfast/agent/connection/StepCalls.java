@@ -1,0 +1,91 @@
+package io.holdfast.agent.connection;
+
+import io.holdfast.agent.cache.Recent;
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.protocol.Veto;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of the Saga fence in one attempt of a state or phase 2, whose keys must match those of the other states. Confined to its thread. */
+final class StepCalls {
+
+    /** The xid and the state that have first run each key of a fence in this process. */
+    private static final Recent<String> OWNERS = new Recent<>();
+    /** The keys whose work has taken effect in this process, by xid and state. */
+    private static final Recent<Set<String>> IN_EFFECT = new Recent<>();
+
+    private final @Nullable StateDeclaration state;
+    private final Set<String> completed = new HashSet<>();
+    private final Set<String> compensated = new HashSet<>();
+    private @Nullable String xid;
+    private int depth;
+    private boolean isDeclined;
+
+    /** @param state null outside a state */
+    StepCalls(@Nullable StateDeclaration state) {
+        this.state = state;
+    }
+
+    boolean isInFence() {
+        return depth > 0;
+    }
+
+    /** The fence takes a second call for a retry, and skips it. A real retry follows a failure, or is another attempt of the same state. */
+    Completion enter(Call call) {
+        boolean runs = call.name().equals("run");
+        String key = call.arguments()[0] + " " + call.arguments()[1];
+        // Each database has a fence of its own.
+        String identity = System.identityHashCode(call.target()) + " " + call.name() + " " + key;
+        xid = RunningState.xid().orElse(null);
+        if (completed.contains(identity) || runs && isOfAnotherState(identity)) {
+            throw new IllegalStateException(Veto.refuse("the step '" + call.arguments()[1]
+                    + "' is passed to the Saga fence twice, which would skip the second call."
+                    + " Do all its work in one call of the fence, or give each part and each state a step of its own, and each start a new sagaId"));
+        }
+        depth++;
+        return () -> {
+            depth--;
+            if (call.failure() != null) {
+                return;
+            }
+            completed.add(identity);
+            isDeclined = Objects.equals(call.result(), false);
+            if (!runs) {
+                compensated.add(key);
+            } else if (!isDeclined && state != null) {
+                keysInEffect(state.name).add(key);
+            }
+        };
+    }
+
+    private boolean isOfAnotherState(String identity) {
+        if (state == null) {
+            return false;
+        }
+        String owner = xid + " " + state.name;
+        return !OWNERS.add(identity, owner) && !owner.equals(OWNERS.get(identity));
+    }
+
+    private Set<String> keysInEffect(String stateName) {
+        Set<String> keys = ConcurrentHashMap.newKeySet();
+        IN_EFFECT.add(xid + " " + stateName, keys);
+        return Optional.ofNullable(IN_EFFECT.get(xid + " " + stateName)).orElse(keys);
+    }
+
+    Optional<String> objectionTo(@Nullable Object result) {
+        if (isDeclined && (result == null || result.equals(true))) {
+            return Optional.of("the Saga fence has declined its step. Return false or a string for that, or throw");
+        }
+        if (state != null && state.compensated != null && !compensated.isEmpty()
+                && !compensated.containsAll(keysInEffect(state.compensated))) {
+            return Optional.of("it has not passed the sagaId and each step of " + state.compensated
+                    + " to the Saga fence, which has thus not undone that work");
+        }
+        return Optional.empty();
+    }
+}
