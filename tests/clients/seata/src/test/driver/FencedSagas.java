@@ -99,12 +99,19 @@ final class FencedSagas {
             };
             case "noWrite" -> () -> true;
             case "ignoredDecline" -> () -> false;
-            case "secondCall", "noFence", "otherStep" -> () -> JDBC.update(debit, amount, account) == 1;
+            case "caughtException" -> () -> {
+                throw new ArithmeticException("insufficient funds");
+            };
+            case "secondCall", "noFence", "otherStep", "noCall" -> () -> JDBC.update(debit, amount, account) == 1;
             default -> throw new IllegalArgumentException(mistake);
         };
         return switch (mistake) {
             case "noFence" -> work.getAsBoolean();
             case "ignoredDecline" -> !FENCE.run(sagaId, step, account, work);
+            case "noCall" -> true;
+            case "caughtException" -> CompletableFuture.completedFuture(work)
+                    .thenApply(failing -> FENCE.run(sagaId, step, account, failing)).exceptionally(failure -> true)
+                    .join();
             case "otherStep" -> !FENCE.run(sagaId, "debit-1", account, work);
             default -> FENCE.run(sagaId, step, account, work) && FENCE.run(sagaId, step, account, work);
         };

@@ -201,6 +201,15 @@ public final class Machines {
         return FencedSagas.ACCOUNTS.debit(sagaId, "Debit", account, amount) ? "OK" : "DECLINED";
     }
 
+    public String debitWithFee(String sagaId, String account, int amount) {
+        return FencedSagas.ACCOUNTS.debit(sagaId, "Debit", account, amount)
+                && FencedSagas.ACCOUNTS.debit(sagaId, "Fee", account, 5) ? "OK" : "DECLINED";
+    }
+
+    public boolean refundAsDeposit(String sagaId, String step, String account, int amount) {
+        return FencedSagas.ACCOUNTS.debit(sagaId, "Deposit", account, -amount);
+    }
+
     public boolean debitWrongly(String mistake, String sagaId, String step, String account, int amount) {
         return FencedSagas.debitWrongly(mistake, sagaId, step, account, amount);
     }

@@ -55,7 +55,7 @@ public final class RunningState {
 
     static void checkWrite(Tokens sql) throws SQLException {
         RunningState state = CURRENT.get();
-        if (state == null || state.declaration.access == Access.UNCHECKED || Tables.areUnmanaged(sql)) {
+        if (state == null || Tables.areUnmanaged(sql)) {
             return;
         }
         String name = state.declaration.name;
@@ -65,7 +65,7 @@ public final class RunningState {
                     + " Give it a CompensateState. If the write may remain, list its table in "
                     + Waiver.UNMANAGED_TABLES.property()));
         }
-        if (!state.stepCalls.isInFence() && !Waiver.NO_FENCE.lists(name)) {
+        if (!state.stepCalls.isInFence() && state.declaration.needsFence()) {
             throw new SQLException(Veto.refuse("the state " + name
                     + " writes outside the Saga fence, so a retry could repeat its work, and a compensation undo what it has not done."
                     + " Use SagaFence. If it has a fence of its own, list it in " + Waiver.NO_FENCE.property()));

@@ -14,6 +14,7 @@ import io.holdfast.agent.persistence.BoundSessions;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Tokens;
+import io.holdfast.agent.sql.Upsert;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -38,11 +39,13 @@ final class SagaStep {
     private static final String FENCE = ".SagaFence";
     private static final ThreadLocal<@Nullable SagaStep> CURRENT = new ThreadLocal<>();
 
+    private final Phase phase;
     private final String name;
     private final MissedWrites missedWrites = new MissedWrites();
     private boolean hasWritten;
 
-    private SagaStep(String name) {
+    private SagaStep(Phase phase, String name) {
+        this.phase = phase;
         this.name = name;
     }
 
@@ -60,27 +63,27 @@ final class SagaStep {
     /** Returns the code that notes the result of a write. */
     static Optional<Completion> countRows(Call write, Tokens sql) {
         return Optional.ofNullable(CURRENT.get()).map(step -> () -> {
-            step.hasWritten = true;
+            step.hasWritten |= step.phase == Phase.COMPENSATION || !Upsert.of(sql).hidesDuplicate();
             step.missedWrites.note(write, sql);
         });
     }
 
     private static @Nullable Completion run(Call call) {
         BooleanSupplier work = (BooleanSupplier) call.argument(3);
-        call.arguments()[3] = (BooleanSupplier) () -> new SagaStep((String) call.argument(1)).check(Phase.WORK, work);
+        call.arguments()[3] = (BooleanSupplier) () -> new SagaStep(Phase.WORK, (String) call.argument(1)).check(work);
         return checkKey(call);
     }
 
     private static @Nullable Completion compensate(Call call) {
         Runnable undo = (Runnable) call.argument(2);
-        call.arguments()[2] = (Runnable) () -> new SagaStep((String) call.argument(1)).check(Phase.COMPENSATION, () -> {
+        call.arguments()[2] = (Runnable) () -> new SagaStep(Phase.COMPENSATION, (String) call.argument(1)).check(() -> {
             undo.run();
             return true;
         });
         return checkKey(call);
     }
 
-    private boolean check(Phase phase, BooleanSupplier work) {
+    private boolean check(BooleanSupplier work) {
         SagaStep outer = CURRENT.get();
         String xid = Participation.current() == Participation.ACTION ? OwnFence.currentXid() : null;
         Runnable stopFollowingTasks = xid == null ? null : LostXid.followFence(xid, Submitter.SAGA_STEP);
@@ -88,7 +91,7 @@ final class SagaStep {
         try {
             boolean hasSucceeded = work.getAsBoolean();
             if (hasSucceeded) {
-                requireWrite(phase);
+                requireWrite();
                 missedWrites.requireNone(phase.text, name);
             }
             return hasSucceeded;
@@ -101,10 +104,10 @@ final class SagaStep {
     }
 
     /** JPA and a MyBatis batch write only when the fence commits. */
-    private void requireWrite(Phase phase) {
+    private void requireWrite() {
         if (!hasWritten && !phase.emptiness.lists(name) && !BoundSessions.haveDeferredWrites(Seata.xid())) {
             throw new IllegalStateException(Veto.refuse(phase.text + " of " + name
-                    + " has succeeded without a write. Throw if it finds no row, or return false for a decline."
+                    + " has succeeded without a write. Throw if it finds no row, or return false for a decline. An upsert that overwrites does not count."
                     + " If that is expected, list " + name + " in " + phase.emptiness.property()));
         }
     }

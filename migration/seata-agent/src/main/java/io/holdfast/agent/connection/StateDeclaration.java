@@ -1,5 +1,6 @@
 package io.holdfast.agent.connection;
 
+import io.holdfast.agent.setting.Waiver;
 import org.jspecify.annotations.Nullable;
 
 /** What the definition of a state machine says about one of its service tasks. Immutable. */
@@ -7,7 +8,9 @@ public final class StateDeclaration {
 
     public enum Access {
         READ,
-        WRITE,
+        /** A compensation undoes its writes after the result false. */
+        COMPENSABLE_WRITE,
+        FINAL_WRITE,
         /** The definition is unsupported or waived. */
         UNCHECKED
     }
@@ -21,5 +24,9 @@ public final class StateDeclaration {
         this.name = name;
         this.access = access;
         this.compensated = compensated;
+    }
+
+    boolean needsFence() {
+        return access != Access.READ && access != Access.UNCHECKED && !Waiver.NO_FENCE.lists(name);
     }
 }

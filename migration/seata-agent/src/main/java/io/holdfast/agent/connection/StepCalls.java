@@ -1,9 +1,11 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.cache.Recent;
+import io.holdfast.agent.connection.StateDeclaration.Access;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.protocol.Veto;
+import io.holdfast.agent.setting.Waiver;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,9 +24,13 @@ final class StepCalls {
     private final @Nullable StateDeclaration state;
     private final Set<String> completed = new HashSet<>();
     private final Set<String> compensated = new HashSet<>();
+    /** The calls that have thrown, and have not been repeated with success. */
+    private final Set<String> failed = new HashSet<>();
     private @Nullable String xid;
     private int depth;
+    /** Whether the last call has been declined. */
     private boolean isDeclined;
+    private boolean hasTakenEffect;
 
     /** @param state null outside a state */
     StepCalls(@Nullable StateDeclaration state) {
@@ -47,17 +53,24 @@ final class StepCalls {
                     + "' is passed to the Saga fence twice, which would skip the second call."
                     + " Do all its work in one call of the fence, or give each part and each state a step of its own, and each start a new sagaId"));
         }
+        if (runs && state != null && state.compensated != null && state.needsFence()) {
+            throw new IllegalStateException(Veto.refuse("the compensation " + state.name
+                    + " calls run() of the Saga fence, so it would also follow a step without effect. Call compensate()"));
+        }
         depth++;
         return () -> {
             depth--;
             if (call.failure() != null) {
+                failed.add(identity);
                 return;
             }
+            failed.remove(identity);
             completed.add(identity);
             isDeclined = Objects.equals(call.result(), false);
             if (!runs) {
                 compensated.add(key);
             } else if (!isDeclined && state != null) {
+                hasTakenEffect = true;
                 keysInEffect(state.name).add(key);
             }
         };
@@ -77,13 +90,31 @@ final class StepCalls {
         return Optional.ofNullable(IN_EFFECT.get(xid + " " + stateName)).orElse(keys);
     }
 
+    /** For a state that has returned. */
     Optional<String> objectionTo(@Nullable Object result) {
+        StateDeclaration declared = Objects.requireNonNull(state);
+        if (Objects.equals(result, false) && (declared.access != Access.FINAL_WRITE || declared.compensated != null)) {
+            return Optional.empty();
+        }
+        if (!failed.isEmpty()) {
+            return Optional.of("it has caught an exception of the Saga fence. Let that propagate");
+        }
         if (isDeclined && (result == null || result.equals(true))) {
             return Optional.of("the Saga fence has declined its step. Return false or a string for that, or throw");
         }
-        if (state != null && state.compensated != null && !compensated.isEmpty()
-                && !compensated.containsAll(keysInEffect(state.compensated))) {
-            return Optional.of("it has not passed the sagaId and each step of " + state.compensated
+        if (isDeclined && hasTakenEffect) {
+            return Optional.of("its last step is declined, but an earlier one would stay in effect."
+                    + " Do all its work in one call of the Saga fence, or return false for a compensation");
+        }
+        if (completed.isEmpty() && declared.needsFence()) {
+            return Optional
+                    .of("it has returned without calling the Saga fence, so its result can ignore an earlier attempt."
+                            + " Decide within the fence. If it calls a service that has the fence, list it in "
+                            + Waiver.NO_FENCE.property());
+        }
+        if (declared.compensated != null && !compensated.isEmpty()
+                && !compensated.containsAll(keysInEffect(declared.compensated))) {
+            return Optional.of("it has not passed the sagaId and each step of " + declared.compensated
                     + " to the Saga fence, which has thus not undone that work");
         }
         return Optional.empty();

@@ -100,7 +100,7 @@ public final class MachineRules {
             if (!status.getKey().equals(ANY_EXCEPTION)) {
                 requireForm(MachineExpression.STATUS, TextNode.valueOf(status.getKey()), state);
                 require(!writes || !status.getKey().endsWith("false") || !status.getValue().asText().equals("SU"),
-                        state, "map false to UN or FA");
+                        state, "map false to UN");
             }
         }
     }
@@ -147,6 +147,8 @@ public final class MachineRules {
                     "use it only as a CompensateState");
             return;
         }
+        require(task.compensation().isEmpty() || !ofResults.contains("FA"), task,
+                "map its declines to UN instead of FA, which skips its compensation although an attempt may have taken effect");
         require(ofResults.stream().allMatch("SU"::equals) || machine.hasType(task.text("Next"), Type.CHOICE), task,
                 "make a Choice on its result its Next, because the engine continues after FA and UN");
         require(task.handlers().size() == task.json().path("Catch").size() && task.handlers().stream()

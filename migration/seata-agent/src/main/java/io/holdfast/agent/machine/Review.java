@@ -44,7 +44,8 @@ final class Review {
                 .filter(variable -> !outputs.contains(variable)).collect(Collectors.toSet());
         writingStates = states.stream().filter(MachineState::declaresWrites).map(MachineState::name)
                 .collect(Collectors.toSet());
-        states.forEach(state -> compensatedStates.put(state.compensation(), state.name()));
+        states.stream().filter(state -> !state.compensation().isEmpty())
+                .forEach(state -> compensatedStates.put(state.compensation(), state.name()));
         comparisons = new Comparisons(states);
     }
 
@@ -85,7 +86,10 @@ final class Review {
 
     StateDeclaration declarationOf(String state) {
         String compensated = compensatedStates.get(state);
-        Access access = compensated != null || writingStates.contains(state) ? Access.WRITE : Access.READ;
+        Access access = compensatedStates.containsValue(state) ? Access.COMPENSABLE_WRITE : Access.READ;
+        if (access == Access.READ && (compensated != null || writingStates.contains(state))) {
+            access = Access.FINAL_WRITE;
+        }
         return new StateDeclaration(state, isStrict() ? access : Access.UNCHECKED, compensated);
     }
 

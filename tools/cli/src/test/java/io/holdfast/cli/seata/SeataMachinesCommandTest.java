@@ -89,6 +89,7 @@ class SeataMachinesCommandTest {
             /States/Debit  | {"Input": ["$.[sagaId]", "debit"]}              | pass 'debit'
             /States/Done   | {"Type": "ServiceTask", "Input": ["$.['sagaId']", "Debit"]} | Debit: replace its Input
             /States/Refund | {"Input": ["$.[account]", "Debit", "$.[sagaId]"]} | before 'Debit'
+            /States/Debit  | {"Status": {"#root == false": "FA"}}            | to UN instead of FA
             /States/Failed | {"ErrorCode": null}                             | and an ErrorCode
             /States/Failed | {"Message": ""}                                 | add a Message
             /States/Done   | {"Type": "ServiceTask", "Output": {"paid": ""}} | rename its Output 'paid'

@@ -81,7 +81,8 @@ class SeataAgentSagaFenceIT {
             "task, has handed it to another thread", "myIsam, has the engine MyISAM",
             "secondCall, to the Saga fence twice", "caughtFailure, has failed or changed no row",
             "noWrite, has succeeded without a write", "ignoredDecline, has declined its step",
-            "noFence, writes outside the Saga fence"})
+            "noFence, writes outside the Saga fence", "noCall, without calling the Saga fence",
+            "caughtException, has caught an exception of the Saga fence"})
     void mistakeOfAStepIsRefusedAndCompensated(String mistake, String reason) throws Exception {
         if (mistake.equals("myIsam")) {
             assumeTrue(dialect == Dialect.MARIADB);
@@ -107,6 +108,34 @@ class SeataAgentSagaFenceIT {
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("UN/UN");
 
         eventually(() -> assertThat(server.output()).contains("has not passed the sagaId and each step of Debit"));
+    }
+
+    @Test
+    void declineAfterAnotherStepIsNoSuccess() throws Exception {
+        deploy("""
+                {"Name": "pay", "Version": "4", "StartState": "Debit", "States": {
+                  "Debit": {"Type": "ServiceTask", "ServiceName": "shop", "ServiceMethod": "debitWithFee",
+                    "Input": ["$.[sagaId]", "$.[account]", "$.[amount]"], "CompensateState": "Refund", "Next": "Done",
+                    "Status": {"$Exception{java.lang.Throwable}": "UN", "#root == 'DECLINED'": "SU"},
+                    "Catch": [{"Exceptions": ["java.lang.Throwable"], "Next": "Undo"}]},
+                  "Refund": {"Type": "ServiceTask", "ServiceName": "accounts", "ServiceMethod": "refund",
+                    "Input": ["$.[sagaId]", "Debit", "$.[account]", "$.[amount]"],
+                    "Status": {"$Exception{java.lang.Throwable}": "UN", "#root == true": "SU"}},
+                  "Undo": {"Type": "CompensationTrigger", "Next": "Failed"},
+                  "Failed": {"Type": "Fail", "ErrorCode": "DECLINED", "Message": "not paid"},
+                  "Done": {"Type": "Succeed"}}}""");
+
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "98")).startsWith("UN/SU");
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void compensationCannotRunAStepOfItsOwn() throws Exception {
+        deploy(definitionOfManual().replace("\"accounts\", \"ServiceMethod\": \"refund\"",
+                "\"shop\", \"ServiceMethod\": \"refundAsDeposit\""));
+
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "160")).startsWith("UN/UN");
+        assertThat(account.balance()).isEqualTo(100);
     }
 
     @Test
