@@ -1,5 +1,7 @@
 package driver;
 
+import java.io.IOException;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -9,7 +11,9 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.scheduling.support.TaskUtils;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /** Services whose failures Spring's aspects and error handlers catch. */
 final class Aspects {
@@ -78,6 +82,22 @@ final class Aspects {
             }
             return null;
         })).accept("");
+    }
+
+    /** Takes the rules of a transactional method that throws a checked exception, which its caller catches. */
+    static Object catchChecked(ApplicationContext beans, String... rules) {
+        TransactionInterceptor transactional = new TransactionInterceptor();
+        transactional.setTransactionManager(new DataSourceTransactionManager(Databases.pool("orders")));
+        Properties attributes = new Properties();
+        attributes.setProperty("call", rules[0]);
+        transactional.setTransactionAttributes(attributes);
+        try {
+            return ((Callable<?>) advised(new ProxyFactory((Callable<Object>) () -> {
+                throw new IOException("insufficient funds");
+            }), transactional)).call();
+        } catch (Exception e) {
+            return e.getMessage();
+        }
     }
 
     static void suppressListener(ApplicationContext beans, String... none) {

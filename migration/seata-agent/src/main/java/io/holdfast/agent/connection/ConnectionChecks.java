@@ -47,6 +47,7 @@ public final class ConnectionChecks {
                 ApplicationStatement.hook(),
                 FencedAdvice.hook(),
                 AdvisedCall.hook(),
+                CheckedExceptions.hook(),
                 ParticipantDecisions.hook(),
                 HiddenFailures.hook(),
                 HiddenFailures.hookOnTccHooks(),

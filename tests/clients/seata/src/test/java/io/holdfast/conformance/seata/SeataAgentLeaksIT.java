@@ -98,6 +98,17 @@ class SeataAgentLeaksIT {
     }
 
     @Test
+    void checkedExceptionCommitsOnlyByAnExplicitRule() {
+        String declared = shop.begin();
+        shop.scenario(declared, "Aspects.catchChecked", "PROPAGATION_REQUIRED,+IOException");
+        assertThat(shop.commit(declared)).isEqualTo("Committed");
+
+        String xid = shop.begin();
+        assertThat(shop.scenario(xid, "Aspects.catchChecked", "PROPAGATION_REQUIRED")).isEqualTo("insufficient funds");
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("has thrown the checked java.io.IOException");
+    }
+
+    @Test
     void multicasterCannotSuppressTheFailureOfAListener() {
         String xid = shop.begin();
 
