@@ -2,6 +2,12 @@ package driver;
 
 import io.holdfast.example.saga.Accounts;
 import io.holdfast.example.saga.SagaFence;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -97,17 +103,28 @@ final class FencedSagas {
                 }
                 return true;
             };
+            case "serializable" -> () -> {
+                TransactionTemplate service = new TransactionTemplate(new DataSourceTransactionManager(DATABASE));
+                service.setIsolationLevel(TransactionTemplate.ISOLATION_SERIALIZABLE);
+                return service.execute(status -> JDBC.update(debit, amount, account) == 1);
+            };
+            case "plainRead" -> () -> JDBC.queryForObject("select balance from account where id = ?", Integer.class,
+                    account) >= amount && JDBC.update(debit, amount, account) == 1;
+            case "payout" -> () -> pay() && JDBC.update(debit, amount, account) == 1;
             case "noWrite" -> () -> true;
             case "ignoredDecline" -> () -> false;
             case "caughtException" -> () -> {
                 throw new ArithmeticException("insufficient funds");
             };
-            case "secondCall", "noFence", "otherStep", "noCall" -> () -> JDBC.update(debit, amount, account) == 1;
+            case "firstDeclined", "secondCall", "noFence", "otherStep", "noCall" ->
+                () -> JDBC.update(debit, amount, account) == 1;
             default -> throw new IllegalArgumentException(mistake);
         };
         return switch (mistake) {
             case "noFence" -> work.getAsBoolean();
             case "ignoredDecline" -> !FENCE.run(sagaId, step, account, work);
+            case "firstDeclined" ->
+                FENCE.run(sagaId, "Limit", account, () -> false) || FENCE.run(sagaId, step, account, work);
             case "noCall" -> true;
             case "caughtException" -> CompletableFuture.completedFuture(work)
                     .thenApply(failing -> FENCE.run(sagaId, step, account, failing)).exceptionally(failure -> true)
@@ -115,6 +132,20 @@ final class FencedSagas {
             case "otherStep" -> !FENCE.run(sagaId, "debit-1", account, work);
             default -> FENCE.run(sagaId, step, account, work) && FENCE.run(sagaId, step, account, work);
         };
+    }
+
+    /** Posts to a socket of its own, which never responds. */
+    private static boolean pay() {
+        try (ServerSocket provider = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            HttpURLConnection call = (HttpURLConnection) URI.create("http://127.0.0.1:" + provider.getLocalPort())
+                    .toURL()
+                    .openConnection();
+            call.setRequestMethod("POST");
+            call.setReadTimeout(1_000);
+            return call.getResponseCode() == HttpURLConnection.HTTP_OK;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static Object debitInLocalTransaction(ApplicationContext beans, String... arguments) {

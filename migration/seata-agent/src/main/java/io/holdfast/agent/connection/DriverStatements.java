@@ -135,7 +135,7 @@ final class DriverStatements {
                 requireNoWritingFunction(connection, sql, isPostgres);
             }
         }
-        if (participation != Participation.NONE || LostXid.isPresent()) {
+        if (participation != Participation.NONE || LostXid.isPresent() || SagaStep.isRunning()) {
             Optional.ofNullable(Isolation.check(call, connection, text, isPostgres)).ifPresent(resultChecks::add);
         }
         if (participation == Participation.NONE) {

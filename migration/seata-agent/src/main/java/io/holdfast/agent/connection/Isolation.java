@@ -88,7 +88,10 @@ final class Isolation {
         if (mode == Participation.ACTION || mode == Participation.NONE) {
             checkWithoutLocks(new ArrayList<>(tables));
             FencedWork fence = FencedWork.running();
-            return fence == null ? null : checkFenced(call, tables, text, fence);
+            if (fence == null) {
+                return SagaStep.isRunning() ? checkSagaStep(call, tables) : null;
+            }
+            return checkFenced(call, tables, text, fence);
         }
         if (sql.is(0, "do", "execute", "begin", "handler", "refresh")) {
             throw new SQLException(Veto
@@ -145,6 +148,23 @@ final class Isolation {
                         + " or list it in " + Waiver.UNLOCKED_TABLES.property());
             }
         }
+    }
+
+    /** The Saga fence also commits after its work, and thus after any lock of the application has ended. */
+    private @Nullable Completion checkSagaStep(Call call, List<String> tables) throws SQLException {
+        String target = locksFirstOf(tables) ? tables.remove(0) : null;
+        requireReadable(tables);
+        if (target == null) {
+            return null;
+        }
+        access.requireOwner(target, effect);
+        return () -> {
+            if (call.failure() == null && hasMatched(call)) {
+                HeldLocks.add(connection, target, isInsertion());
+            } else if (effect == Effect.LOCK) {
+                HeldLocks.noteMiss(connection, target);
+            }
+        };
     }
 
     /** Searches are allowed, because phase 2 has to find its reservations. They miss the rows that another method inserts or makes match. */

@@ -27,13 +27,14 @@ final class MissedWrites {
 
     void note(Call write, Tokens sql) throws SQLException {
         List<String> named = Tables.of(sql);
-        if (named.isEmpty()) {
+        // The count of a query does not tell what its functions have written.
+        if (named.isEmpty() || sql.is(0, "with") && !sql.hasWriteKeyword()) {
             return;
         }
         String table = named.get(0);
         boolean hasFailed = write.failure() != null;
         boolean isUpsert = Upsert.of(sql).isConditional();
-        if (isUpsert || sql.is(0, "update", "delete")) {
+        if (isUpsert || sql.is(0, "update", "delete", "merge", "with")) {
             // A batch without counts may have missed, too.
             if (hasFailed || RowCounts.of(write).anyMatch(count -> count <= 0)) {
                 (hasFailed || isUpsert || GUARDS.stream().anyMatch(sql::contains) ? declined : incomplete).add(table);

@@ -10,11 +10,14 @@ import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Seata;
+import io.holdfast.agent.hook.Spring;
 import io.holdfast.agent.persistence.BoundSessions;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.Upsert;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +28,15 @@ import org.jspecify.annotations.Nullable;
 final class SagaStep {
 
     private enum Phase {
-        WORK("the work", Waiver.EMPTY_TRY), COMPENSATION("the compensation", Waiver.EMPTY_CANCEL);
+        WORK("the work", Waiver.EMPTY_TRY, Submitter.SAGA_STEP),
+        COMPENSATION("the compensation", Waiver.EMPTY_CANCEL, Submitter.FENCED_PHASE_TWO);
 
         final String text;
         final Waiver emptiness;
+        final Submitter submitter;
 
-        Phase(String text, Waiver emptiness) {
+        Phase(String text, Waiver emptiness, Submitter submitter) {
+            this.submitter = submitter;
             this.text = text;
             this.emptiness = emptiness;
         }
@@ -53,7 +59,18 @@ final class SagaStep {
         return Arrays.asList(
                 Hook.on(nameEndsWith(FENCE), named("run").and(takesArgument(3, BooleanSupplier.class)), SagaStep::run),
                 Hook.on(nameEndsWith(FENCE), named("compensate").and(takesArgument(2, Runnable.class)),
-                        SagaStep::compensate));
+                        SagaStep::compensate),
+                Hook.on(named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
+                        named("getTransaction"), SagaStep::join));
+    }
+
+    private static @Nullable Completion join(Call begin) throws SQLException {
+        if (isRunning()) {
+            for (Connection fenced : Spring.boundConnections().values()) {
+                JoinedTransactions.requireLevelOf(fenced, begin.arguments()[0]);
+            }
+        }
+        return null;
     }
 
     static boolean isRunning() {
@@ -86,12 +103,13 @@ final class SagaStep {
     private boolean check(BooleanSupplier work) {
         SagaStep outer = CURRENT.get();
         String xid = Participation.current() == Participation.ACTION ? OwnFence.currentXid() : null;
-        Runnable stopFollowingTasks = xid == null ? null : LostXid.followFence(xid, Submitter.SAGA_STEP);
+        Runnable stopFollowingTasks = xid == null ? null : LostXid.followFence(xid, phase.submitter);
         CURRENT.set(this);
         try {
             boolean hasSucceeded = work.getAsBoolean();
             if (hasSucceeded) {
                 requireWrite();
+                requireNoCallbacks();
                 missedWrites.requireNone(phase.text, name);
             }
             return hasSucceeded;
@@ -109,6 +127,14 @@ final class SagaStep {
             throw new IllegalStateException(Veto.refuse(phase.text + " of " + name
                     + " has succeeded without a write. Throw if it finds no row, or return false for a decline. An upsert that overwrites does not count."
                     + " If that is expected, list " + name + " in " + phase.emptiness.property()));
+        }
+    }
+
+    private void requireNoCallbacks() {
+        if (!Waiver.PARTIAL_FENCE.lists(name) && SpringCallbacks.haveApplicationWork()) {
+            throw new IllegalStateException(Veto.refuse(phase.text + " of " + name
+                    + " has a transaction listener, which the Saga fence skips in a retry. Call it directly, or list "
+                    + name + " in " + Waiver.PARTIAL_FENCE.property()));
         }
     }
 

@@ -4,6 +4,7 @@ import io.holdfast.agent.cache.Recent;
 import io.holdfast.agent.connection.StateDeclaration.Access;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.util.HashSet;
@@ -31,6 +32,7 @@ final class StepCalls {
     /** Whether the last call has been declined. */
     private boolean isDeclined;
     private boolean hasTakenEffect;
+    private boolean hasRequiredDecline;
 
     /** @param state null outside a state */
     StepCalls(@Nullable StateDeclaration state) {
@@ -44,9 +46,8 @@ final class StepCalls {
     /** The fence takes a second call for a retry, and skips it. A real retry follows a failure, or is another attempt of the same state. */
     Completion enter(Call call) {
         boolean runs = call.name().equals("run");
-        String key = call.arguments()[0] + " " + call.arguments()[1];
-        // Each database has a fence of its own.
-        String identity = System.identityHashCode(call.target()) + " " + call.name() + " " + key;
+        String key = databaseOf(call.target()) + " " + call.arguments()[0] + " " + call.arguments()[1];
+        String identity = call.name() + " " + key;
         xid = RunningState.xid().orElse(null);
         if (completed.contains(identity) || runs && isOfAnotherState(identity)) {
             throw new IllegalStateException(Veto.refuse("the step '" + call.arguments()[1]
@@ -67,6 +68,7 @@ final class StepCalls {
             failed.remove(identity);
             completed.add(identity);
             isDeclined = Objects.equals(call.result(), false);
+            hasRequiredDecline |= isDeclined && !Waiver.OPTIONAL_UPDATES.lists((String) call.argument(1));
             if (!runs) {
                 compensated.add(key);
             } else if (!isDeclined && state != null) {
@@ -74,6 +76,11 @@ final class StepCalls {
                 keysInEffect(state.name).add(key);
             }
         };
+    }
+
+    /** Each database has a fence table of its own. */
+    private static int databaseOf(Object fence) {
+        return System.identityHashCode(Members.has(fence, "dataSource") ? Members.field(fence, "dataSource") : fence);
     }
 
     private boolean isOfAnotherState(String identity) {
@@ -99,8 +106,9 @@ final class StepCalls {
         if (!failed.isEmpty()) {
             return Optional.of("it has caught an exception of the Saga fence. Let that propagate");
         }
-        if (isDeclined && (result == null || result.equals(true))) {
-            return Optional.of("the Saga fence has declined its step. Return false or a string for that, or throw");
+        if (hasRequiredDecline && (hasTakenEffect && !isDeclined || result == null || result.equals(true))) {
+            return Optional.of("the Saga fence has declined its step. Return false or a string for that, or throw."
+                    + " If the step is optional or has a fallback, list it in " + Waiver.OPTIONAL_UPDATES.property());
         }
         if (isDeclined && hasTakenEffect) {
             return Optional.of("its last step is declined, but an earlier one would stay in effect."
@@ -115,7 +123,7 @@ final class StepCalls {
         if (declared.compensated != null && !compensated.isEmpty()
                 && !compensated.containsAll(keysInEffect(declared.compensated))) {
             return Optional.of("it has not passed the sagaId and each step of " + declared.compensated
-                    + " to the Saga fence, which has thus not undone that work");
+                    + " to the Saga fence of its database, which has thus not undone that work");
         }
         return Optional.empty();
     }

@@ -1,11 +1,11 @@
 package io.holdfast.agent.declaration;
 
+import io.holdfast.agent.connection.JoinedTransactions;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
-import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -68,17 +68,11 @@ final class Fence {
         return PHASE_TWO::remove;
     }
 
-    /** Spring ignores the isolation level of a transaction that joins that of the fence. */
     private static @Nullable Completion beforeBegin(Call begin) throws SQLException {
         Fence fence = current().orElse(null);
         Connection fenced = fence == null ? PHASE_TWO.get() : fence.connection;
-        Object definition = begin.arguments()[0];
-        if (fenced != null && definition != null) {
-            int level = (Integer) Members.get(definition, "getIsolationLevel");
-            if (level > Connection.TRANSACTION_NONE && level != fenced.getTransactionIsolation()) {
-                throw new IllegalStateException(Veto.refuse("the transaction " + Members.call(definition, "getName")
-                        + " would run at the isolation level of its fence. Give the pool the declared level"));
-            }
+        if (fenced != null) {
+            JoinedTransactions.requireLevelOf(fenced, begin.arguments()[0]);
         }
         return fence == null ? null : () -> fence.afterBegin(begin);
     }

@@ -27,6 +27,10 @@ public final class HttpRule {
             Function<String, E> refusal) throws E {
         if (origin.submitter == Submitter.SUSPENDED_REQUEST) {
             refuseRejoining(origin, url, xid, refusal);
+        } else if (origin.submitter == Submitter.SAGA_STEP) {
+            if (mayWrite(method, url)) {
+                refuseInSagaStep(origin, describe(method, url), refusal);
+            }
         } else if (isViolated(method, url, xid)) {
             refuse(origin, describe(method, url), "Set the header to the xid, on the thread that has it", refusal);
         } else if (joinsAnother(xid) && mayWrite(method, url)) {
@@ -39,6 +43,10 @@ public final class HttpRule {
         String url = "https://" + authority;
         if (origin.submitter == Submitter.SUSPENDED_REQUEST) {
             refuseRejoining(origin, url, xid, IllegalStateException::new);
+        } else if (origin.submitter == Submitter.SAGA_STEP) {
+            if (!Infrastructure.isService(service) && isManaged(url)) {
+                refuseInSagaStep(origin, "a " + protocol + " call of " + service, IllegalStateException::new);
+            }
         } else if (!Infrastructure.isService(service) && isViolated("POST", url, xid)) {
             refuse(origin, "a " + protocol + " call of " + service + " at " + addressOf(url),
                     "Add Seata's " + protocol + " integration to the client, and call it on a thread that has the xid",
@@ -75,6 +83,18 @@ public final class HttpRule {
                 + (origin.submitter == Submitter.FENCED_TRY
                         ? ". If the Cancel undoes the call, use a fence of your own: useTCCFence skips it after a failed Try"
                         : "");
+        if (origin.veto(reason)) {
+            throw refusal.apply(Veto.refuse(reason));
+        }
+    }
+
+    /** The xid does not help, because a Saga undoes nothing by itself. */
+    private static <E extends Exception> void refuseInSagaStep(Origin origin, String call, Function<String, E> refusal)
+            throws E {
+        String reason = call + " would survive a rollback of the Saga fence, which then skips the compensation."
+                + " Give the call a state of its own with an idempotency key, and list that in "
+                + Waiver.NO_FENCE.property() + ". If it only reads, list the host in "
+                + Waiver.UNMANAGED_HOSTS.property();
         if (origin.veto(reason)) {
             throw refusal.apply(Veto.refuse(reason));
         }

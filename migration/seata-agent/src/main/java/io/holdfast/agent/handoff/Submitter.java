@@ -12,7 +12,7 @@ public enum Submitter {
     HANDOVER,
     FENCED_TRY,
     FENCED_PHASE_TWO,
-    /** The work or the compensation within the Saga fence. */
+    /** The work within the Saga fence. Its compensation counts as a phase 2. */
     SAGA_STEP;
 
     boolean isRequest() {

@@ -46,7 +46,8 @@ class SeataAgentSagaFenceIT {
         dialect.database("orders");
         dialect.database("billing");
         shop = new Application(ClientVersion.SELECTED, "shop", dialect, List.of(server), Application.WITH_AGENT,
-                "driver.actions=" + (HAS_SAGA_ACTIONS ? "Debit" : ""), "holdfast.agent.actionsWithoutFence=");
+                "driver.actions=" + (HAS_SAGA_ACTIONS ? "Debit" : ""), "holdfast.agent.actionsWithoutFence=",
+                "holdfast.agent.unlockedTables=");
         shop.scenario("", "FencedSagas.createTable");
     }
 
@@ -82,6 +83,8 @@ class SeataAgentSagaFenceIT {
             "secondCall, to the Saga fence twice", "caughtFailure, has failed or changed no row",
             "noWrite, has succeeded without a write", "ignoredDecline, has declined its step",
             "noFence, writes outside the Saga fence", "noCall, without calling the Saga fence",
+            "serializable, at the isolation level of its fence", "plainRead, is read without a lock",
+            "payout, would survive a rollback of the Saga fence", "firstDeclined, has declined its step",
             "caughtException, has caught an exception of the Saga fence"})
     void mistakeOfAStepIsRefusedAndCompensated(String mistake, String reason) throws Exception {
         if (mistake.equals("myIsam")) {
