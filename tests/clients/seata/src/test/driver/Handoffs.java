@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.zaxxer.hikari.HikariDataSource;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.HashedWheelTimer;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Timer;
 import java.util.TimerTask;
@@ -20,6 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.persistence.Entity;
@@ -43,6 +45,7 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 
 /** Passes work along a route of threads and propagations, and returns its result or its swallowed failure. */
@@ -216,6 +219,19 @@ final class Handoffs {
                 Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
                 api.getMethod("name", String.class).invoke(builder, "worker");
                 api.getMethod("start", Runnable.class).invoke(builder, task);
+            }
+            case "namedScope" -> {
+                Class<?> api = Class.forName("java.util.concurrent.StructuredTaskScope");
+                Method withFactory = Class.forName(api.getName() + "$Configuration").getMethod("withThreadFactory",
+                        ThreadFactory.class);
+                Class<?> joiner = Class.forName(api.getName() + "$Joiner");
+                Function<Object, Object> naming = settings -> ReflectionUtils.invokeMethod(withFactory, settings,
+                        (ThreadFactory) work -> new Thread(work, "worker"));
+                try (AutoCloseable scope = (AutoCloseable) api.getMethod("open", joiner, Function.class).invoke(null,
+                        joiner.getMethod("awaitAll").invoke(null), naming)) {
+                    api.getMethod("fork", Runnable.class).invoke(scope, task);
+                    api.getMethod("join").invoke(scope);
+                }
             }
             case "perTask" -> ((Executor) Executors.class.getMethod("newThreadPerTaskExecutor", ThreadFactory.class)
                     .invoke(null, Executors.defaultThreadFactory())).execute(task);

@@ -21,8 +21,8 @@ final class ThreadTasks {
     private static final Pattern DEFAULT_NAME = Pattern.compile("(Thread-\\d+)?");
     /** Methods that start a thread for their caller, as in {@code threads.forEach(Thread::start)}. */
     private static final Pattern INTERMEDIARY = Pattern.compile("io\\.holdfast\\.agent\\.|kotlin\\.concurrent\\.Threads"
-            + "|java\\.lang\\.(Virtual)?Thread|(java\\.lang|jdk\\.internal|sun)\\.reflect\\."
-            + "|java\\.util\\.(stream\\.|Optional)|.*\\.forEach(Remaining)?$");
+            + "|java\\.lang\\.((Virtual)?Thread|System\\$)|(java\\.lang|jdk\\.internal|sun)\\.reflect\\."
+            + "|java\\.util\\.(stream\\.|Optional|concurrent\\.StructuredTaskScope)|jdk\\.internal\\.misc\\.ThreadFlock|.*\\.forEach(Remaining)?$");
 
     private ThreadTasks() {
     }

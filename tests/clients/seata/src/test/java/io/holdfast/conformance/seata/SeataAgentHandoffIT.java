@@ -87,7 +87,8 @@ class SeataAgentHandoffIT {
             "stage write", "stream write", "thread write", "virtual write", "perTask write", "async write",
             "virtual pool future thread write", "decorated thread write", "pool hikari", "pool SUPPORTS write",
             "pool REQUIRED write", "thread begin write", "pool rest:POST:Other", "pool feign:PUT:Other",
-            "named write", "namedList write", "namedVirtual write", "pool named write", "pool response write",
+            "named write", "namedList write", "namedVirtual write", "namedScope write", "pool named write",
+            "pool response write",
             "timer write", "delayed write", "delayedExecutor write", "ownSequence write", "consumer write",
             "scheduledFork write", "scheduledCallable write", "prototype write", "startup write"})
     void workWithoutTheXidIsRefused(String route) throws Exception {
