@@ -74,6 +74,9 @@ final class ProxyConnections {
             Optional.ofNullable(execution.transaction).ifPresent(LocalTransaction::afterStatement);
             if (call.failure() != null && execution.xidOfFailedCommit != null) {
                 Veto.cast(execution.xidOfFailedCommit, FAILED_COMMIT);
+            } else if (outer == null) {
+                Optional.ofNullable(call.failure())
+                        .ifPresent(failure -> FailedStatements.note(execution.statement, failure));
             }
         });
     }

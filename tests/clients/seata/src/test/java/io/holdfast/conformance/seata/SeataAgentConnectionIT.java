@@ -353,9 +353,9 @@ class SeataAgentConnectionIT {
                     () -> assertThat(statement.executeQuery(account.select() + " and balance = 101").next()).isTrue());
             statement.execute(write);
             rival.rollback();
-            assertThat(errors.join()).contains("Deadlock");
+            assertThat(errors.join()).contains("Deadlock", "has aborted");
         }
-        assertVetoed(xid, "has aborted");
+        assertVetoed(xid, "a write or locking read has thrown");
     }
 
     @Test
@@ -387,10 +387,13 @@ class SeataAgentConnectionIT {
                 Statement statement = rival.createStatement()) {
             rival.setAutoCommit(false);
             statement.execute(other.update(1));
-            assertRefused("has aborted", "begin", write, other.select() + " for update nowait", "commit");
-            assertRefused("has aborted", "begin", lock, other.select() + " for update nowait", "commit");
-            assertRefused("has aborted", "begin", write,
-                    "stream: " + other.select().replace("id =", "id >=") + " for update nowait", "commit");
+            String blocked = other.select() + " for update nowait";
+            for (List<String> steps : List.of(List.of(write, blocked), List.of(lock, blocked),
+                    List.of(write, "stream: " + blocked.replace("id =", "id >=")))) {
+                String xid = shop.begin();
+                assertThat(run(xid, "begin", steps.getFirst(), steps.getLast(), "commit")).contains("has aborted");
+                assertVetoed(xid, "a write or locking read has thrown");
+            }
         }
     }
 

@@ -108,6 +108,19 @@ class SeataAgentLeaksIT {
         assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("has thrown the checked java.io.IOException");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"update account set missing = 1 where id = 'a'",
+            "select missing from account where id = 'a' for update"})
+    void caughtFailureOfAWriteOrLockIsAVeto(String sql) throws Exception {
+        Account account = database.newAccount();
+        String xid = shop.begin(account.add(5));
+
+        assertThat(shop.scenario(xid, "Sessions.proxied", sql)).contains("missing");
+
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("a write or locking read has thrown");
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
     @Test
     void multicasterCannotSuppressTheFailureOfAListener() {
         String xid = shop.begin();
