@@ -3,17 +3,12 @@ package io.holdfast.agent.connection;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
-import io.holdfast.agent.sql.RecentVerdicts;
 import io.holdfast.agent.statement.RowSelection;
-import io.holdfast.agent.table.Catalog;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Arrays;
-import java.util.List;
 
 /** Applies the declarations of unlocked and owned tables to the local transaction on one connection. Confined to its thread. */
 final class TableAccess {
-    private static final RecentVerdicts<List<List<String>>> UNIQUE_KEYS = new RecentVerdicts<>();
 
     private final Connection connection;
     private final boolean isPostgres;
@@ -66,10 +61,7 @@ final class TableAccess {
     }
 
     boolean selectsByKey(String text) throws SQLException {
-        RowSelection selection = RowSelection.of(text, isPostgres).orElse(null);
-        return selection != null && UNIQUE_KEYS.get(Arrays.asList(connection.getMetaData().getURL(), selection.table),
-                () -> Catalog.of(connection, isPostgres).uniqueKeys(selection.table)).stream()
-                .anyMatch(selection::determines);
+        return RowSelection.isByKey(text, connection, isPostgres);
     }
 
     /** A rollback restores the version, so the next write repeats the one that an outside read may have seen. */

@@ -44,7 +44,11 @@ final class Condition {
 
     /** Whether each row that the client has found and locked is certain to match the statement too. */
     boolean isRepeatable(List<String> key, List<Map<Integer, Object>> parameterSets) {
-        return isSimple && (!isLimited || determines(key)) && parameterSets.stream()
+        return (!isLimited || determines(key)) && isRepeatableWithoutLimit(parameterSets);
+    }
+
+    boolean isRepeatableWithoutLimit(List<Map<Integer, Object>> parameterSets) {
+        return isSimple && parameterSets.stream()
                 .allMatch(set -> operands.stream().allMatch(operand -> isBoundAlike(operand.value(set))));
     }
 

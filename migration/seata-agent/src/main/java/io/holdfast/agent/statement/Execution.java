@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.io.Reader;
 import java.sql.Blob;
 import java.sql.Clob;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -66,15 +67,18 @@ final class Execution {
         requireAgreement(Effect.READ.equals(effect));
     }
 
-    Completion beforeLockingRead(Call call) {
+    Completion beforeLockingRead(Call call) throws SQLException {
         Bindings bindings = Bindings.of(statement);
         Unverifiable.require(bindings == null || !bindings.hasConversions(),
                 "the client drops the target type and scale of a parameter, and could wait for other rows. Bind a value of the column's type");
         requireAgreement(effect instanceof Effect.LockingRead);
         isAutoCommit = (Boolean) Members.get(connection, "getAutoCommit");
         Condition condition = ((Effect.LockingRead) Objects.requireNonNull(effect)).condition;
-        Unverifiable.require(condition.isRepeatable(Outcome.keyOf(call.target()), parameterSets),
-                "the client could wait for other rows than it returns. Lock by primary key alone, with bound parameters, or only by comparisons with AND and without LIMIT");
+        Unverifiable.require(condition.isRepeatable(Outcome.keyOf(call.target()), parameterSets)
+                || condition.isRepeatableWithoutLimit(parameterSets)
+                        && RowSelection.isByKey(sql, (Connection) Members.get(connection, "getTargetConnection"),
+                                isPostgres),
+                "the client could wait for other rows than it returns. Lock by a unique key alone, with bound parameters, or only by comparisons with AND and without LIMIT");
         return () -> {
             if (call.failure() == null && !hasCheckedLocks && returnsRows(call.result())) {
                 throw refusal(new Unverifiable(

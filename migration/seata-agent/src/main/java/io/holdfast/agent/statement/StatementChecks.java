@@ -17,7 +17,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +25,12 @@ public final class StatementChecks {
 
     private static final String EXECUTORS = "rm.datasource.exec.";
     private static final ThreadLocal<@Nullable Execution> CURRENT = new ThreadLocal<>();
+
+    @FunctionalInterface
+    private interface Check {
+        @Nullable
+        Completion before(Execution execution, Call call) throws SQLException;
+    }
 
     private StatementChecks() {
     }
@@ -141,12 +146,11 @@ public final class StatementChecks {
         });
     }
 
-    private static Hook around(String executor, String method,
-            BiFunction<Execution, Call, @Nullable Completion> check) {
+    private static Hook around(String executor, String method, Check check) {
         return Hook.onSeata(EXECUTORS + executor, method, call -> {
             Execution execution = Objects.requireNonNull(CURRENT.get());
             try {
-                return check.apply(execution, call);
+                return check.before(execution, call);
             } catch (Unverifiable e) {
                 throw execution.refusal(e);
             }

@@ -153,6 +153,21 @@ class SeataAgentStatementsIT {
     }
 
     @Test
+    void limitNeedsAUniqueKey() throws Exception {
+        orders.execute("create table gift_card (id int primary key, code int unique, amount int)",
+                "insert into gift_card values (1, 7, 10)");
+        String byCode = "select amount from gift_card where code = ? limit 1 for update";
+        String holder = shop.begin();
+
+        assertThat(shop.scenario(holder, "AtStatements.run", byCode, "1=7 run")).isEmpty();
+
+        assertThat(shop.scenario(shop.begin(), "AtStatements.run", byCode, "1=7 run")).containsIgnoringCase("lock")
+                .doesNotContain("Holdfast agent");
+        assertThat(shop.commit(holder)).isEqualTo("Committed");
+        refusedStatementHasNoEffectAndPreventsTheCommit(byCode.replace("code", "amount"), "1=10 run", "other rows");
+    }
+
+    @Test
     void commentDoesNotHideARowFromItsLockCheck() {
         String holder = shop.begin(Step.at(orders, "update purse set amount = 999 where id = 901"));
         assertThat(shop.scenario(shop.begin(), "AtStatements.run",
