@@ -436,8 +436,10 @@ class SeataAgentIsolationIT {
         assertRefused(UNLOCKED, READ_COMMITTED, "begin", write, "select * from entry", "commit");
         Account busy = deployment.orders.newAccount();
         String holder = shop.begin(busy.add(1));
-        assertRefused(UNLOCKED, READ_COMMITTED, "begin", busy.select() + " for update", "select * from entry",
-                "commit");
+        String waiter = shop.begin();
+        assertThat(shop.scenario(waiter, "Sessions.proxied", READ_COMMITTED, "begin", busy.select() + " for update",
+                "select * from entry", "commit")).contains(UNLOCKED);
+        assertThatThrownBy(() -> shop.commit(waiter)).hasMessageContaining("cannot commit");
         shop.rollback(holder);
     }
 
