@@ -3,6 +3,7 @@ package driver;
 import java.io.IOException;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -86,18 +87,26 @@ final class Aspects {
 
     /** Takes the rules of a transactional method that throws a checked exception, which its caller catches. */
     static Object catchChecked(ApplicationContext beans, String... rules) {
-        TransactionInterceptor transactional = new TransactionInterceptor();
-        transactional.setTransactionManager(new DataSourceTransactionManager(Databases.pool("orders")));
-        Properties attributes = new Properties();
-        attributes.setProperty("call", rules[0]);
-        transactional.setTransactionAttributes(attributes);
         try {
-            return ((Callable<?>) advised(new ProxyFactory((Callable<Object>) () -> {
+            return transactional(rules[0], () -> {
                 throw new IOException("insufficient funds");
-            }), transactional)).call();
+            }).call();
         } catch (Exception e) {
             return e.getMessage();
         }
+    }
+
+    static void ignoreFailedFuture(ApplicationContext beans, String... none) throws Exception {
+        transactional("PROPAGATION_REQUIRED", () -> CompletableFuture.failedFuture(new IOException("declined"))).call();
+    }
+
+    private static Callable<?> transactional(String rules, Callable<Object> method) {
+        TransactionInterceptor transactional = new TransactionInterceptor();
+        transactional.setTransactionManager(new DataSourceTransactionManager(Databases.pool("orders")));
+        Properties attributes = new Properties();
+        attributes.setProperty("call", rules);
+        transactional.setTransactionAttributes(attributes);
+        return (Callable<?>) advised(new ProxyFactory(method), transactional);
     }
 
     static void suppressListener(ApplicationContext beans, String... none) {

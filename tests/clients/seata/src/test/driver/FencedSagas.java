@@ -2,12 +2,6 @@ package driver;
 
 import io.holdfast.example.saga.Accounts;
 import io.holdfast.example.saga.SagaFence;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.URI;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,7 +14,6 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.springframework.context.ApplicationContext;
-import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -28,7 +21,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Scenarios for the fence of the Saga example. Most take the id of the Saga, the account and the amount. */
 final class FencedSagas {
 
-    private static final DataSource DATABASE = Databases.pool("orders");
+    static final DataSource DATABASE = Databases.pool("orders");
     private static final JdbcTemplate JDBC = new JdbcTemplate(DATABASE);
     private static final SagaFence FENCE = new SagaFence(DATABASE, new DataSourceTransactionManager(DATABASE));
     private static final String STEP = "Debit";
@@ -87,39 +80,7 @@ final class FencedSagas {
 
     /** A debit with the named mistake. */
     static boolean debitWrongly(String mistake, String sagaId, String step, String account, int amount) {
-        String debit = "update account set balance = balance - ? where id = ?";
-        BooleanSupplier work = switch (mistake) {
-            case "twoDatabases" -> () -> JDBC.update(debit, amount, account)
-                    + new JdbcTemplate(Databases.pool("billing")).update(debit, amount, account) == 2;
-            case "ignoredCount" ->
-                () -> JDBC.update(debit, amount, account) + JDBC.update(debit, -amount, "closed") > 0;
-            case "task" -> () -> CompletableFuture.supplyAsync(() -> JDBC.update(debit, amount, account)).join() > 1;
-            case "myIsam" -> () -> JDBC.update("insert into legacy_debit values (?)", amount) == 1;
-            case "caughtFailure" -> () -> {
-                try {
-                    JDBC.update("update account set balance = null where id = ?", account);
-                } catch (DataAccessException e) {
-                    System.err.println(e);
-                }
-                return true;
-            };
-            case "serializable" -> () -> {
-                TransactionTemplate service = new TransactionTemplate(new DataSourceTransactionManager(DATABASE));
-                service.setIsolationLevel(TransactionTemplate.ISOLATION_SERIALIZABLE);
-                return service.execute(status -> JDBC.update(debit, amount, account) == 1);
-            };
-            case "plainRead" -> () -> JDBC.queryForObject("select balance from account where id = ?", Integer.class,
-                    account) >= amount && JDBC.update(debit, amount, account) == 1;
-            case "payout" -> () -> pay() && JDBC.update(debit, amount, account) == 1;
-            case "noWrite" -> () -> true;
-            case "ignoredDecline" -> () -> false;
-            case "caughtException" -> () -> {
-                throw new ArithmeticException("insufficient funds");
-            };
-            case "firstDeclined", "secondCall", "noFence", "otherStep", "noCall" ->
-                () -> JDBC.update(debit, amount, account) == 1;
-            default -> throw new IllegalArgumentException(mistake);
-        };
+        BooleanSupplier work = StepMistakes.work(mistake, account, amount);
         return switch (mistake) {
             case "noFence" -> work.getAsBoolean();
             case "ignoredDecline" -> !FENCE.run(sagaId, step, account, work);
@@ -134,18 +95,15 @@ final class FencedSagas {
         };
     }
 
-    /** Posts to a socket of its own, which never responds. */
-    private static boolean pay() {
-        try (ServerSocket provider = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            HttpURLConnection call = (HttpURLConnection) URI.create("http://127.0.0.1:" + provider.getLocalPort())
-                    .toURL()
-                    .openConnection();
-            call.setRequestMethod("POST");
-            call.setReadTimeout(1_000);
-            return call.getResponseCode() == HttpURLConnection.HTTP_OK;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** Also takes a mistake of the work. Like a called service, it has no xid. */
+    static Object runWrongly(ApplicationContext beans, String... arguments) {
+        return FENCE.run(arguments[0], STEP, "",
+                StepMistakes.work(arguments[3], arguments[1], Integer.parseInt(arguments[2])));
+    }
+
+    static void compensateWrongly(ApplicationContext beans, String... arguments) {
+        FENCE.compensate(arguments[0], STEP,
+                StepMistakes.work(arguments[3], arguments[1], -Integer.parseInt(arguments[2]))::getAsBoolean);
     }
 
     static Object debitInLocalTransaction(ApplicationContext beans, String... arguments) {

@@ -19,14 +19,15 @@ public final class ConnectionChecks {
     public static List<Hook> hooks() {
         return Stream
                 .of(scopes(), DriverStatements.hooks(), DriverConnections.hooks(), ProxyConnections.hooks(),
-                        LocalRollbacks.hooks(), FencedWork.hooks(), RoutedActions.hooks(), FenceLocations.hooks(),
+                        LocalRollbacks.hooks(), TccFences.hooks(), FencedWork.hooks(), CommittedFailures.hooks(),
+                        RoutedActions.hooks(), FenceLocations.hooks(),
                         ClientReads.hooks(),
                         KeyGenerators.hooks(), XaParameters.hooks(), RetriedWork.hooks(),
                         GlobalBoundaries.hooks(), SpringCallbacks.hooks(), XaListeners.hooks(), ForwardedXid.hooks(),
                         HandledExceptions.hooks(), DiscardedExceptions.hooks(), HiddenRpcFailures.hooks(),
                         SubstitutedRpcResults.hooks(),
                         SubstitutedRpcResponses.hooks(), ServletRequests.hooks(), RpcHandler.hooks(),
-                        RejectedRpcs.hooks(), Fallbacks.hooks(), SagaStep.hooks())
+                        RejectedRpcs.hooks(), Fallbacks.hooks(), SagaFences.hooks())
                 .flatMap(List::stream)
                 .collect(Collectors.toList());
     }
@@ -47,7 +48,6 @@ public final class ConnectionChecks {
                 ApplicationStatement.hook(),
                 FencedAdvice.hook(),
                 AdvisedCall.hook(),
-                CheckedExceptions.hook(),
                 ParticipantDecisions.hook(),
                 HiddenFailures.hook(),
                 HiddenFailures.hookOnTccHooks(),

@@ -36,7 +36,7 @@ final class DriverConnections {
             return end(call);
         } catch (SQLException refusal) {
             // The transaction manager of a fence restores it, and would report only the closed connection.
-            if (call.name().equals("setAutoCommit") && !FencedWork.action().isPresent()) {
+            if (call.name().equals("setAutoCommit") && !FencedWork.isEntered()) {
                 ((Connection) call.target()).abort(Runnable::run);
             }
             throw refusal;

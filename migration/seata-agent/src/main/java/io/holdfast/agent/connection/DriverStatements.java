@@ -62,15 +62,18 @@ final class DriverStatements {
                     ? null
                     : Scope.INTERNAL.enter(() -> undoing.afterStatement(connection, call.failure()));
         }
+        SagaFences.noteStatement(connection);
         Participation participation = Participation.current();
         if (participation == Participation.NONE && !ForwardedXid.isIgnored() && !LostXid.isPresent()
-                && !FencedWork.isOn(connection) && !SagaStep.isRunning() && !canMixWithBranch(call, connection)) {
+                && FencedWork.running() == null && !canMixWithBranch(call, connection)) {
             return checkOutside(call, connection);
         }
         boolean isPostgres = Driver.of(call.type()) == Driver.POSTGRESQL;
         Reconnects session = Reconnects.requireSameSession(connection, Driver.of(call.type()));
         String text = sqlOf(call);
-        if (isPostgres && (participation == Participation.ACTION || Scope.XA_TEMPLATE.isEntered())
+        if (isPostgres
+                && (participation == Participation.ACTION || FencedWork.isOn(connection)
+                        || Scope.XA_TEMPLATE.isEntered())
                 && locksTables(text)) {
             return Scope.INTERNAL.enter();
         }
@@ -81,8 +84,7 @@ final class DriverStatements {
             checkOutside(call, connection);
         }
         for (Tokens sql : statements) {
-            boolean hidesWrite = (participation == Participation.ACTION || FencedWork.isOn(connection)
-                    || SagaStep.isRunning())
+            boolean hidesWrite = (participation == Participation.ACTION || FencedWork.running() != null)
                     && sql.is(0, SELECT, "with", "values", "set")
                     && writingFunction(connection, sql, isPostgres) != null;
             Effect effect = hidesWrite ? Effect.WRITE : Effect.of(sql);
@@ -104,9 +106,9 @@ final class DriverStatements {
             Optional.ofNullable(FencedWork.countRows(call, connection, statements, effect))
                     .ifPresent(resultChecks::add);
             // The row of the fence has a check of its own.
-            boolean isFenced = FencedWork.isOn(connection) || SagaStep.isRunning();
+            boolean isFenced = FencedWork.isOn(connection);
             FencedWork.check(connection, sql, effect, isPostgres);
-            if (effect == Effect.WRITE && !isPostgres && (isFenced || FencedWork.isOn(connection))
+            if (effect == Effect.WRITE && !isPostgres && FencedWork.isOn(connection)
                     && !Tables.areUnmanaged(sql)) {
                 requireTransactionalEngine(connection, sql);
             }
@@ -118,12 +120,11 @@ final class DriverStatements {
             }
             if (effect == Effect.WRITE) {
                 resultChecks.add(() -> RetriedWork.noteWrite(call));
-                SagaStep.countRows(call, statements.get(0)).ifPresent(resultChecks::add);
             }
             if (effect == Effect.WRITE && participation != Participation.AT && Seata.xid() != null) {
                 requireDurableCommits(connection, isPostgres);
                 RoutedActions.beforeWrite();
-            } else if (effect == Effect.WRITE && PhaseTwo.current().isPresent()) {
+            } else if (effect == Effect.WRITE && (PhaseTwo.current().isPresent() || isFenced)) {
                 requireDurableCommits(connection, isPostgres);
             }
             if ((effect == Effect.WRITE || effect == Effect.LOCK) && !isPostgres) {
@@ -135,7 +136,7 @@ final class DriverStatements {
                 requireNoWritingFunction(connection, sql, isPostgres);
             }
         }
-        if (participation != Participation.NONE || LostXid.isPresent() || SagaStep.isRunning()) {
+        if (participation != Participation.NONE || LostXid.isPresent() || FencedWork.running() != null) {
             Optional.ofNullable(Isolation.check(call, connection, text, isPostgres)).ifPresent(resultChecks::add);
         }
         if (participation == Participation.NONE) {

@@ -9,7 +9,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * Keeps a fenced method from ending the local transaction of its fence. The client writes the fence row first, so an early commit records work that can
+ * Keeps a fenced method from ending the local transaction of its fence. A fence writes its row first, so an early commit records work that can
  * still fail, and an early rollback leaves later writes without their row. Confined to its thread.
  */
 final class FenceTransaction {
@@ -18,11 +18,12 @@ final class FenceTransaction {
         OPEN, COMPLETING, COMMITTING, ROLLING_BACK, LOST
     }
 
-    private final String action;
+    private final String owner;
     private State state = State.OPEN;
 
-    FenceTransaction(String action) {
-        this.action = action;
+    /** @param owner names the fenced method in messages */
+    FenceTransaction(String owner) {
+        this.owner = owner;
     }
 
     /** Spring is about to end it for the fence. */
@@ -56,7 +57,7 @@ final class FenceTransaction {
     Optional<String> ignoreRollback() {
         return state == State.OPEN
                 ? Optional.of(
-                        "the action " + action + " has rolled back a MyBatis session, or closed it without a commit,"
+                        owner + " has rolled back a MyBatis session, or closed it without a commit,"
                                 + " but its fence would keep the writes. Throw instead")
                 : Optional.empty();
     }
@@ -68,7 +69,7 @@ final class FenceTransaction {
         }
         if (!isPostgres && (effect == Effect.WRITE && mayCommit(sql) || sql.is(0, "reset")
                 || sql.is(0, "set") && sql.is(1, "password", "default"))) {
-            throw new SQLException(Veto.refuse("a statement of the action " + action
+            throw new SQLException(Veto.refuse("a statement of " + owner
                     + " may commit its fence early. Run DDL and LOCK TABLES elsewhere,"
                     + " and list a procedure that never begins or ends a transaction in "
                     + Waiver.PROCEDURES.property()));
@@ -92,6 +93,6 @@ final class FenceTransaction {
 
     private SQLException refuseEnd() {
         return new SQLException(Veto
-                .refuse("the action " + action + " ends the local transaction of its fence. Return or throw instead"));
+                .refuse(owner + " ends the local transaction of its fence. Return or throw instead"));
     }
 }

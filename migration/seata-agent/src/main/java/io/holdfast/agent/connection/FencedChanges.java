@@ -1,6 +1,5 @@
 package io.holdfast.agent.connection;
 
-import io.holdfast.agent.handoff.Submitter;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.protocol.Veto;
@@ -15,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /** Refuses a fenced method that succeeds without the changes that its phase implies. Confined to its thread. */
 final class FencedChanges {
 
-    private final String action;
-    private final Submitter submitter;
+    private final FencedPhase phase;
+    private final String name;
     private final FencedAdvice advice;
     private final MissedWrites missedWrites = new MissedWrites();
-    /** Null in a Try or Cancel. */
+    /** Null except in a Confirm. */
     private @Nullable EmptyConfirms confirm;
     /** Whether a statement after that of the fence row may have changed a row. */
     private boolean hasChangedRows;
@@ -28,14 +27,14 @@ final class FencedChanges {
     /** Whether an update, a deletion or a query of phase 2 has matched no row, or a write of these has failed. */
     private boolean hasMissedRows;
 
-    FencedChanges(String action, Submitter submitter, FencedAdvice advice) {
-        this.action = action;
-        this.submitter = submitter;
+    FencedChanges(FencedPhase phase, String name, FencedAdvice advice) {
+        this.phase = phase;
+        this.name = name;
         this.advice = advice;
     }
 
     void beginConfirm(Object xid, Object branch) {
-        confirm = EmptyConfirms.beginAttempt(action, xid, branch);
+        confirm = EmptyConfirms.beginAttempt(name, xid, branch);
     }
 
     /** Returns the code that notes the result of a statement. */
@@ -43,7 +42,7 @@ final class FencedChanges {
     Completion count(Call call, List<Tokens> statements, Effect effect) {
         if (effect != Effect.WRITE) {
             // JPA looks for a row before it changes it.
-            return submitter == Submitter.FENCED_PHASE_TWO && Tables.isBusinessQuery(statements.get(0))
+            return phase.isSecond() && Tables.isBusinessQuery(statements.get(0))
                     ? () -> hasMissedRows |= call.failure() == null
                             && RowCounts.mayHaveMissed(call, statements.get(0))
                     : null;
@@ -55,7 +54,7 @@ final class FencedChanges {
                 return;
             }
             boolean isChange = call.failure() == null && RowCounts.indicateChange(call, statements)
-                    && (submitter != Submitter.FENCED_TRY || !Upsert.of(statements.get(0)).hidesDuplicate());
+                    && (phase.isSecond() || !Upsert.of(statements.get(0)).hidesDuplicate());
             hasChangedRows |= isChange;
             missedWrites.note(call, statements.get(0));
             hasMissedRows |= !isChange
@@ -73,46 +72,48 @@ final class FencedChanges {
     void review(@Nullable FenceRow row) {
         if (hasChangedRows || hasRunRoutine && !hasMissedRows) {
             Optional.ofNullable(confirm).ifPresent(EmptyConfirms::noteWrite);
-        } else if (expectsReservation() && !Waiver.PARTIAL_FENCE.lists(action)) {
+        } else if (expectsReservation() && !Waiver.PARTIAL_FENCE.lists(name)) {
             reviewWithoutChanges(row);
         }
-        if (hasChangedRows && submitter == Submitter.FENCED_TRY) {
-            missedWrites.requireNone("the Try", action);
-        } else if (hasChangedRows && !waiverOfPhaseTwo().lists(action) && expectsReservation()) {
-            missedWrites.requireNone("the phase 2", action);
+        if (hasChangedRows && (!phase.isSecond() || !phase.emptiness.lists(name) && expectsReservation())) {
+            missedWrites.requireNone(phase, name);
         }
     }
 
-    private Waiver waiverOfPhaseTwo() {
-        return confirm == null ? Waiver.EMPTY_CANCEL : Waiver.EMPTY_CONFIRM;
-    }
-
-    /** The Cancel of an action with an empty Try finds none. */
+    /** An action with an empty Try makes none, so its Cancel finds none. */
     private boolean expectsReservation() {
-        return confirm != null || !Waiver.EMPTY_TRY.lists(action);
+        return phase == FencedPhase.CONFIRM || phase == FencedPhase.COMPENSATION || !Waiver.EMPTY_TRY.lists(name);
     }
 
     private void reviewWithoutChanges(@Nullable FenceRow row) {
-        if (submitter == Submitter.FENCED_TRY) {
-            throw new IllegalStateException(Veto.refuse("the Try of " + action
-                    + " has changed no row, but would still be confirmed or cancelled. Throw or return false for a decline or a"
-                    + " duplicate. An upsert that overwrites does not count, so use a plain INSERT. A batch needs a driver that counts its rows. If it never reserves anything, as for a credit, list it in "
-                    + Waiver.EMPTY_TRY.property()));
+        if (!phase.isSecond()) {
+            throw new IllegalStateException(Veto.refuse(phase.describe(name)
+                    + " has changed no row, but would still be "
+                    + (phase.isOfSaga() ? "compensated" : "confirmed or cancelled")
+                    + ". Throw or return false for a decline or a duplicate. An upsert that overwrites does not count, so use a plain INSERT."
+                    + " A batch needs a driver that counts its rows. If its undo expects no change, list it in "
+                    + phase.emptiness.property()));
         }
-        if (waiverOfPhaseTwo().lists(action) || row != null && !row.isUpdate) {
+        if (phase.emptiness.lists(name) || row != null && !row.isUpdate) {
             return;
         }
         if (hasMissedRows) {
-            throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
-                    + " has found no row to change, so the reservation of its Try may remain. Throw after an SQL error, and pass all keys and the tenant in the"
+            throw new IllegalStateException(Veto.refuse(phase.describe(name)
+                    + " has found no row to change, so " + earlierWork()
+                    + " may remain. Throw after an SQL error, and pass all keys and the tenant in the"
                     + " context. A batch needs a driver that counts its rows, and useAffectedRows must be off. If that is expected, list it in "
-                    + waiverOfPhaseTwo().property()));
+                    + phase.emptiness.property()));
         }
         if (confirm == null || !confirm.admit()) {
-            throw new IllegalStateException(Veto.refuse("the phase 2 of " + action
-                    + " has written nothing, so the reservation of its Try may remain. Do not let it depend on the memory of a"
+            throw new IllegalStateException(Veto.refuse(phase.describe(name)
+                    + " has written nothing, so " + earlierWork()
+                    + " may remain. Do not let it depend on the memory of a"
                     + " process, such as a ResultHolder: it can be repeated, or run elsewhere. If it has no work, list it in "
-                    + waiverOfPhaseTwo().property()));
+                    + phase.emptiness.property()));
         }
+    }
+
+    private String earlierWork() {
+        return phase.isOfSaga() ? "the effect of its step" : "the reservation of its Try";
     }
 }

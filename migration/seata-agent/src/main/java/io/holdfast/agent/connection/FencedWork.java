@@ -1,7 +1,6 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.handoff.LostXid;
-import io.holdfast.agent.handoff.Submitter;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -12,8 +11,6 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
-import io.holdfast.agent.table.BranchLog;
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -24,19 +21,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the statements of a fenced TCC method, which must all suit the one local transaction of its fence. Confined to its thread. */
+/** Checks the statements of a method within the TCC or Saga fence, which must all suit the one local transaction of that fence. Confined to its thread. */
 final class FencedWork {
 
     private static final ThreadLocal<@Nullable FencedWork> CURRENT = new ThreadLocal<>();
 
+    final FencedPhase phase;
     final FencedAdvice advice = new FencedAdvice();
-    private final String action;
-    private final Submitter submitter;
-    /** Null in phase 2. */
+    final FencedChanges changes;
+    /** That of the action or step, by which waivers list it. */
+    private final String name;
+    private final String owner;
+    /** Null in phase 2, and in a service that has no xid. */
     private final @Nullable String boundXid = Seata.xid();
     private final @Nullable FencedWork outer = CURRENT.get();
     private final @Nullable Runnable stopFollowingTasks;
@@ -46,56 +46,45 @@ final class FencedWork {
     private final Set<String> insertedTables = new HashSet<>();
     private final Set<String> missedTables = new HashSet<>();
     private final FenceTransaction transaction;
-    private final FencedChanges changes;
+    private final JoinedTransactions joined;
     private final Runnable stopObserving;
-    /** Why the fence must not commit, even if the method or an aspect has caught the exception. */
-    private @Nullable String failure;
+    /** Why the fence must not commit, even if the method, a task or an aspect has caught the exception. */
+    private volatile @Nullable String failure;
     /** That of the first write, which is the fence row. */
     private @Nullable Connection fenced;
     private @Nullable FenceRow row;
-    /** The open Spring transactions that have joined that of the fence. */
-    private int joined;
-    /** That of the outermost of them, which Spring ignores. */
-    private int timeoutSeconds;
 
-    private long joinedNanos;
-    private boolean hasRead;
-    /** Whether the outermost of them has begun with the snapshot and entities of an earlier read. */
-    private boolean inheritsReads;
-    private boolean hasWrittenSinceJoin;
-
-    private FencedWork(String xid, String action, Submitter submitter) {
-        this.action = action;
-        this.submitter = submitter;
-        transaction = new FenceTransaction(action);
-        changes = new FencedChanges(action, submitter, advice);
-        stopFollowingTasks = Waiver.PARTIAL_FENCE.lists(action) ? null : LostXid.followFence(xid, submitter);
-        stopObserving = Veto.observe(reason -> failure = reason);
+    private FencedWork(FencedPhase phase, String name, @Nullable String xid) {
+        this.phase = phase;
+        this.name = name;
+        owner = phase.describeOwner(name);
+        transaction = new FenceTransaction(owner);
+        changes = new FencedChanges(phase, name, advice);
+        Consumer<String> fail = reason -> failure = reason;
+        joined = new JoinedTransactions(owner, sessions, fail);
+        if (Waiver.PARTIAL_FENCE.lists(name)) {
+            stopFollowingTasks = null;
+        } else {
+            stopFollowingTasks = xid == null
+                    ? LostXid.followLocalFence(phase.submitter, fail)
+                    : LostXid.followFence(xid, phase.submitter);
+        }
+        stopObserving = Veto.observe(fail);
     }
 
     static List<Hook> hooks() {
-        List<Hook> hooks = new ArrayList<>(
-                FenceRow.hooks(row -> Optional.ofNullable(CURRENT.get()).ifPresent(current -> current.row = row)));
-        for (String handler : Seata.FENCE_HANDLERS) {
-            hooks.add(Hook.onSeata(handler, "prepareFence",
-                    FencedWork::enterTry));
-            hooks.add(Hook.onSeata(handler, ElementMatchers.namedOneOf("commitFence", "rollbackFence"),
-                    call -> PhaseTwo.current().map(phase -> enterPhaseTwo(call, phase)).orElse(null)));
-        }
+        List<Hook> hooks = new ArrayList<>();
         hooks.add(Hook.on(
                 ElementMatchers.named("org.springframework.transaction.support.AbstractPlatformTransactionManager"),
                 ElementMatchers.namedOneOf("getTransaction", "commit", "rollback"), call -> {
                     FencedWork current = running();
-                    if (current != null && current.joined == 0 && !call.name().equals("getTransaction")) {
-                        current.transaction.complete();
-                    }
-                    return current == null ? null : () -> current.follow(call);
+                    return current == null ? null : current.followSpring(call);
                 }));
         hooks.add(Hook.on(
                 ElementMatchers.named("org.springframework.transaction.support.TransactionSynchronizationUtils"),
                 ElementMatchers.named("triggerBeforeCommit"), call -> {
                     FencedWork current = running();
-                    if (current != null && current.joined == 0) {
+                    if (current != null && !current.joined.areOpen()) {
                         current.requireCompleteMethod();
                         current.sessions.beforeFenceCommits();
                         current.requireNoCallbacks();
@@ -105,7 +94,7 @@ final class FencedWork {
         hooks.add(Hook.on(ElementMatchers.named("org.mybatis.spring.transaction.SpringManagedTransaction"),
                 ElementMatchers.named("rollback"), call -> {
                     FencedWork current = running();
-                    if (current != null && current.joined == 0
+                    if (current != null && !current.joined.areOpen()
                             && Boolean.TRUE.equals(Members.field(call.target(), "isConnectionTransactional"))) {
                         current.transaction.ignoreRollback().ifPresent(reason -> current.failure = reason);
                     }
@@ -120,16 +109,21 @@ final class FencedWork {
         return current == null || current.fenced == null ? null : current;
     }
 
-    static Optional<String> action() {
-        return Optional.ofNullable(CURRENT.get()).map(current -> current.action);
+    /** Empty within the Saga fence. */
+    static Optional<String> tccAction() {
+        return Optional.ofNullable(CURRENT.get()).filter(current -> !current.phase.isOfSaga())
+                .map(current -> current.name);
     }
 
-    /** It would commit before the fence, and again when phase 2 is repeated. */
-    static void refuseTransactionInPhaseTwo() {
+    static boolean isEntered() {
+        return CURRENT.get() != null;
+    }
+
+    /** It would commit before the fence, and again when the method is repeated. The rollback of a Try has rules of its own. */
+    static void refuseGlobalTransaction() {
         FencedWork current = CURRENT.get();
-        if (current != null && current.submitter == Submitter.FENCED_PHASE_TWO
-                && !Waiver.PARTIAL_FENCE.lists(current.action)) {
-            throw new IllegalStateException(Veto.refuse("the phase 2 of " + current.action
+        if (current != null && current.phase != FencedPhase.TRY && !Waiver.PARTIAL_FENCE.lists(current.name)) {
+            throw new IllegalStateException(Veto.refuse(current.phase.describe(current.name)
                     + " begins a global transaction, which its fence does not cover. Record that work in a table, and run it later."
                     + " If it is idempotent, set " + Waiver.PARTIAL_FENCE.property()));
         }
@@ -167,35 +161,36 @@ final class FencedWork {
         return insertedTables.contains(table);
     }
 
-    private static Completion enterTry(Call call) {
-        EmptyConfirms.noteTry(call.argument(0), call.argument(1));
-        String xid = (String) call.argument(0);
-        Completion leave = enter(xid, (String) call.argument(2), Submitter.FENCED_TRY);
-        FenceTransaction transaction = Objects.requireNonNull(CURRENT.get()).transaction;
-        return () -> {
-            leave.run();
-            if (call.failure() == null && transaction.hasRequestedCommit()) {
-                BranchLog.FENCE.noteCommit(xid, (Long) call.argument(1));
-            }
-        };
-    }
-
-    private static Completion enterPhaseTwo(Call call, PhaseTwo phase) {
-        Method method = (Method) call.argument(0);
-        Completion leave = enter(phase.xid, phase.action, Submitter.FENCED_PHASE_TWO);
-        FencedWork work = Objects.requireNonNull(CURRENT.get());
-        work.advice.expectPhaseTwo(call.argument(1), method.getName());
-        if (call.name().equals("commitFence")) {
-            work.changes.beginConfirm(call.argument(2), call.argument(3));
-        }
-        FencedSessions.enterMethod(call.argument(1), method.getName());
-        return leave;
-    }
-
-    private static Completion enter(String xid, String action, Submitter submitter) {
-        FencedWork work = new FencedWork(xid, action, submitter);
+    /** @param xid null for a Saga fence in a service that takes no part in the transaction */
+    static FencedWork enter(FencedPhase phase, String name, @Nullable String xid) {
+        FencedWork work = new FencedWork(phase, name, xid);
         CURRENT.set(work);
-        return work::leave;
+        return work;
+    }
+
+    /** The Saga fence has already written its row. Its caller has asked for one transaction, so the sessions need no declaration. */
+    static FencedWork enterStep(FencedPhase phase, String step, Connection connection) {
+        FencedWork work = enter(phase, step,
+                Participation.current() == Participation.ACTION ? OwnFence.currentXid() : null);
+        work.fenced = connection;
+        work.sessions.declare();
+        return work;
+    }
+
+    /** For work that has succeeded. The flush brings its deferred writes under the checks. */
+    void completeStep() {
+        requireNoFailure();
+        sessions.commit();
+        changes.review(null);
+        requireNoCallbacks();
+    }
+
+    static void noteRow(FenceRow row) {
+        Optional.ofNullable(CURRENT.get()).ifPresent(current -> current.row = row);
+    }
+
+    boolean hasRequestedCommit() {
+        return transaction.hasRequestedCommit();
     }
 
     /** In phase 2, the checks include the final flush, but not later listeners, whose refusal would cause no retry. */
@@ -203,14 +198,14 @@ final class FencedWork {
         FencedWork current = CURRENT.get();
         if (current != null && current.uses(connection)) {
             current.transaction.beforeEnd(connection, commits);
-            if (commits && current.submitter == Submitter.FENCED_PHASE_TWO && current.failure == null) {
+            if (commits && current.phase.isSecond() && current.failure == null) {
                 current.leave();
             }
         }
     }
 
     /** Idempotent. */
-    private void leave() {
+    void leave() {
         CURRENT.set(outer);
         sessions.leave();
         stopObserving.run();
@@ -219,59 +214,31 @@ final class FencedWork {
         }
     }
 
-    private void follow(Call call) {
+    private Completion followSpring(Call call) throws SQLException {
         if (call.name().equals("getTransaction")) {
-            if (call.failure() == null && joined++ == 0) {
-                join(call.arguments()[0]);
-            }
-        } else if (--joined == 0 && call.name().equals("commit") && call.failure() == null
-                && !(Boolean) Members.get(call.argument(0), "isLocalRollbackOnly")) {
-            commitJoined();
+            JoinedTransactions.requireLevelOf(Objects.requireNonNull(fenced), call.arguments()[0]);
+        } else if (!joined.areOpen()) {
+            transaction.complete();
         }
-        // With globalRollbackOnParticipationFailure=false, Spring would commit its writes with the fence.
-        if (call.name().equals("rollback") && isParticipant(call.argument(0))) {
-            failure = "a transaction of the action " + action + " has failed, but its fence would keep its writes";
-        }
+        return () -> joined.follow(call);
     }
 
-    private static boolean isParticipant(Object status) {
-        return (Boolean) Members.get(status, "hasTransaction") && !(Boolean) Members.get(status, "isNewTransaction")
-                && !(Boolean) Members.get(status, "hasSavepoint");
-    }
-
-    private void commitJoined() {
-        if (timeoutSeconds > 0 && System.nanoTime() - joinedNanos > TimeUnit.SECONDS.toNanos(timeoutSeconds)) {
-            failure = "a transaction of the action " + action + " has exceeded its timeout";
-        }
-        try {
-            sessions.commit();
-        } catch (RuntimeException e) {
-            failure = "a transaction of the action " + action + " has failed to flush its writes";
-            throw e;
-        }
-    }
-
-    private void join(@Nullable Object definition) {
-        inheritsReads = hasRead;
-        hasWrittenSinceJoin = false;
-        joinedNanos = System.nanoTime();
-        timeoutSeconds = definition == null ? 0 : (Integer) Members.get(definition, "getTimeout");
-        if (definition != null) {
-            sessions.begin(definition);
+    private void requireNoFailure() {
+        String reason = failure;
+        if (reason != null) {
+            throw new IllegalStateException(Veto.refuse(reason));
         }
     }
 
     private void requireCompleteMethod() {
-        if (failure != null) {
-            throw new IllegalStateException(Veto.refuse(failure));
-        }
+        requireNoFailure();
         if (advice.hasHiddenPhaseTwo()) {
-            throw new IllegalStateException(Veto.refuse("an aspect has skipped the phase 2 of " + action
+            throw new IllegalStateException(Veto.refuse("an aspect has skipped the phase 2 of " + name
                     + ", or hidden its failure. Remove that fallback: Holdfast repeats a call that throws"));
         }
-        if (!sessions.hasEnteredMethod() && !Waiver.PARTIAL_FENCE.lists(action)) {
+        if (!sessions.hasEnteredMethod() && !Waiver.PARTIAL_FENCE.lists(name)) {
             throw new IllegalStateException(Veto.refuse(
-                    "the action " + action + " would get a phase 2 without its Try. Let no aspect or cache skip it,"
+                    owner + " would get a phase 2 without its Try. Let no aspect or cache skip it,"
                             + " and implement it in a class that has or inherits its annotation"));
         }
         changes.review(row);
@@ -279,8 +246,8 @@ final class FencedWork {
 
     /** They would run after the rest of the method. After a crash, the fence would skip the retry that repeats one. */
     private void requireNoCallbacks() {
-        if (!Waiver.PARTIAL_FENCE.lists(action) && SpringCallbacks.haveApplicationWork()) {
-            throw new IllegalStateException(Veto.refuse("the action " + action
+        if (!Waiver.PARTIAL_FENCE.lists(name) && SpringCallbacks.haveApplicationWork()) {
+            throw new IllegalStateException(Veto.refuse(owner
                     + " has a transaction listener or callback, which its fence would defer. Call it directly, or set "
                     + Waiver.PARTIAL_FENCE.property()));
         }
@@ -294,7 +261,7 @@ final class FencedWork {
         if (current != null && effect == Effect.WRITE) {
             current.checkWrite(connection, sql);
         } else if (current != null && connection.equals(current.fenced) && Tables.isBusinessQuery(sql)) {
-            current.checkRead(connection, effect, isPostgres);
+            current.joined.checkRead(connection, effect, isPostgres);
         }
     }
 
@@ -304,7 +271,7 @@ final class FencedWork {
         FencedWork current = running();
         return current != null && current.row != null && current.uses(connection)
                 && statements.stream().anyMatch(FenceTransaction::isCall)
-                        ? current.row.guard(call, current.action)
+                        ? current.row.guard(call, current.name)
                         : null;
     }
 
@@ -315,31 +282,19 @@ final class FencedWork {
     }
 
     private void checkWrite(Connection connection, Tokens sql) throws SQLException {
-        hasWrittenSinceJoin = true;
+        joined.noteWrite();
         if (fenced == null) {
             fenced = connection;
             return;
         }
         if (uses(connection) && boundXid != null && !boundXid.equals(Seata.xid())) {
-            throw new SQLException(Veto.refuse("the action " + action + " suspends its global transaction for a write,"
+            throw new SQLException(Veto.refuse(owner + " suspends its global transaction for a write,"
                     + " but a rollback of its fence would still undo that. Do independent work outside the action"));
         }
-        if (!fenced.equals(connection) && !Tables.areUnmanaged(sql) && !Waiver.PARTIAL_FENCE.lists(action)) {
+        if (!fenced.equals(connection) && !Tables.areUnmanaged(sql) && !Waiver.PARTIAL_FENCE.lists(name)) {
             throw new SQLException(
-                    Veto.refuse("the action " + action + " writes on a connection that its fence does not cover."
+                    Veto.refuse(owner + " writes on a connection that its fence does not cover."
                             + " Use that of its Spring transaction, or set " + Waiver.PARTIAL_FENCE.property()));
         }
-    }
-
-    /** A transaction that has taken a lock, also by a write, expects current data from then on. */
-    private void checkRead(Connection connection, Effect effect, boolean isPostgres) throws SQLException {
-        if (joined > 0 && inheritsReads && (effect == Effect.LOCK
-                || hasWrittenSinceJoin && !isPostgres
-                        && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ)) {
-            throw new SQLException(Veto.refuse(
-                    "a transaction within the action " + action + " takes locks, but shares the snapshot and entities"
-                            + " of an earlier read through its fence. Lock before the first read"));
-        }
-        hasRead |= effect == Effect.NONE;
     }
 }

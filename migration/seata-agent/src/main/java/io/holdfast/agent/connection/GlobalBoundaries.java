@@ -73,7 +73,7 @@ public final class GlobalBoundaries {
     /** JPA and MyBatis can delay writes until the local commit, when the global transaction has already ended. */
     private static Completion begin(Call call) {
         ForwardedXid.requireBound(IllegalStateException::new);
-        FencedWork.refuseTransactionInPhaseTwo();
+        FencedWork.refuseGlobalTransaction();
         if (Spring.isInTransaction()) {
             throw new IllegalStateException(Veto.refuse("a global transaction cannot begin inside a Spring transaction."
                     + " Call it outside, or suspend that with Spring's propagation NOT_SUPPORTED"));

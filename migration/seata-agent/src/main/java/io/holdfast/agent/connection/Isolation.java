@@ -88,10 +88,7 @@ final class Isolation {
         if (mode == Participation.ACTION || mode == Participation.NONE) {
             checkWithoutLocks(new ArrayList<>(tables));
             FencedWork fence = FencedWork.running();
-            if (fence == null) {
-                return SagaStep.isRunning() ? checkSagaStep(call, tables) : null;
-            }
-            return checkFenced(call, tables, text, fence);
+            return fence == null ? null : checkFenced(call, tables, text, fence);
         }
         if (sql.is(0, "do", "execute", "begin", "handler", "refresh")) {
             throw new SQLException(Veto
@@ -150,23 +147,6 @@ final class Isolation {
         }
     }
 
-    /** The Saga fence also commits after its work, and thus after any lock of the application has ended. */
-    private @Nullable Completion checkSagaStep(Call call, List<String> tables) throws SQLException {
-        String target = locksFirstOf(tables) ? tables.remove(0) : null;
-        requireReadable(tables);
-        if (target == null) {
-            return null;
-        }
-        access.requireOwner(target, effect);
-        return () -> {
-            if (call.failure() == null && hasMatched(call)) {
-                HeldLocks.add(connection, target, isInsertion());
-            } else if (effect == Effect.LOCK) {
-                HeldLocks.noteMiss(connection, target);
-            }
-        };
-    }
-
     /** Searches are allowed, because phase 2 has to find its reservations. They miss the rows that another method inserts or makes match. */
     private @Nullable Completion checkFenced(Call call, List<String> tables, @Nullable String text, FencedWork fence)
             throws SQLException {
@@ -181,7 +161,7 @@ final class Isolation {
         if (!access.isCovered(target) && Views.namedIn(sql, connection).contains(target)) {
             throw access.refuse(target, "is a view, which can read rows that it does not lock", "Use its base tables");
         }
-        if (isInsertion() || sql.is(0, "update") && !PhaseTwo.current().isPresent()) {
+        if (isInsertion() || sql.is(0, "update") && !fence.phase.isSecond()) {
             for (Optional<String> selection : fence.selectionsOf(target)) {
                 if (!selection.isPresent() || !access.selectsByKey(selection.get())) {
                     throw access.refuse(target,
@@ -212,7 +192,7 @@ final class Isolation {
             } else if (effect == Effect.LOCK || sql.is(0, "update")) {
                 fence.noteMiss(target);
                 // A conditional update of phase 2 can miss a locked row, and its refusal would be repeated forever.
-                if (effect == Effect.LOCK || !PhaseTwo.current().isPresent()) {
+                if (effect == Effect.LOCK || !fence.phase.isSecond()) {
                     HeldLocks.noteMiss(connection, target);
                 }
             } else if (followsMiss && sql.skipsDuplicates()) {

@@ -38,7 +38,7 @@ final class MissedWrites {
             // A batch without counts may have missed, too.
             if (hasFailed || RowCounts.of(write).anyMatch(count -> count <= 0)) {
                 (hasFailed || isUpsert || GUARDS.stream().anyMatch(sql::contains) ? declined : incomplete).add(table);
-            } else {
+            } else if (!sql.is(0, "delete")) {
                 duplicated.remove(table);
             }
         } else if (sql.is(0, "insert")) {
@@ -50,11 +50,10 @@ final class MissedWrites {
         }
     }
 
-    /** @param phase begins the message, such as {@code the Try} */
-    void requireNone(String phase, String action) {
+    void requireNone(FencedPhase phase, String action) {
         Optional<String> table = Stream.of(declined, incomplete, duplicated).flatMap(Set::stream).findFirst();
         if (table.isPresent() && !Waiver.OPTIONAL_UPDATES.lists(action) && !Waiver.PARTIAL_FENCE.lists(action)) {
-            throw new IllegalStateException(Veto.refuse(phase + " of " + action
+            throw new IllegalStateException(Veto.refuse(phase.describe(action)
                     + " has succeeded, although a write of " + table.get()
                     + " has failed or changed no row. Check its count, and throw or return false. A batch needs a driver that counts its rows."
                     + " If the write is optional or has a fallback, list " + action + " in "

@@ -30,7 +30,7 @@ final class OwnFence {
 
     /** Call this once {@link LocalTransaction} has the write. */
     static void checkWrite(Connection connection, Tokens sql) throws SQLException {
-        if (FencedWork.action().isPresent() || Tables.areUnmanaged(sql)) {
+        if (FencedWork.isEntered() || Tables.areUnmanaged(sql)) {
             return;
         }
         OwnFence latest = LATEST.get();

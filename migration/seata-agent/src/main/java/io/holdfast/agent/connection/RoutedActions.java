@@ -84,7 +84,7 @@ public final class RoutedActions {
             throw new IllegalStateException(
                     refuse("is routed on a thread of the engine, without the values of its caller"));
         }
-        FencedWork.action().filter(action -> !Waiver.PARTIAL_FENCE.lists(action)).ifPresent(action -> {
+        FencedWork.tccAction().filter(action -> !Waiver.PARTIAL_FENCE.lists(action)).ifPresent(action -> {
             throw new IllegalStateException(Veto.refuse("the fence of " + action
                     + " would keep the first target of a routing data source"
                     + " for its whole method. Use the target itself, or set " + Waiver.PARTIAL_FENCE.property()));
@@ -94,7 +94,7 @@ public final class RoutedActions {
 
     /** The client's fence takes its connection before phase 2 could restore any routing. */
     private static boolean applies() {
-        return Seata.xid() != null && Participation.current() == Participation.ACTION && FencedWork.action()
+        return Seata.xid() != null && Participation.current() == Participation.ACTION && FencedWork.tccAction()
                 .map(action -> !Waiver.PARTIAL_FENCE.lists(action)).orElse(!Waiver.ROUTED_ACTIONS.isSet());
     }
 

@@ -1,6 +1,5 @@
 package io.holdfast.agent.declaration;
 
-import io.holdfast.agent.connection.JoinedTransactions;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Hook;
@@ -27,7 +26,6 @@ final class Fence {
             + " Give the fence the transaction manager of its data source";
     /** Far below any clean period. */
     private static final long MAX_UNCHECKED_DELAY_MILLIS = 2_000;
-    private static final ThreadLocal<@Nullable Connection> PHASE_TWO = new ThreadLocal<>();
 
     private final String action;
     private final String xid;
@@ -52,7 +50,6 @@ final class Fence {
                 current().ifPresent(fence -> fence.checkConfiguration(call.type()));
                 return null;
             }));
-            hooks.add(Hook.onSeata(handler, "updateStatusAndInvokeTargetMethod", Fence::enterPhaseTwo));
         }
         hooks.add(Hook.onSeata("rm.tcc.store.db.TCCFenceStoreDataBaseDAO", "insertTCCFenceDO", Fence::beforeInsert));
         hooks.add(Hook.onSeata("integration.tx.api.fence.store.db.CommonFenceStoreDataBaseDAO", "insertCommonFenceDO",
@@ -63,17 +60,8 @@ final class Fence {
         return hooks;
     }
 
-    private static Completion enterPhaseTwo(Call call) {
-        PHASE_TWO.set((Connection) call.argument(0));
-        return PHASE_TWO::remove;
-    }
-
-    private static @Nullable Completion beforeBegin(Call begin) throws SQLException {
+    private static @Nullable Completion beforeBegin(Call begin) {
         Fence fence = current().orElse(null);
-        Connection fenced = fence == null ? PHASE_TWO.get() : fence.connection;
-        if (fenced != null) {
-            JoinedTransactions.requireLevelOf(fenced, begin.arguments()[0]);
-        }
         return fence == null ? null : () -> fence.afterBegin(begin);
     }
 

@@ -3,6 +3,7 @@ package io.holdfast.agent.handoff;
 import io.holdfast.agent.protocol.Veto;
 import java.sql.SQLException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The state of a task that lacks the xid of the transaction that submitted it. */
@@ -28,9 +29,14 @@ public final class LostXid {
         }
     }
 
-    /** Follows the tasks of a fenced TCC method, until the returned code has run. */
+    /** Follows the tasks of a fenced method, until the returned code has run. */
     public static Runnable followFence(String xid, Submitter submitter) {
         return ThreadOrigins.current().enterFence(new Origin(xid, submitter));
+    }
+
+    /** Like {@link #followFence}, for a service without an xid. The consumer receives the reason of a refusal, on any thread. */
+    public static Runnable followLocalFence(Submitter submitter, Consumer<String> fail) {
+        return ThreadOrigins.current().enterFence(new LocalFence(submitter, fail));
     }
 
     /** Treats this thread as a task of the transaction, until it binds an xid or the returned code has run. */

@@ -155,7 +155,8 @@ class Origin {
         }
     }
 
-    private boolean preventCommit(String reason) {
+    /** Returns whether it was in time. */
+    boolean preventCommit(String reason) {
         // A cancelled task could not wait for the server.
         boolean isInterrupted = Thread.interrupted();
         try {

@@ -205,7 +205,7 @@ final class ThreadOrigins {
     @Nullable
     Origin transaction() {
         Origin origin = owner();
-        boolean isSuspendedFence = fence != null && bound == null;
+        boolean isSuspendedFence = fence != null && bound == null && fence.submitter != Submitter.SAGA_STEP;
         return origin == null || origin.submitter == Submitter.FENCED_PHASE_TWO || isSuspendedFence ? null : origin;
     }
 

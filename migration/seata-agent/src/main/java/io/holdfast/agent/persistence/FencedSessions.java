@@ -13,7 +13,7 @@ import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JPA and MyBatis sessions of a fenced TCC method. The fence keeps them across all its transactions and statements, which the method
+ * The JPA and MyBatis sessions of a fenced method. The fence keeps them across all its transactions and statements, which the method
  * expects only if it declares one transaction. Confined to its thread.
  */
 public final class FencedSessions {
@@ -24,6 +24,7 @@ public final class FencedSessions {
     private final @Nullable FencedSessions outer = CURRENT.get();
     /** Spring names a declared transaction after its method. A Try begins that before its body is entered. */
     private final Set<String> transactions = new HashSet<>();
+    private boolean isAlwaysDeclared;
     private boolean isCommitting;
     private @Nullable String method;
 
@@ -56,6 +57,11 @@ public final class FencedSessions {
         if (current != null && current.method == null) {
             current.method = Spring.targetClassOf(bean).getName() + "." + name;
         }
+    }
+
+    /** For a fence that the application itself calls. */
+    public void declare() {
+        isAlwaysDeclared = true;
     }
 
     public boolean hasEnteredMethod() {
@@ -99,7 +105,7 @@ public final class FencedSessions {
     }
 
     private boolean isDeclared() {
-        return transactions.contains(method);
+        return isAlwaysDeclared || transactions.contains(method);
     }
 
     private static @Nullable Completion requireDeclared(String effect) {

@@ -108,6 +108,14 @@ class SeataAgentLeaksIT {
         assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("has thrown the checked java.io.IOException");
     }
 
+    @Test
+    void failedFutureOfATransactionalMethodIsAVeto() {
+        String xid = shop.begin();
+        shop.scenario(xid, "Aspects.ignoreFailedFuture");
+
+        assertThatThrownBy(() -> shop.commit(xid)).hasMessageContaining("has returned a failed future");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"update account set missing = 1 where id = 'a'",
             "select missing from account where id = 'a' for update"})

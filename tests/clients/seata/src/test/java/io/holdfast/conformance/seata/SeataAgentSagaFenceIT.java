@@ -4,10 +4,12 @@ import static io.holdfast.conformance.seata.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,7 @@ import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -78,13 +81,10 @@ class SeataAgentSagaFenceIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"twoDatabases, writes on a second connection", "ignoredCount, changed no row",
-            "task, has handed it to another thread", "myIsam, has the engine MyISAM",
-            "secondCall, to the Saga fence twice", "caughtFailure, has failed or changed no row",
-            "noWrite, has succeeded without a write", "ignoredDecline, has declined its step",
+    @MethodSource("mistakesOfTheWork")
+    @CsvSource({"secondCall, to the Saga fence twice", "ignoredDecline, has declined its step",
             "noFence, writes outside the Saga fence", "noCall, without calling the Saga fence",
-            "serializable, at the isolation level of its fence", "plainRead, is read without a lock",
-            "payout, would survive a rollback of the Saga fence", "firstDeclined, has declined its step",
+            "myIsam, has the engine MyISAM", "firstDeclined, has declined its step",
             "caughtException, has caught an exception of the Saga fence"})
     void mistakeOfAStepIsRefusedAndCompensated(String mistake, String reason) throws Exception {
         if (mistake.equals("myIsam")) {
@@ -102,6 +102,45 @@ class SeataAgentSagaFenceIT {
         assertThat(billing.column("select balance from account where id = '" + account.id() + "'"))
                 .containsExactly("100");
         eventually(() -> assertThat(server.output().substring(earlierOutput)).contains(reason));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mistakesOfTheWork")
+    void mistakeInAServiceWithoutAnXidIsRefused(String mistake, String reason) throws Exception {
+        assertThatThrownBy(() -> shop.scenario("", "FencedSagas.runWrongly", sagaId, account.id(), "40", mistake))
+                .hasMessageContaining(reason);
+
+        call("refund", 40);
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"noWrite, has written nothing", "ignoredCount, changed no row", "batch, changed no row",
+            "caughtRefusal, is read without a lock", "ignoredTask, has handed it to another thread"})
+    void mistakeOfACompensationLeavesItPending(String mistake, String reason) throws Exception {
+        call("debit", 40);
+
+        assertThatThrownBy(
+                () -> shop.scenario("", "FencedSagas.compensateWrongly", sagaId, account.id(), "40", mistake))
+                .hasMessageContaining(reason);
+
+        assertThat(account.balance()).isEqualTo(60);
+        call("refund", 40);
+        assertThat(account.balance()).isEqualTo(100);
+    }
+
+    static Stream<Arguments> mistakesOfTheWork() {
+        return Stream.of(arguments("twoDatabases", "a connection that its fence does not cover"),
+                arguments("ignoredCount", "changed no row"), arguments("batch", "changed no row"),
+                arguments("task", "has handed it to another thread"),
+                arguments("ignoredTask", "has handed it to another thread"),
+                arguments("caughtFailure", "has failed or changed no row"), arguments("noWrite", "has changed no row"),
+                arguments("serializable", "at the isolation level of its fence"),
+                arguments("plainRead", "is read without a lock"), arguments("caughtRefusal", "is read without a lock"),
+                arguments("search", "is searched before a write"), arguments("timeout", "has exceeded its timeout"),
+                arguments("listener", "has a transaction listener"),
+                arguments("commit", "ends the local transaction of its fence"),
+                arguments("payout", "would survive a rollback of the Saga fence"));
     }
 
     @Test
@@ -219,7 +258,7 @@ class SeataAgentSagaFenceIT {
     @Test
     void failedStepCanBeRepeated() throws Exception {
         assertThatThrownBy(() -> shop.scenario("", "FencedSagas.run", sagaId, account.id(), "60", "true",
-                account.update(-1), "nonsense"))
+                account.update(-1), "update nonsense set n = 1"))
                 .hasMessageContaining("nonsense");
 
         assertThat(call("debit", 60)).isEqualTo("true");
@@ -227,20 +266,17 @@ class SeataAgentSagaFenceIT {
     }
 
     @Test
-    void stepFailsIfItsTransactionHasEnded() throws Exception {
-        assertThatThrownBy(() -> shop.scenario("", "FencedSagas.run", sagaId, account.id(), "60", "true",
-                account.update(-1), "rollback"))
-                .hasMessageContaining("has ended early");
+    void fenceNoticesTheEndOfItsTransactionWithoutTheAgent() throws Exception {
+        try (Application service = new Application(ClientVersion.SELECTED, "service", dialect, List.of(server))) {
+            assertThatThrownBy(() -> service.scenario("", "FencedSagas.run", sagaId, account.id(), "60", "true",
+                    account.update(-1), "rollback"))
+                    .hasMessageContaining("has ended early");
+            assertThat(account.balance()).isEqualTo(100);
 
-        assertThat(account.balance()).isEqualTo(100);
-    }
-
-    @Test
-    void stepThatHasCommittedEarlyIsNotReportedAsCompensated() throws Exception {
-        assertThatThrownBy(
-                () -> shop.scenario("", "FencedSagas.run", sagaId, account.id(), "60", "true", account.update(-1),
-                        "commit", "nonsense"))
-                .hasMessageContaining("nonsense");
+            assertThatThrownBy(() -> service.scenario("", "FencedSagas.run", sagaId, account.id(), "60", "true",
+                    account.update(-1), "commit", "nonsense"))
+                    .hasMessageContaining("nonsense");
+        }
 
         assertThatThrownBy(() -> call("refund", 60)).hasMessageContaining("has committed a part of its work");
         assertThatThrownBy(() -> call("debit", 60)).hasMessageContaining("has committed a part of its work");

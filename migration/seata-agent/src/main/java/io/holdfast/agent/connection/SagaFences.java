@@ -1,0 +1,95 @@
+package io.holdfast.agent.connection;
+
+import static net.bytebuddy.matcher.ElementMatchers.nameEndsWith;
+import static net.bytebuddy.matcher.ElementMatchers.named;
+import static net.bytebuddy.matcher.ElementMatchers.takesArgument;
+
+import io.holdfast.agent.hook.Call;
+import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.hook.Hook;
+import io.holdfast.agent.protocol.Veto;
+import java.sql.Connection;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the checks of {@link FencedWork} to one call of the {@code SagaFence} that applications copy from the example. Confined to its thread. */
+final class SagaFences {
+
+    private static final String FENCE = ".SagaFence";
+    private static final ThreadLocal<@Nullable SagaFences> CURRENT = new ThreadLocal<>();
+
+    private final FencedPhase phase;
+    private final String step;
+    /** That of the latest statement. The fence writes its row right before the work. */
+    private @Nullable Connection connection;
+
+    private SagaFences(FencedPhase phase, Call call) {
+        this.phase = phase;
+        step = String.valueOf(call.arguments()[1]);
+    }
+
+    static List<Hook> hooks() {
+        return Arrays.asList(
+                Hook.on(nameEndsWith(FENCE), named("run").and(takesArgument(3, BooleanSupplier.class)),
+                        SagaFences::run),
+                Hook.on(nameEndsWith(FENCE), named("compensate").and(takesArgument(2, Runnable.class)),
+                        SagaFences::compensate));
+    }
+
+    static void noteStatement(Connection connection) {
+        SagaFences current = CURRENT.get();
+        if (current != null) {
+            current.connection = connection;
+        }
+    }
+
+    private static Completion run(Call call) {
+        SagaFences fence = new SagaFences(FencedPhase.STEP, call);
+        BooleanSupplier work = (BooleanSupplier) call.argument(3);
+        call.arguments()[3] = (BooleanSupplier) () -> fence.check(work);
+        return fence.enter(call);
+    }
+
+    private static Completion compensate(Call call) {
+        SagaFences fence = new SagaFences(FencedPhase.COMPENSATION, call);
+        Runnable undo = (Runnable) call.argument(2);
+        call.arguments()[2] = (Runnable) () -> fence.check(() -> {
+            undo.run();
+            return true;
+        });
+        return fence.enter(call);
+    }
+
+    private Completion enter(Call call) {
+        StepCalls calls = RunningState.stepCalls()
+                .orElse(PhaseTwo.current().map(current -> current.stepCalls).orElse(null));
+        Completion noteResult = calls == null ? null : calls.enter(call);
+        SagaFences outer = CURRENT.get();
+        CURRENT.set(this);
+        return () -> {
+            CURRENT.set(outer);
+            if (noteResult != null) {
+                noteResult.run();
+            }
+        };
+    }
+
+    private boolean check(BooleanSupplier work) {
+        if (connection == null) {
+            throw new IllegalStateException(Veto.refuse("the Saga fence of " + step
+                    + " has not written its row through a supported driver. Use that of PostgreSQL, MariaDB or MySQL"));
+        }
+        FencedWork fenced = FencedWork.enterStep(phase, step, connection);
+        try {
+            boolean hasSucceeded = work.getAsBoolean();
+            if (hasSucceeded) {
+                fenced.completeStep();
+            }
+            return hasSucceeded;
+        } finally {
+            fenced.leave();
+        }
+    }
+}
