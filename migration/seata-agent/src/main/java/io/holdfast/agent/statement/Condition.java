@@ -1,5 +1,7 @@
 package io.holdfast.agent.statement;
 
+import io.holdfast.agent.sql.RecentVerdicts.Inspection;
+import java.sql.SQLException;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import net.sf.jsqlparser.expression.CastExpression;
 import net.sf.jsqlparser.expression.Expression;
@@ -43,13 +46,21 @@ final class Condition {
     }
 
     /** Whether each row that the client has found and locked is certain to match the statement too. */
-    boolean isRepeatable(List<String> key, List<Map<Integer, Object>> parameterSets) {
-        return (!isLimited || determines(key)) && isRepeatableWithoutLimit(parameterSets);
+    boolean isRepeatable(TargetTable table, List<Map<Integer, Object>> parameterSets) throws SQLException {
+        return isRepeatable(parameterSets, () -> matchesOneRow(table, parameterSets));
     }
 
-    boolean isRepeatableWithoutLimit(List<Map<Integer, Object>> parameterSets) {
+    boolean isRepeatable(List<Map<Integer, Object>> parameterSets, Inspection<Boolean> matchesOneRow)
+            throws SQLException {
         return isSimple && parameterSets.stream()
-                .allMatch(set -> operands.stream().allMatch(operand -> isBoundAlike(operand.value(set))));
+                .allMatch(set -> operands.stream().allMatch(operand -> isBoundAlike(operand.value(set))))
+                && (!isLimited || matchesOneRow.run());
+    }
+
+    private boolean matchesOneRow(TargetTable table, List<Map<Integer, Object>> parameterSets) throws SQLException {
+        Predicate<List<String>> isExact = key -> determines(key) && key.stream().noneMatch(column -> parameterSets
+                .stream().anyMatch(set -> table.column(column).isConvertedFor(valueOf(column, set))));
+        return isExact.test(table.primaryKey()) || table.uniqueKeys().stream().anyMatch(isExact);
     }
 
     boolean determines(List<String> key) {

@@ -10,7 +10,6 @@ import java.io.InputStream;
 import java.io.Reader;
 import java.sql.Blob;
 import java.sql.Clob;
-import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -74,15 +73,18 @@ final class Execution {
         requireAgreement(effect instanceof Effect.LockingRead);
         isAutoCommit = (Boolean) Members.get(connection, "getAutoCommit");
         Condition condition = ((Effect.LockingRead) Objects.requireNonNull(effect)).condition;
-        Unverifiable.require(condition.isRepeatable(Outcome.keyOf(call.target()), parameterSets)
-                || condition.isRepeatableWithoutLimit(parameterSets)
-                        && RowSelection.isByKey(sql, (Connection) Members.get(connection, "getTargetConnection"),
-                                isPostgres),
-                "the client could wait for other rows than it returns. Lock by a unique key alone, with bound parameters, or only by comparisons with AND and without LIMIT");
+        TargetTable table = new TargetTable(call.target(), connection, isPostgres);
+        Unverifiable.require(condition.isRepeatable(table, parameterSets),
+                "the client could wait for other rows than it returns. Lock by a unique key alone, with parameters of its type, or only by comparisons with AND and without LIMIT");
         return () -> {
-            if (call.failure() == null && !hasCheckedLocks && returnsRows(call.result())) {
-                throw refusal(new Unverifiable(
-                        "the client has not found the rows that it returns, and so has checked no lock. Simplify its condition"));
+            if (call.failure() == null && !hasCheckedLocks) {
+                try {
+                    Unverifiable.require(!returnsRows(call.result()),
+                            "the client has not found the rows that it returns, and so has checked no lock. Simplify its condition");
+                    MissedRows.requireDecided(table, condition, parameterSets, table::repeatSelection);
+                } catch (Exception e) {
+                    throw refusal(e);
+                }
             }
         };
     }
@@ -108,7 +110,8 @@ final class Execution {
         Effect.Write write = (Effect.Write) Objects.requireNonNull(effect);
         Object executor = call.target();
         Object callback = Objects.requireNonNull(Members.field(executor, CALLBACK));
-        Outcome attempt = new Outcome(executor, parameterSets, new GeneratedKeys(connection, isPostgres));
+        Outcome attempt = new Outcome(executor, new TargetTable(executor, connection, isPostgres), parameterSets,
+                new GeneratedKeys(connection, isPostgres));
         outcome = attempt;
         Members.setField(executor, CALLBACK, attempt.observe(callback));
         return () -> {

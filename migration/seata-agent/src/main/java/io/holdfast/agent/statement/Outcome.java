@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** What the driver and the client have reported for one attempt at a write. Confined to its thread. */
 final class Outcome {
 
+    final TargetTable table;
     final List<Map<Integer, Object>> parameterSets;
     final GeneratedKeys generatedKeys;
     /** One per parameter set, and negative if the driver does not know it. */
@@ -26,15 +26,11 @@ final class Outcome {
     private final Object executor;
     private boolean mayHaveWritten;
 
-    Outcome(Object executor, List<Map<Integer, Object>> parameterSets, GeneratedKeys generatedKeys) {
+    Outcome(Object executor, TargetTable table, List<Map<Integer, Object>> parameterSets, GeneratedKeys generatedKeys) {
+        this.table = table;
         this.generatedKeys = generatedKeys;
         this.executor = executor;
         this.parameterSets = parameterSets;
-    }
-
-    static List<String> keyOf(Object executor) {
-        return ((List<?>) Members.get(Members.get(executor, "getTableMeta"), "getPrimaryKeyOnlyName")).stream()
-                .map(name -> SqlText.columnName((String) name)).collect(Collectors.toList());
     }
 
     /** Wraps the callback that runs the statement. Its count must be read at once, because the client can reuse the statement for a query. */
@@ -77,13 +73,7 @@ final class Outcome {
     }
 
     List<String> key() {
-        return keyOf(executor);
-    }
-
-    List<String> columns() {
-        return ((Map<?, ?>) Members.get(Members.get(executor, "getTableMeta"), "getAllColumns")).values().stream()
-                .map(column -> SqlText.columnName((String) Members.get(column, "getColumnName")))
-                .collect(Collectors.toList());
+        return table.primaryKey();
     }
 
     Image repeatBeforeImage() {

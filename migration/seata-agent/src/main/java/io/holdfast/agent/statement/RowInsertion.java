@@ -27,7 +27,7 @@ final class RowInsertion implements Effect.Write {
 
     @Override
     public void verify(Outcome outcome) throws SQLException {
-        List<String> columns = listedColumns.isEmpty() ? outcome.columns() : listedColumns;
+        List<String> columns = listedColumns.isEmpty() ? outcome.table.columns() : listedColumns;
         List<String> key = outcome.key();
         List<Map<String, Object>> given = new ArrayList<>();
         outcome.parameterSets.forEach(set -> rows.forEach(row -> given.add(givenKey(key, columns, row, set))));

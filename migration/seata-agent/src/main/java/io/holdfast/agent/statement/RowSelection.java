@@ -1,11 +1,9 @@
 package io.holdfast.agent.statement;
 
 import io.holdfast.agent.cache.SqlCache;
-import io.holdfast.agent.sql.RecentVerdicts;
-import io.holdfast.agent.table.Catalog;
+import io.holdfast.agent.table.UniqueKeys;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -23,7 +21,6 @@ public final class RowSelection {
     private static final SqlCache<Optional<RowSelection>> CACHE = new SqlCache<>(
             (sql, isPostgres) -> Optional.ofNullable(of(Effects.parse(new SqlText(sql, isPostgres)))));
 
-    private static final RecentVerdicts<List<List<String>>> UNIQUE_KEYS = new RecentVerdicts<>();
     private static final Pattern VERSION = Pattern.compile("(.*_)?(version|revision)");
 
     /** As the statement spells it. */
@@ -43,8 +40,7 @@ public final class RowSelection {
     /** Whether the statement names a whole primary or unique key. */
     public static boolean isByKey(String sql, Connection connection, boolean isPostgres) throws SQLException {
         RowSelection selection = of(sql, isPostgres).orElse(null);
-        return selection != null && UNIQUE_KEYS.get(Arrays.asList(connection.getMetaData().getURL(), selection.table),
-                () -> Catalog.of(connection, isPostgres).uniqueKeys(selection.table)).stream()
+        return selection != null && UniqueKeys.of(selection.table, connection, isPostgres).stream()
                 .anyMatch(selection::determines);
     }
 

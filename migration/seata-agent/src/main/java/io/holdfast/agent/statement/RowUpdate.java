@@ -1,5 +1,6 @@
 package io.holdfast.agent.statement;
 
+import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 
@@ -15,7 +16,7 @@ final class RowUpdate implements Effect.Write {
     }
 
     @Override
-    public void verify(Outcome outcome) {
+    public void verify(Outcome outcome) throws SQLException {
         Image before = outcome.before;
         List<String> key = outcome.key();
         Unverifiable.require(before.hasColumns(assigned) && before.hasColumns(key),
@@ -28,10 +29,11 @@ final class RowUpdate implements Effect.Write {
         // The recorded rows are locked, so only this statement can have changed them.
         boolean isCovered = outcome.total() == before.countChangedRows(outcome.after, key)
                 || outcome.hasEachAddressedRow(condition)
-                || outcome.total() == before.size() && condition.isRepeatable(key, outcome.parameterSets)
+                || outcome.total() == before.size() && condition.isRepeatable(outcome.table, outcome.parameterSets)
                         && outcome.countsMatchedRows();
         if (!isCovered) {
             throw outcome.mismatch();
         }
+        MissedRows.requireDecided(outcome, condition);
     }
 }

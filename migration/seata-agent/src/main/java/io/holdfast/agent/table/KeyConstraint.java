@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -19,23 +20,23 @@ import java.util.stream.Stream;
 
 /** A secondary unique key, a primary key whose values have several spellings, or one side of a foreign key: values by which the database accepts or rejects the writes of other rows. Immutable. */
 final class KeyConstraint {
-    /** Each row has the constraint, the table and column of its key, and the normalized and exact value of that column in the written table. */
+    /** Each row has the constraint, the table and column of its key, the normalized and exact value of that column in the written table, and whether it is a unique key of all rows. */
     private static final String POSTGRES = "with t(id) as (select ?::regclass) select k.id, relname, part, 'lower(rtrim((' || value || ')::text))',"
-            + " '(' || value || ')::text' from ("
+            + " '(' || value || ')::text', whole::int from ("
             + "select indexrelid::text, indrelid, pg_get_indexdef(indexrelid, n, true), 'case when '"
-            + " || coalesce(pg_get_expr(indpred, indrelid), 'true') || ' then ' || pg_get_indexdef(indexrelid, n, true) || ' end'"
+            + " || coalesce(pg_get_expr(indpred, indrelid), 'true') || ' then ' || pg_get_indexdef(indexrelid, n, true) || ' end', indpred is null"
             + " from t join pg_index on indrelid = id, generate_series(1, indnkeyatts) n where indisunique and (not indisprimary"
             + " or exists (select from pg_attribute a join pg_type y on y.oid = atttypid left join pg_collation l on l.oid = attcollation"
             + " where attrelid = indrelid and attnum = any (indkey) and (typname = 'citext' or not collisdeterministic)))"
-            + " union select f.oid || side, confrelid, quote_ident(p.attname), quote_ident(w.attname) from t, pg_constraint f,"
+            + " union select f.oid || side, confrelid, quote_ident(p.attname), quote_ident(w.attname), false from t, pg_constraint f,"
             + " lateral (values ('c', conrelid, conkey), ('p', confrelid, confkey)) s(side, rel, cols), generate_subscripts(cols, 1) n,"
             + " pg_attribute p, pg_attribute w where contype = 'f' and rel = id"
             + " and (p.attrelid, p.attnum, w.attrelid, w.attnum) = (confrelid, confkey[n], rel, cols[n])"
-            + ") k(id, rel, part, value) join pg_class c on c.oid = coalesce(pg_partition_root(rel), rel)";
+            + ") k(id, rel, part, value, whole) join pg_class c on c.oid = coalesce(pg_partition_root(rel), rel)";
     /** Texts that are equal under their collation have equal weights. */
     private static final String MYSQL = "select id, rel, part, concat(if(collation_name is null, 'concat(', 'hex(weight_string(rtrim('),"
             + " 'left(`', replace(name, '`', '``'), '`, ', coalesce(prefix, 65535), if(collation_name is null, '))', '))))')),"
-            + " concat('hex(left(`', replace(name, '`', '``'), '`, ', coalesce(prefix, 65535), '))') from ("
+            + " concat('hex(left(`', replace(name, '`', '``'), '`, ', coalesce(prefix, 65535), '))'), id like 'u%' from ("
             + "select concat('u', index_name) id, table_name rel, column_name part, column_name name, sub_part prefix"
             + " from information_schema.statistics where table_schema = ? and table_name = ? and non_unique = 0"
             + " and (index_name <> 'PRIMARY' or exists (select 1 from information_schema.columns where table_schema = ? and table_name = ?"
@@ -52,11 +53,13 @@ final class KeyConstraint {
     private final Map<String, String> expressions = new TreeMap<>();
     /** Different values can share a lock key, so only these show whether a write has changed one. */
     private final List<String> exactExpressions;
+    private final boolean isUniqueKey;
 
     private KeyConstraint(List<List<String>> rows) {
         keyTable = rows.get(0).get(1).toLowerCase(Locale.ROOT);
         rows.forEach(row -> expressions.put(row.get(2).toLowerCase(Locale.ROOT), row.get(3)));
         exactExpressions = rows.stream().map(row -> row.get(4)).collect(Collectors.toList());
+        isUniqueKey = rows.get(0).get(5).equals("1");
     }
 
     static List<KeyConstraint> allOf(Session session, Table table) throws SQLException {
@@ -91,6 +94,12 @@ final class KeyConstraint {
 
     Stream<String> expressions() {
         return Stream.concat(exactExpressions.stream(), expressions.values().stream());
+    }
+
+    boolean isUniqueKeyOf(Set<String> columns) {
+        return isUniqueKey && expressions.size() == columns.size() && columns.stream()
+                .map(column -> column.toLowerCase(Locale.ROOT))
+                .allMatch(column -> expressions.containsKey(column) || expressions.containsKey('"' + column + '"'));
     }
 
     boolean mayUse(String column) {

@@ -52,11 +52,13 @@ class EffectsTest {
             a = 1 limit 1                         | false | false
             not id = 1                            | false | false
             """)
-    void conditionIsTrustedOnlyIfTheClientCanRepeatIt(String where, boolean isRepeatable, boolean determinesKey) {
+    void conditionIsTrustedOnlyIfTheClientCanRepeatIt(String where, boolean isRepeatable, boolean determinesKey)
+            throws Exception {
         Condition condition = ((Effect.LockingRead) Effects.of("select a from t where " + where + " for update",
                 false)).condition;
 
-        assertThat(condition.isRepeatable(List.of("id"), List.of(Map.of()))).isEqualTo(isRepeatable);
+        assertThat(condition.isRepeatable(List.of(Map.of()), () -> condition.determines(List.of("id"))))
+                .isEqualTo(isRepeatable);
         assertThat(condition.determines(List.of("id"))).isEqualTo(determinesKey);
     }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -441,6 +442,46 @@ class SeataAgentIsolationIT {
                 "select * from entry", "commit")).contains(UNLOCKED);
         assertThatThrownBy(() -> shop.commit(waiter)).hasMessageContaining("cannot commit");
         shop.rollback(holder);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            by_code      | int         | 1     | set paid = 1 | update notice set paid = 1 where code = 'Ab' and paid = 0
+            by_id        | int         | 1     | set paid = 1 | update notice set paid = 1 where id = 1 and paid = 0
+            read_paid    | int         | 1     | set paid = 1 | select id from notice where id = 1 and paid = 0 for update
+            recoded      | int         | 1     | set code = 'x' | select id from notice where code = 'Ab' for update
+            gone_id      | int         | 1     |              | delete from notice where id = 1
+            gone_read    | bigint      | 1     |              | select id from notice where id = '01' for update
+            gone_code    | int         | 1     |              | delete from notice where code = 'Ab'
+            gone_pair    | int         | 1     |              | delete from notice where shop = 3 and slot = 4
+            gone_text    | varchar(9)  | 'a b' |              | delete from notice where id = 'a b'
+            gone_decimal | decimal(9,2) | 1    |              | delete from notice where id = 1
+            """)
+    void missThatAnUndecidedWriteHasCausedIsRefused(String table, String keyType, String key, @Nullable String change,
+            String statement) throws Exception {
+        start("at");
+        deployment.orders.execute("create table " + table + " (id " + keyType
+                + " primary key, code varchar(9) unique, paid int, shop int, slot decimal(9,2), unique (slot, shop))",
+                "insert into " + table + " values (" + key + ", 'Ab', 0, 3, 4)");
+        String sql = statement.replace("notice", table);
+        String first = shop.begin();
+        assertThat(shop.scenario(first, "Sessions.proxied",
+                (change == null ? "delete from " + table : "update " + table + " " + change) + " where id = " + key))
+                .isEmpty();
+
+        assertThat(shop.scenario(shop.begin(), "Sessions.proxied", sql)).contains("that row has an undecided write");
+
+        assertThat(shop.commit(first)).isEqualTo("Committed");
+        assertThat(shop.scenario(shop.begin(), "Sessions.proxied", sql)).isEmpty();
+    }
+
+    @Test
+    void missOfAKeyWithoutACertainLockIsRefused() throws Exception {
+        start("at");
+        deployment.orders.execute("create table gauge (id int primary key, level double precision unique)");
+
+        assertThat(shop.scenario(shop.begin(), "Sessions.proxied", "select id from gauge where level = 1 for update"))
+                .contains("cannot be ruled out");
     }
 
     @Test

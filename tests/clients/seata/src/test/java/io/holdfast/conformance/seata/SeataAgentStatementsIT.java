@@ -168,6 +168,16 @@ class SeataAgentStatementsIT {
     }
 
     @Test
+    void limitNeedsAnOperandOfTheTypeOfItsKey() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB, "PostgreSQL does not convert the column");
+        orders.execute("create table slip (id int primary key, code varchar(9) unique, amount int)",
+                "insert into slip values (1, '7', 10), (2, '07', 20)");
+
+        refusedStatementHasNoEffectAndPreventsTheCommit("select amount from slip where code = ? limit 1 for update",
+                "1=7 run", "other rows");
+    }
+
+    @Test
     void commentDoesNotHideARowFromItsLockCheck() {
         String holder = shop.begin(Step.at(orders, "update purse set amount = 999 where id = 901"));
         assertThat(shop.scenario(shop.begin(), "AtStatements.run",
