@@ -87,6 +87,8 @@ final class FencedSagas {
             case "firstDeclined" ->
                 FENCE.run(sagaId, "Limit", account, () -> false) || FENCE.run(sagaId, step, account, work);
             case "noCall" -> true;
+            case "laterTask" ->
+                FENCE.run(sagaId, step, account, work) && CompletableFuture.supplyAsync(work::getAsBoolean).join();
             case "caughtException" -> CompletableFuture.completedFuture(work)
                     .thenApply(failing -> FENCE.run(sagaId, step, account, failing)).exceptionally(failure -> true)
                     .join();

@@ -33,6 +33,7 @@ final class StepMistakes {
 
     private static final DataSource DATABASE = FencedSagas.DATABASE;
     private static final JdbcTemplate JDBC = new JdbcTemplate(DATABASE);
+    private static final boolean IS_POSTGRES = System.getProperty("driver.url").contains("postgresql");
     private static final String DEBIT = "update account set balance = balance - ? where id = ?";
 
     private StepMistakes() {
@@ -70,15 +71,28 @@ final class StepMistakes {
                     }));
             case "commit" -> then(debit, () -> JDBC.execute("commit"));
             case "batch" -> then(debit, () -> batch().debit(account, 1_000));
+            case "function" -> () -> {
+                JDBC.update(skipping("insert into account (id, balance) values (?, 0)"), account);
+                return JDBC.queryForObject("select post_debit(?, ?)", Integer.class, account, amount) == 1;
+            };
+            case "keptDuplicate" -> then(debit, () -> JDBC.update("insert into account (id, balance) values (?, 0) "
+                    + (IS_POSTGRES
+                            ? "on conflict (id) do update set id = account.id"
+                            : "on duplicate key update id = id"),
+                    account));
             case "payout" -> then(debit, StepMistakes::pay);
             case "noWrite" -> () -> true;
             case "ignoredDecline" -> () -> false;
             case "caughtException" -> () -> {
                 throw new ArithmeticException("insufficient funds");
             };
-            case "firstDeclined", "secondCall", "noFence", "otherStep", "noCall" -> debit;
+            case "firstDeclined", "secondCall", "noFence", "otherStep", "noCall", "laterTask" -> debit;
             default -> throw new IllegalArgumentException(mistake);
         };
+    }
+
+    private static String skipping(String insertion) {
+        return IS_POSTGRES ? insertion + " on conflict do nothing" : insertion.replace("insert", "insert ignore");
     }
 
     private static BooleanSupplier then(BooleanSupplier debit, Runnable next) {

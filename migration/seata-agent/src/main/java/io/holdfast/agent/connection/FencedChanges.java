@@ -75,7 +75,8 @@ final class FencedChanges {
         } else if (expectsReservation() && !Waiver.PARTIAL_FENCE.lists(name)) {
             reviewWithoutChanges(row);
         }
-        if (hasChangedRows && (!phase.isSecond() || !phase.emptiness.lists(name) && expectsReservation())) {
+        if ((hasChangedRows || hasRunRoutine)
+                && (!phase.isSecond() || !phase.emptiness.lists(name) && expectsReservation())) {
             missedWrites.requireNone(phase, name);
         }
     }

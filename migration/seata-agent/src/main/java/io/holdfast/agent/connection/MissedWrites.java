@@ -42,7 +42,8 @@ final class MissedWrites {
                 duplicated.remove(table);
             }
         } else if (sql.is(0, "insert")) {
-            if (hasFailed || RowCounts.of(write).anyMatch(count -> count == 0)) {
+            if (hasFailed || Upsert.of(sql).keepsDuplicate()
+                    || RowCounts.of(write).anyMatch(count -> count == 0 || count < 0 && sql.skipsDuplicates())) {
                 duplicated.add(table);
             } else {
                 incomplete.remove(table);

@@ -1,6 +1,8 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.connection.StateDeclaration.Access;
+import io.holdfast.agent.handoff.LostXid;
+import io.holdfast.agent.handoff.Submitter;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
@@ -18,10 +20,14 @@ public final class RunningState {
     private final StateDeclaration declaration;
     private final StepCalls stepCalls;
     private final Runnable stopObserving;
+    private final @Nullable Runnable stopFollowingTasks;
 
     private RunningState(StateDeclaration declaration) {
         this.declaration = declaration;
         stepCalls = new StepCalls(declaration);
+        stopFollowingTasks = xid != null && (declaration.needsFence() || declaration.access == Access.READ)
+                ? LostXid.followFence(xid, Submitter.STATE)
+                : null;
         stopObserving = Veto.observe(reason -> {
             if (xid != null && Seata.xid() == null) {
                 Veto.cast(xid, reason);
@@ -37,6 +43,7 @@ public final class RunningState {
 
     public void leave() {
         stopObserving.run();
+        Optional.ofNullable(stopFollowingTasks).ifPresent(Runnable::run);
         CURRENT.remove();
     }
 

@@ -3,7 +3,7 @@ package io.holdfast.agent.connection;
 import io.holdfast.agent.setting.Waiver;
 import org.jspecify.annotations.Nullable;
 
-/** What the definition of a state machine says about one of its service tasks. Immutable. */
+/** What the definition of a state machine says about one of its service tasks. Thread-safe. */
 public final class StateDeclaration {
 
     public enum Access {
@@ -17,10 +17,12 @@ public final class StateDeclaration {
 
     final String name;
     final Access access;
+    final StateResults results;
     /** Null unless it is a compensation. */
     final @Nullable String compensated;
 
-    public StateDeclaration(String name, Access access, @Nullable String compensated) {
+    public StateDeclaration(String name, Access access, @Nullable String compensated, StateResults results) {
+        this.results = results;
         this.name = name;
         this.access = access;
         this.compensated = compensated;

@@ -106,9 +106,13 @@ final class StepCalls {
         if (!failed.isEmpty()) {
             return Optional.of("it has caught an exception of the Saga fence. Let that propagate");
         }
-        if (hasRequiredDecline && (hasTakenEffect && !isDeclined || result == null || result.equals(true))) {
-            return Optional.of("the Saga fence has declined its step. Return false or a string for that, or throw."
-                    + " If the step is optional or has a fallback, list it in " + Waiver.OPTIONAL_UPDATES.property());
+        if (hasRequiredDecline && (hasTakenEffect && !isDeclined || result == null || result.equals(true)
+                || !result.equals(false) && declared.access != Access.UNCHECKED
+                        && !declared.results.canReportDecline(result))) {
+            return Optional.of(
+                    "the Saga fence has declined its step. Throw, or return false or a string of its own that a Status or Choice names."
+                            + " If the step is optional or has a fallback, list it in "
+                            + Waiver.OPTIONAL_UPDATES.property());
         }
         if (isDeclined && hasTakenEffect) {
             return Optional.of("its last step is declined, but an earlier one would stay in effect."
@@ -124,6 +128,9 @@ final class StepCalls {
                 && !compensated.containsAll(keysInEffect(declared.compensated))) {
             return Optional.of("it has not passed the sagaId and each step of " + declared.compensated
                     + " to the Saga fence of its database, which has thus not undone that work");
+        }
+        if (hasTakenEffect) {
+            declared.results.noteSuccess(result);
         }
         return Optional.empty();
     }

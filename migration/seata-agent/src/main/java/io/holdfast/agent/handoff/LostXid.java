@@ -71,7 +71,7 @@ public final class LostXid {
     /** Throws only in the task of a fenced method. Binding the xid would not bring its write under the fence. */
     public static void refuseUnfencedWrite(BooleanSupplier isUnmanaged) throws SQLException {
         Origin origin = ThreadOrigins.current().outsideFence();
-        String reason = "a write would survive a rollback, because a fenced method has handed it to another thread."
+        String reason = "a write would survive a rollback, because a fenced method or a state has handed it to another thread."
                 + " Run it on the thread of that method";
         if (origin != null && !isUnmanaged.getAsBoolean() && origin.veto(reason)) {
             throw new SQLException(Veto.refuse(reason));

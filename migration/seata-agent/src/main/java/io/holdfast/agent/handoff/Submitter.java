@@ -13,7 +13,9 @@ public enum Submitter {
     FENCED_TRY,
     FENCED_PHASE_TWO,
     /** The work within the Saga fence. Its compensation counts as a phase 2. */
-    SAGA_STEP;
+    SAGA_STEP,
+    /** A state outside its fence. It may call other services, but neither it nor its tasks may write. */
+    STATE;
 
     boolean isRequest() {
         return this == UNBOUND_REQUEST || this == SUSPENDED_REQUEST;
@@ -25,6 +27,10 @@ public enum Submitter {
 
     /** Whether no global rollback undoes its work, so that a refusal is an incident instead of a veto. */
     boolean isFinal() {
-        return this == FENCED_PHASE_TWO || this == SAGA_STEP;
+        return mayCallWithoutXid() || this == SAGA_STEP;
+    }
+
+    boolean mayCallWithoutXid() {
+        return this == FENCED_PHASE_TWO || this == STATE;
     }
 }

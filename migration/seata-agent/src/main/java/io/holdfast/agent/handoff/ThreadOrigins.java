@@ -206,7 +206,7 @@ final class ThreadOrigins {
     Origin transaction() {
         Origin origin = owner();
         boolean isSuspendedFence = fence != null && bound == null && fence.submitter != Submitter.SAGA_STEP;
-        return origin == null || origin.submitter == Submitter.FENCED_PHASE_TWO || isSuspendedFence ? null : origin;
+        return origin == null || origin.submitter.mayCallWithoutXid() || isSuspendedFence ? null : origin;
     }
 
     /** The {@link #transaction}, or else that of a request which this thread handles without its xid. */

@@ -14,13 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The types of the literals with which a definition compares its values. A value of another type equals none of them. */
+/** The literals with which a definition compares its values. A value of another type equals none of them. */
 final class Comparisons {
 
     private static final Pattern COMPARISON = Pattern.compile("(?:#root|\\['?(\\w+)'?]) *[=!]= *(true|false|'[^']*')");
 
-    private final Map<String, Set<Class<?>>> ofVariables = new HashMap<>();
-    private final Map<String, Set<Class<?>>> ofResults = new HashMap<>();
+    private final Map<String, Set<Object>> ofVariables = new HashMap<>();
+    private final Map<String, Set<Object>> ofResults = new HashMap<>();
     private final Map<String, List<String>> resultVariables = new HashMap<>();
 
     Comparisons(Collection<MachineState> states) {
@@ -36,12 +36,14 @@ final class Comparisons {
         }
     }
 
-    private static void collect(String expression, Map<String, Set<Class<?>>> types,
+    private static void collect(String expression, Map<String, Set<Object>> literals,
             Function<Matcher, String> subject) {
         Matcher match = COMPARISON.matcher(expression);
         while (match.find()) {
-            types.computeIfAbsent(subject.apply(match), name -> new HashSet<>())
-                    .add(match.group(2).startsWith("'") ? String.class : Boolean.class);
+            literals.computeIfAbsent(subject.apply(match), name -> new HashSet<>())
+                    .add(match.group(2).startsWith("'")
+                            ? match.group(2).replace("'", "")
+                            : Boolean.valueOf(match.group(2)));
         }
     }
 
@@ -55,8 +57,17 @@ final class Comparisons {
                         .allMatch(name -> fitsVariable(name, result));
     }
 
-    private static boolean fits(@Nullable Set<Class<?>> types, Object value) {
+    /** Includes those of the variables that receive the result. */
+    Set<Object> literalsForResultOf(String state) {
+        Set<Object> literals = new HashSet<>(ofResults.getOrDefault(state, Collections.emptySet()));
+        resultVariables.getOrDefault(state, Collections.emptyList())
+                .forEach(name -> literals.addAll(ofVariables.getOrDefault(name, Collections.emptySet())));
+        return literals;
+    }
+
+    private static boolean fits(@Nullable Set<Object> literals, Object value) {
         boolean spellsBoolean = value.equals("true") || value.equals("false");
-        return types == null || types.contains(value.getClass()) && !(spellsBoolean && types.contains(Boolean.class));
+        return literals == null || literals.stream().anyMatch(literal -> literal.getClass() == value.getClass())
+                && !(spellsBoolean && literals.stream().anyMatch(Boolean.class::isInstance));
     }
 }

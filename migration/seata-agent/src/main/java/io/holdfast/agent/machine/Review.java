@@ -2,6 +2,7 @@ package io.holdfast.agent.machine;
 
 import io.holdfast.agent.connection.StateDeclaration;
 import io.holdfast.agent.connection.StateDeclaration.Access;
+import io.holdfast.agent.connection.StateResults;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
@@ -16,10 +17,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the rules say about a definition that the engine has loaded. Immutable. */
+/** What the rules say about a definition that the engine has loaded. Thread-safe. */
 final class Review {
 
     private static final Map<Object, Review> REVIEWS = Collections.synchronizedMap(new WeakHashMap<>());
@@ -34,6 +36,7 @@ final class Review {
     private final Set<String> writingStates;
     /** The state that each compensation undoes. */
     private final Map<String, String> compensatedStates = new HashMap<>();
+    private final Map<String, StateResults> results = new ConcurrentHashMap<>();
 
     private Review(String name, List<String> violations, Collection<MachineState> states, StateOrder order) {
         this.order = order;
@@ -90,7 +93,8 @@ final class Review {
         if (access == Access.READ && (compensated != null || writingStates.contains(state))) {
             access = Access.FINAL_WRITE;
         }
-        return new StateDeclaration(state, isStrict() ? access : Access.UNCHECKED, compensated);
+        return new StateDeclaration(state, isStrict() ? access : Access.UNCHECKED, compensated,
+                results.computeIfAbsent(state, key -> new StateResults(comparisons.literalsForResultOf(key))));
     }
 
     void require(boolean holds, String remedy) {

@@ -60,6 +60,11 @@ public final class Upsert {
         return updates && !isDistinct;
     }
 
+    /** Whether it uses none of the new values, as with {@code id = id}. */
+    public boolean keepsDuplicate() {
+        return hidesDuplicate() && !overwrites;
+    }
+
     /** Whether a {@code WHERE} can leave a duplicate unchanged. */
     public boolean isConditional() {
         return isConditional;

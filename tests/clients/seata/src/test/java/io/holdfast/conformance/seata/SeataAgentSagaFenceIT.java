@@ -46,7 +46,11 @@ class SeataAgentSagaFenceIT {
     static void start(Dialect dialect) throws Exception {
         server = Server.launch(
                 "seata.acceptedRisks: [saga-actions, unfenced-compensations, failed-states, unreported-recoveries]");
-        dialect.database("orders");
+        String debit = "update account set balance = balance - amount where id = payer; return 1; end";
+        dialect.database("orders").execute("create function post_debit(payer varchar(64), amount int) returns int "
+                + (dialect == Dialect.POSTGRESQL
+                        ? "language plpgsql as 'begin " + debit + "'"
+                        : "modifies sql data begin " + debit));
         dialect.database("billing");
         shop = new Application(ClientVersion.SELECTED, "shop", dialect, List.of(server), Application.WITH_AGENT,
                 "driver.actions=" + (HAS_SAGA_ACTIONS ? "Debit" : ""), "holdfast.agent.actionsWithoutFence=",
@@ -58,7 +62,7 @@ class SeataAgentSagaFenceIT {
     static void stop(Dialect dialect) throws Exception {
         shop.close();
         server.close();
-        dialect.database("orders").execute("drop table saga_fence");
+        dialect.database("orders").execute("drop table saga_fence", "drop function post_debit");
     }
 
     @BeforeEach
@@ -84,7 +88,8 @@ class SeataAgentSagaFenceIT {
     @MethodSource("mistakesOfTheWork")
     @CsvSource({"secondCall, to the Saga fence twice", "ignoredDecline, has declined its step",
             "noFence, writes outside the Saga fence", "noCall, without calling the Saga fence",
-            "myIsam, has the engine MyISAM", "firstDeclined, has declined its step",
+            "myIsam, has the engine MyISAM", "laterTask, has handed it to another thread",
+            "firstDeclined, has declined its step",
             "caughtException, has caught an exception of the Saga fence"})
     void mistakeOfAStepIsRefusedAndCompensated(String mistake, String reason) throws Exception {
         if (mistake.equals("myIsam")) {
@@ -138,6 +143,7 @@ class SeataAgentSagaFenceIT {
                 arguments("serializable", "at the isolation level of its fence"),
                 arguments("plainRead", "is read without a lock"), arguments("caughtRefusal", "is read without a lock"),
                 arguments("search", "is searched before a write"), arguments("timeout", "has exceeded its timeout"),
+                arguments("function", "changed no row"), arguments("keptDuplicate", "changed no row"),
                 arguments("listener", "has a transaction listener"),
                 arguments("commit", "ends the local transaction of its fence"),
                 arguments("payout", "would survive a rollback of the Saga fence"));
@@ -199,6 +205,21 @@ class SeataAgentSagaFenceIT {
 
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "160")).startsWith("SU/null");
         assertThat(account.balance()).isEqualTo(100);
+    }
+
+    @Test
+    void stringThatTheDefinitionDoesNotNameReportsNoDecline() throws Exception {
+        deploy("""
+                {"Name": "pay", "Version": "5", "RecoverStrategy": "Forward", "StartState": "Debit", "States": {
+                  "Debit": {"Type": "ServiceTask", "ServiceName": "shop", "ServiceMethod": "debit", "IsForUpdate": true,
+                    "Input": ["$.[sagaId]", "$.[account]", "$.[amount]"], "Next": "Done",
+                    "Status": {"$Exception{java.lang.Throwable}": "UN", "#root instanceof T(String)": "SU"}},
+                  "Done": {"Type": "Succeed"}}}""");
+
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("SU/null");
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "160")).doesNotStartWith("SU")
+                .contains("has declined its step");
+        assertThat(account.balance()).isEqualTo(60);
     }
 
     @Test
