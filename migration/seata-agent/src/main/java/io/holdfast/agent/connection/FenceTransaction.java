@@ -3,6 +3,7 @@ package io.holdfast.agent.connection;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
+import io.holdfast.agent.sql.ProcedureBodies;
 import io.holdfast.agent.sql.Tokens;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -62,7 +63,7 @@ final class FenceTransaction {
                 : Optional.empty();
     }
 
-    void check(Tokens sql, Effect effect, boolean isPostgres) throws SQLException {
+    void check(Connection connection, Tokens sql, Effect effect, boolean isPostgres) throws SQLException {
         if (effect == Effect.END && !(sql.is(0, "rollback") && sql.contains("to"))
                 || effect == Effect.WRITE && state == State.LOST) {
             throw refuseEnd();
@@ -73,6 +74,19 @@ final class FenceTransaction {
                     + " may commit its fence early. Run DDL and LOCK TABLES elsewhere,"
                     + " and list a procedure that never begins or ends a transaction in "
                     + Waiver.PROCEDURES.property()));
+        }
+        if (!isPostgres && isCall(sql)) {
+            Scope.INTERNAL.push();
+            try {
+                if (ProcedureBodies.endTransaction(sql, connection)) {
+                    throw new SQLException(
+                            Veto.refuse(owner + " calls a procedure that begins or ends a transaction, although "
+                                    + Waiver.PROCEDURES.property()
+                                    + " lists it. Remove those statements and any DDL, and let its handlers RESIGNAL"));
+                }
+            } finally {
+                Scope.pop();
+            }
         }
     }
 

@@ -256,7 +256,7 @@ final class FencedWork {
     static void check(Connection connection, Tokens sql, Effect effect, boolean isPostgres) throws SQLException {
         FencedWork current = CURRENT.get();
         if (current != null && current.uses(connection)) {
-            current.transaction.check(sql, effect, isPostgres);
+            current.transaction.check(connection, sql, effect, isPostgres);
         }
         if (current != null && effect == Effect.WRITE) {
             current.checkWrite(connection, sql);

@@ -54,7 +54,7 @@ class SeataAgentFenceIT {
         shop = new Application(ClientVersion.SELECTED, "fenced", dialect, List.of(server), Application.WITH_AGENT,
                 hibernate.classPathOption(),
                 "driver.mode=at",
-                "driver.actions=Fenced", "holdfast.agent.proceduresWithoutCommit=credit,restart",
+                "driver.actions=Fenced", "holdfast.agent.proceduresWithoutCommit=credit,restart,post",
                 "holdfast.agent.unlockedTables=tally",
                 "holdfast.agent.ownedTables=posting:account");
     }
@@ -681,12 +681,22 @@ class SeataAgentFenceIT {
         assertThat(account.balance()).isEqualTo(110);
     }
 
+    @Test
+    void listedProcedureCannotHaveATransactionOfItsOwn() throws Exception {
+        assumeTrue(dialect == Dialect.MARIADB);
+        account.database().execute("create or replace procedure post() call book()",
+                "create or replace procedure book() begin start transaction; " + account.update(5) + "; commit; end");
+
+        assertRefused("begins or ends a transaction", "Fenced.onConnection", "call post()");
+    }
+
     /** A deadlock has the same effect as this rollback. */
     @Test
     void procedureCannotContinueInANewTransaction() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB);
         account.database()
-                .execute("create or replace procedure restart() begin rollback; " + account.update(5) + "; end");
+                .execute("create or replace procedure restart() begin execute immediate 'rollback'; "
+                        + account.update(5) + "; end");
 
         assertRefused("has ended within a procedure", "Fenced.onConnection", "call restart()");
         assertThat(account.balance()).isEqualTo(100);
