@@ -6,7 +6,7 @@ import org.apache.seata.rm.tcc.api.BusinessActionContextUtil;
 import org.apache.seata.saga.rm.api.CompensationBusinessAction;
 import org.apache.seata.saga.rm.api.SagaTransactional;
 
-/** A Saga action with the fence of the example. It takes 60 from an account. */
+/** A Saga action with the fence of the example. It takes 60 from an account, which {@code @} and a mistake can follow. */
 @SagaTransactional
 public interface Debit extends Action {
 
@@ -25,14 +25,19 @@ public interface Debit extends Action {
 
         @Override
         public void run(@BusinessActionContextParameter(paramName = "account") String account) {
-            if (!FencedSagas.ACCOUNTS.debit(sagaId(BusinessActionContextUtil.getContext()), "debit", account, AMOUNT)) {
+            String sagaId = sagaId(BusinessActionContextUtil.getContext());
+            String[] parts = account.split("@", -1);
+            if (!(parts.length == 1
+                    ? FencedSagas.ACCOUNTS.debit(sagaId, "debit", account, AMOUNT)
+                    : FencedSagas.debitWrongly(parts[1], sagaId, "debit", parts[0], AMOUNT))) {
                 throw new IllegalStateException("the balance is too low");
             }
         }
 
         @Override
         public boolean compensate(BusinessActionContext context) {
-            return FencedSagas.ACCOUNTS.refund(sagaId(context), "debit", (String) context.getActionContext("account"),
+            return FencedSagas.ACCOUNTS.refund(sagaId(context), "debit",
+                    ((String) context.getActionContext("account")).split("@", -1)[0],
                     AMOUNT);
         }
 

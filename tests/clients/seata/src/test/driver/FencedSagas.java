@@ -92,6 +92,7 @@ final class FencedSagas {
             case "caughtException" -> CompletableFuture.completedFuture(work)
                     .thenApply(failing -> FENCE.run(sagaId, step, account, failing)).exceptionally(failure -> true)
                     .join();
+            case "renamedStep" -> FENCE.run(sagaId, "debit-1", account, work);
             case "otherStep" -> !FENCE.run(sagaId, "debit-1", account, work);
             default -> FENCE.run(sagaId, step, account, work) && FENCE.run(sagaId, step, account, work);
         };

@@ -86,7 +86,7 @@ final class StepMistakes {
             case "caughtException" -> () -> {
                 throw new ArithmeticException("insufficient funds");
             };
-            case "firstDeclined", "secondCall", "noFence", "otherStep", "noCall", "laterTask" -> debit;
+            case "firstDeclined", "secondCall", "noFence", "otherStep", "renamedStep", "noCall", "laterTask" -> debit;
             default -> throw new IllegalArgumentException(mistake);
         };
     }

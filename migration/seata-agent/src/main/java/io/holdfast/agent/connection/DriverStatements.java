@@ -231,7 +231,7 @@ final class DriverStatements {
         if (effect == Effect.WRITE) {
             LostXid.refuseUnfencedWrite(() -> Tables.areUnmanaged(sql));
             refuseInheritedTcc(sql);
-            RunningState.checkWrite(sql);
+            StepCalls.checkWrite(sql);
         }
         if (effect == Effect.WRITE && LostXid.isPresent() && !Tables.areUnmanaged(sql)) {
             LostXid.refuse("a write" + Tables.of(sql).stream().findFirst().map(table -> " of " + table).orElse(""),

@@ -127,9 +127,9 @@ public final class LocalRollbacks {
         }
     }
 
-    /** For a driver's rollback of writes. */
+    /** For a driver's rollback of writes. One by the Saga fence is a decline or a failure, which {@link StepCalls} follows. */
     static void ofWrites() {
-        if (Seata.mode() == Seata.Mode.TCC || Seata.mode() == Seata.Mode.SAGA_ANNOTATION) {
+        if (Seata.mode() == Seata.Mode.TCC || Seata.mode() == Seata.Mode.SAGA_ANNOTATION && !StepCalls.isInFence()) {
             preventCommit(Seata.xid(), "the writes of an action were rolled back locally");
         }
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import net.bytebuddy.matcher.ElementMatchers;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,6 @@ final class PhaseTwo {
     final String action;
     /** What the branch has registered or last reported. */
     final String data;
-    final StepCalls stepCalls = new StepCalls(null);
 
     private PhaseTwo(Call call) {
         xid = (String) call.argument(1);
@@ -31,19 +31,28 @@ final class PhaseTwo {
         data = Objects.toString(call.arguments()[4], "");
     }
 
-    static Hook hookOn(String className) {
+    static Hook hookOn(String className, Function<String, StepDeclaration> declarationOf) {
         return Hook.onSeata(className, ElementMatchers.namedOneOf("branchCommit", "branchRollback"), call -> {
-            CURRENT.set(new PhaseTwo(call));
+            PhaseTwo phase = new PhaseTwo(call);
+            CURRENT.set(phase);
+            StepDeclaration declared = declarationOf.apply(phase.action);
+            StepCalls steps = StepCalls.begin(declared, phase.xid, () -> call.argument(2));
             BooleanSupplier hasRolledBack = LocalRollbacks.watchMarks();
             // An xid that the method binds would stay on this pooled thread.
             Completion restoreContext = InProcessCalls.keepContext();
             return () -> {
                 CURRENT.remove();
-                if (hasRolledBack.getAsBoolean() && COMPLETED.contains(String.valueOf(call.result()))) {
+                steps.end();
+                boolean isCompleted = COMPLETED.contains(String.valueOf(call.result()));
+                if (hasRolledBack.getAsBoolean() && isCompleted) {
                     Veto.raiseIncident((String) call.argument(1),
                             "phase 2 has reported success after setRollbackOnly(), a fallback or a rollback to a savepoint, or after a session has discarded queued writes. Throw an exception instead");
                 }
                 restoreContext.run();
+                // The commit of a Saga action runs no method.
+                if (isCompleted && declared.compensated != null && call.name().equals("branchRollback")) {
+                    steps.requireConsistentSuccess();
+                }
             };
         });
     }

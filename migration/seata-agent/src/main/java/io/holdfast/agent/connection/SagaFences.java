@@ -63,9 +63,7 @@ final class SagaFences {
     }
 
     private Completion enter(Call call) {
-        StepCalls calls = RunningState.stepCalls()
-                .orElse(PhaseTwo.current().map(current -> current.stepCalls).orElse(null));
-        Completion noteResult = calls == null ? null : calls.enter(call);
+        Completion noteResult = StepCalls.current().map(calls -> calls.enter(call)).orElse(null);
         SagaFences outer = CURRENT.get();
         CURRENT.set(this);
         return () -> {

@@ -1,46 +1,96 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.cache.Recent;
-import io.holdfast.agent.connection.StateDeclaration.Access;
+import io.holdfast.agent.connection.StepDeclaration.Access;
+import io.holdfast.agent.handoff.LostXid;
+import io.holdfast.agent.handoff.Submitter;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.Tokens;
+import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of the Saga fence in one attempt of a state or phase 2, whose keys must match those of the other states. Confined to its thread. */
-final class StepCalls {
+/**
+ * The calls of the Saga fence in one attempt of a state, a Saga action or a phase 2, whose keys must match those of its compensation. Confined to its
+ * thread.
+ */
+public final class StepCalls {
 
-    /** The xid and the state that have first run each key of a fence in this process. */
+    private static final ThreadLocal<@Nullable StepCalls> CURRENT = new ThreadLocal<>();
+    /** The state or branch that has first run each key of a fence in this process. */
     private static final Recent<String> OWNERS = new Recent<>();
-    /** The keys whose work has taken effect in this process, by xid and state. */
+    /** The keys whose work has taken effect in this process, by their owner. */
     private static final Recent<Set<String>> IN_EFFECT = new Recent<>();
 
-    private final @Nullable StateDeclaration state;
+    private final @Nullable StepCalls outer = CURRENT.get();
+    private final StepDeclaration declared;
+    private final @Nullable String xid;
+    private final Supplier<Object> branch;
+    private final @Nullable Runnable stopFollowingTasks;
     private final Set<String> completed = new HashSet<>();
     private final Set<String> compensated = new HashSet<>();
     /** The calls that have thrown, and have not been repeated with success. */
     private final Set<String> failed = new HashSet<>();
-    private @Nullable String xid;
     private int depth;
     /** Whether the last call has been declined. */
     private boolean isDeclined;
     private boolean hasTakenEffect;
     private boolean hasRequiredDecline;
 
-    /** @param state null outside a state */
-    StepCalls(@Nullable StateDeclaration state) {
-        this.state = state;
+    private StepCalls(StepDeclaration declared, @Nullable String xid, Supplier<Object> branch) {
+        this.declared = declared;
+        this.xid = xid;
+        this.branch = branch;
+        stopFollowingTasks = xid != null && (declared.needsFence() || declared.access == Access.READ)
+                ? LostXid.followFence(xid, Submitter.STATE)
+                : null;
     }
 
-    boolean isInFence() {
-        return depth > 0;
+    /** @param branch tells the calls of one action apart, once it is registered */
+    public static StepCalls begin(StepDeclaration declared, @Nullable String xid, Supplier<Object> branch) {
+        StepCalls calls = new StepCalls(declared, xid, branch);
+        CURRENT.set(calls);
+        return calls;
+    }
+
+    public void end() {
+        Optional.ofNullable(stopFollowingTasks).ifPresent(Runnable::run);
+        CURRENT.set(outer);
+    }
+
+    static Optional<StepCalls> current() {
+        return Optional.ofNullable(CURRENT.get());
+    }
+
+    static boolean isInFence() {
+        return current().filter(calls -> calls.depth > 0).isPresent();
+    }
+
+    static void checkWrite(Tokens sql) throws SQLException {
+        StepCalls calls = CURRENT.get();
+        if (calls == null) {
+            return;
+        }
+        if (calls.declared.access == Access.READ && !Tables.areUnmanaged(sql)) {
+            throw new SQLException(Veto.refuse(calls.declared.description
+                    + " declares in IsForUpdate that it only reads, so no compensation would undo its write."
+                    + " Give it a CompensateState. If the write may remain, list its table in "
+                    + Waiver.UNMANAGED_TABLES.property()));
+        }
+        if (calls.depth == 0 && calls.declared.needsFence() && !Tables.areUnmanaged(sql)) {
+            throw new SQLException(Veto.refuse(calls.declared.description
+                    + " writes outside the Saga fence, so a retry could repeat its work, and a compensation undo what it has not done."
+                    + " Use SagaFence. If it has a fence of its own, list it in " + Waiver.NO_FENCE.property()));
+        }
     }
 
     /** The fence takes a second call for a retry, and skips it. A real retry follows a failure, or is another attempt of the same state. */
@@ -48,14 +98,13 @@ final class StepCalls {
         boolean runs = call.name().equals("run");
         String key = databaseOf(call.target()) + " " + call.arguments()[0] + " " + call.arguments()[1];
         String identity = call.name() + " " + key;
-        xid = RunningState.xid().orElse(null);
-        if (completed.contains(identity) || runs && isOfAnotherState(identity)) {
+        if (completed.contains(identity) || runs && hasAnotherOwner(identity)) {
             throw new IllegalStateException(Veto.refuse("the step '" + call.arguments()[1]
                     + "' is passed to the Saga fence twice, which would skip the second call."
                     + " Do all its work in one call of the fence, or give each part and each state a step of its own, and each start a new sagaId"));
         }
-        if (runs && state != null && state.compensated != null && state.needsFence()) {
-            throw new IllegalStateException(Veto.refuse("the compensation " + state.name
+        if (runs && declared.compensated != null && declared.needsFence()) {
+            throw new IllegalStateException(Veto.refuse(declared.description
                     + " calls run() of the Saga fence, so it would also follow a step without effect. Call compensate()"));
         }
         depth++;
@@ -71,9 +120,9 @@ final class StepCalls {
             hasRequiredDecline |= isDeclined && !Waiver.OPTIONAL_UPDATES.lists((String) call.argument(1));
             if (!runs) {
                 compensated.add(key);
-            } else if (!isDeclined && state != null) {
+            } else if (!isDeclined) {
                 hasTakenEffect = true;
-                keysInEffect(state.name).add(key);
+                keysInEffect(declared.name).add(key);
             }
         };
     }
@@ -83,23 +132,30 @@ final class StepCalls {
         return System.identityHashCode(Members.has(fence, "dataSource") ? Members.field(fence, "dataSource") : fence);
     }
 
-    private boolean isOfAnotherState(String identity) {
-        if (state == null) {
-            return false;
-        }
-        String owner = xid + " " + state.name;
+    private boolean hasAnotherOwner(String identity) {
+        String owner = owner(declared.name);
         return !OWNERS.add(identity, owner) && !owner.equals(OWNERS.get(identity));
     }
 
-    private Set<String> keysInEffect(String stateName) {
+    private Set<String> keysInEffect(String name) {
         Set<String> keys = ConcurrentHashMap.newKeySet();
-        IN_EFFECT.add(xid + " " + stateName, keys);
-        return Optional.ofNullable(IN_EFFECT.get(xid + " " + stateName)).orElse(keys);
+        IN_EFFECT.add(owner(name), keys);
+        return Optional.ofNullable(IN_EFFECT.get(owner(name))).orElse(keys);
     }
 
-    /** For a state that has returned. */
+    private String owner(String name) {
+        return xid + " " + branch.get() + " " + name;
+    }
+
+    /** For an action or compensation that has reported a success. */
+    public void requireConsistentSuccess() {
+        objectionTo(true).ifPresent(mistake -> {
+            throw new IllegalStateException(Veto.refuse(declared.description + " is refused: " + mistake));
+        });
+    }
+
+    /** For a method that has returned. Names the mistake, if that result contradicts its calls of the fence. */
     Optional<String> objectionTo(@Nullable Object result) {
-        StateDeclaration declared = Objects.requireNonNull(state);
         if (Objects.equals(result, false) && (declared.access != Access.FINAL_WRITE || declared.compensated != null)) {
             return Optional.empty();
         }
@@ -107,10 +163,9 @@ final class StepCalls {
             return Optional.of("it has caught an exception of the Saga fence. Let that propagate");
         }
         if (hasRequiredDecline && (hasTakenEffect && !isDeclined || result == null || result.equals(true)
-                || !result.equals(false) && declared.access != Access.UNCHECKED
-                        && !declared.results.canReportDecline(result))) {
+                || !result.equals(false) && declared.access != Access.UNCHECKED && !declared.isFailure.test(result))) {
             return Optional.of(
-                    "the Saga fence has declined its step. Throw, or return false or a string of its own that a Status or Choice names."
+                    "the Saga fence has declined its step, but the Saga could succeed. Throw, or return false or a string that leads to a Fail state."
                             + " If the step is optional or has a fallback, list it in "
                             + Waiver.OPTIONAL_UPDATES.property());
         }
@@ -128,9 +183,6 @@ final class StepCalls {
                 && !compensated.containsAll(keysInEffect(declared.compensated))) {
             return Optional.of("it has not passed the sagaId and each step of " + declared.compensated
                     + " to the Saga fence of its database, which has thus not undone that work");
-        }
-        if (hasTakenEffect) {
-            declared.results.noteSuccess(result);
         }
         return Optional.empty();
     }

@@ -1,5 +1,7 @@
 package io.holdfast.agent.declaration;
 
+import io.holdfast.agent.connection.StepCalls;
+import io.holdfast.agent.connection.StepDeclaration;
 import io.holdfast.agent.handoff.RpcHandler;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.hook.Completion;
@@ -107,9 +109,17 @@ final class ActionCall {
         }
         CURRENT.set(this);
         Runnable leave = RpcHandler.enterAction();
+        StepCalls steps = mode == Seata.Mode.SAGA_ANNOTATION
+                ? StepCalls.begin(StepDeclaration.ofSagaAction(name), xid, () -> String.valueOf(context().branchId()))
+                : null;
         return () -> {
+            Optional.ofNullable(steps).ifPresent(StepCalls::end);
             leave.run();
             exit();
+            if (steps != null && call.failure() == null
+                    && !Results.isRejection(Results.requireFinished(call.result(), name))) {
+                steps.requireConsistentSuccess();
+            }
         };
     }
 

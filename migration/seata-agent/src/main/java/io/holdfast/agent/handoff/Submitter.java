@@ -14,7 +14,7 @@ public enum Submitter {
     FENCED_PHASE_TWO,
     /** The work within the Saga fence. Its compensation counts as a phase 2. */
     SAGA_STEP,
-    /** A state outside its fence. It may call other services, but neither it nor its tasks may write. */
+    /** A state, a Saga action or its compensation, outside the fence. It may call other services, but neither it nor its tasks may write. */
     STATE;
 
     boolean isRequest() {

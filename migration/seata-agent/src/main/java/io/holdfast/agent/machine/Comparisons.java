@@ -57,14 +57,6 @@ final class Comparisons {
                         .allMatch(name -> fitsVariable(name, result));
     }
 
-    /** Includes those of the variables that receive the result. */
-    Set<Object> literalsForResultOf(String state) {
-        Set<Object> literals = new HashSet<>(ofResults.getOrDefault(state, Collections.emptySet()));
-        resultVariables.getOrDefault(state, Collections.emptyList())
-                .forEach(name -> literals.addAll(ofVariables.getOrDefault(name, Collections.emptySet())));
-        return literals;
-    }
-
     private static boolean fits(@Nullable Set<Object> literals, Object value) {
         boolean spellsBoolean = value.equals("true") || value.equals("false");
         return literals == null || literals.stream().anyMatch(literal -> literal.getClass() == value.getClass())

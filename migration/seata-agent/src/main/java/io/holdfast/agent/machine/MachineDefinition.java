@@ -115,7 +115,7 @@ public final class MachineDefinition {
     }
 
     /** Includes the origins. */
-    private Set<String> reachable(List<String> origins, Function<MachineState, List<String>> edges) {
+    Set<String> reachable(List<String> origins, Function<MachineState, List<String>> edges) {
         Set<String> reached = new LinkedHashSet<>();
         Deque<String> pending = new ArrayDeque<>(origins);
         while (!pending.isEmpty()) {

@@ -1,8 +1,7 @@
 package io.holdfast.agent.machine;
 
-import io.holdfast.agent.connection.StateDeclaration;
-import io.holdfast.agent.connection.StateDeclaration.Access;
-import io.holdfast.agent.connection.StateResults;
+import io.holdfast.agent.connection.StepDeclaration;
+import io.holdfast.agent.connection.StepDeclaration.Access;
 import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import io.holdfast.agent.protocol.Veto;
@@ -17,9 +16,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What the rules say about a definition that the engine has loaded. Thread-safe. */
 final class Review {
@@ -36,10 +35,13 @@ final class Review {
     private final Set<String> writingStates;
     /** The state that each compensation undoes. */
     private final Map<String, String> compensatedStates = new HashMap<>();
-    private final Map<String, StateResults> results = new ConcurrentHashMap<>();
+    /** Null if it is unreadable. */
+    private final @Nullable MachineDefinition definition;
 
-    private Review(String name, List<String> violations, Collection<MachineState> states, StateOrder order) {
-        this.order = order;
+    private Review(String name, List<String> violations, @Nullable MachineDefinition definition) {
+        Collection<MachineState> states = definition == null ? Collections.emptyList() : definition.states().values();
+        this.definition = definition;
+        order = definition == null ? StateOrder.UNKNOWN : new StateOrder(definition);
         this.name = name;
         this.violations = violations;
         outputs = states.stream().flatMap(state -> state.outputs().stream()).collect(Collectors.toSet());
@@ -66,10 +68,9 @@ final class Review {
             definition.states().values().forEach(state -> state.exceptions().filter(type -> !isLoadable(type))
                     .forEach(type -> violations.add(state.name() + ": the engine would ignore the unknown exception "
                             + type + ". Use its binary class name")));
-            return new Review(name, violations, definition.states().values(), new StateOrder(definition));
+            return new Review(name, violations, definition);
         } catch (IOException e) {
-            return new Review(name, Collections.singletonList(String.valueOf(e.getMessage())), Collections.emptyList(),
-                    StateOrder.UNKNOWN);
+            return new Review(name, Collections.singletonList(String.valueOf(e.getMessage())), null);
         }
     }
 
@@ -87,14 +88,14 @@ final class Review {
         return violations.isEmpty() && !isWaived();
     }
 
-    StateDeclaration declarationOf(String state) {
+    StepDeclaration declarationOf(String state) {
         String compensated = compensatedStates.get(state);
         Access access = compensatedStates.containsValue(state) ? Access.COMPENSABLE_WRITE : Access.READ;
         if (access == Access.READ && (compensated != null || writingStates.contains(state))) {
             access = Access.FINAL_WRITE;
         }
-        return new StateDeclaration(state, isStrict() ? access : Access.UNCHECKED, compensated,
-                results.computeIfAbsent(state, key -> new StateResults(comparisons.literalsForResultOf(key))));
+        return StepDeclaration.ofState(state, isStrict() ? access : Access.UNCHECKED, compensated,
+                result -> definition != null && !new ResultPaths(definition, state, result).canSucceed());
     }
 
     void require(boolean holds, String remedy) {

@@ -194,31 +194,25 @@ class SeataAgentSagaFenceIT {
         assertThat(account.balance()).isEqualTo(90);
     }
 
-    @Test
-    void stateCanReturnItsDeclineAsAString() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"Failed, false", "Done, true"})
+    void declineAsAStringMustLeadToAFailure(String next, boolean isRefused) throws Exception {
         deploy("""
                 {"Name": "pay", "Version": "2", "RecoverStrategy": "Forward", "StartState": "Debit", "States": {
                   "Debit": {"Type": "ServiceTask", "ServiceName": "shop", "ServiceMethod": "debit", "IsForUpdate": true,
-                    "Input": ["$.[sagaId]", "$.[account]", "$.[amount]"], "Next": "Done",
-                    "Status": {"$Exception{java.lang.Throwable}": "UN", "#root == 'DECLINED'": "SU"}},
-                  "Done": {"Type": "Succeed"}}}""");
-
-        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "160")).startsWith("SU/null");
-        assertThat(account.balance()).isEqualTo(100);
-    }
-
-    @Test
-    void stringThatTheDefinitionDoesNotNameReportsNoDecline() throws Exception {
-        deploy("""
-                {"Name": "pay", "Version": "5", "RecoverStrategy": "Forward", "StartState": "Debit", "States": {
-                  "Debit": {"Type": "ServiceTask", "ServiceName": "shop", "ServiceMethod": "debit", "IsForUpdate": true,
-                    "Input": ["$.[sagaId]", "$.[account]", "$.[amount]"], "Next": "Done",
+                    "Input": ["$.[sagaId]", "$.[account]", "$.[amount]"], "Output": {"paid": "$.#root"}, "Next": "Paid",
                     "Status": {"$Exception{java.lang.Throwable}": "UN", "#root instanceof T(String)": "SU"}},
-                  "Done": {"Type": "Succeed"}}}""");
+                  "Paid": {"Type": "Choice", "Default": "Failed",
+                    "Choices": [{"Expression": "[paid] == 'DECLINED'", "Next": "%s"}, {"Expression": "[paid] == 'OK'", "Next": "Done"}]},
+                  "Failed": {"Type": "Fail", "ErrorCode": "DECLINED", "Message": "not paid"},
+                  "Done": {"Type": "Succeed"}}}"""
+                .formatted(next));
 
+        String outcome = shop.scenario("", "Machines.startPayment", account.id(), "160");
+
+        assertThat(outcome).doesNotStartWith("SU");
+        assertThat(outcome.contains("has declined its step")).as(outcome).isEqualTo(isRefused);
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("SU/null");
-        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "160")).doesNotStartWith("SU")
-                .contains("has declined its step");
         assertThat(account.balance()).isEqualTo(60);
     }
 
@@ -246,6 +240,30 @@ class SeataAgentSagaFenceIT {
 
         shop.transactional(debit);
         assertThat(account.balance()).isEqualTo(40);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"noFence, writes outside the Saga fence", "noCall, without calling the Saga fence",
+            "firstDeclined, has declined its step", "caughtException, has caught an exception of the Saga fence",
+            "secondCall, to the Saga fence twice", "laterTask, has handed it to another thread"})
+    void mistakeOfAnActionIsRefused(String mistake, String reason) throws Exception {
+        assumeTrue(HAS_SAGA_ACTIONS, "older clients lack the annotation");
+
+        assertThatThrownBy(() -> shop.transactional(new Step("action", "debit", account.id() + "@" + mistake)))
+                .hasMessageContaining(reason);
+
+        eventually(() -> assertThat(account.balance()).isEqualTo(100));
+    }
+
+    @Test
+    void compensationOfAnActionMustPassItsStep() throws Exception {
+        assumeTrue(HAS_SAGA_ACTIONS, "older clients lack the annotation");
+        String xid = shop.begin(new Step("action", "debit", account.id() + "@renamedStep"));
+
+        shop.rollback(xid);
+
+        eventually(() -> assertThat(shop.output()).contains("has not passed the sagaId and each step of debit"));
+        assertThat(shop.status(xid)).isNotEqualTo("Rollbacked");
     }
 
     @Test

@@ -1,0 +1,59 @@
+package io.holdfast.agent.connection;
+
+import io.holdfast.agent.setting.Waiver;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** What a state machine or an annotation says about a method that can call the Saga fence. Immutable. */
+public final class StepDeclaration {
+
+    public enum Access {
+        READ,
+        /** A compensation undoes its writes after the result false. */
+        COMPENSABLE_WRITE,
+        FINAL_WRITE,
+        /** The definition is unsupported or waived, or the method is a phase 2 of TCC. */
+        UNCHECKED
+    }
+
+    /** That by which waivers list it. */
+    final String name;
+    /** Such as {@code the state Debit}. */
+    final String description;
+    final Access access;
+    /** Null unless it is a compensation. */
+    final @Nullable String compensated;
+    /** Whether the Saga cannot succeed after a result. */
+    final Predicate<Object> isFailure;
+
+    private StepDeclaration(String name, String description, Access access, @Nullable String compensated,
+            Predicate<Object> isFailure) {
+        this.name = name;
+        this.description = description;
+        this.access = access;
+        this.compensated = compensated;
+        this.isFailure = isFailure;
+    }
+
+    public static StepDeclaration ofState(String name, Access access, @Nullable String compensated,
+            Predicate<Object> isFailure) {
+        return new StepDeclaration(name, "the state " + name, access, compensated, isFailure);
+    }
+
+    public static StepDeclaration ofSagaAction(String name) {
+        return new StepDeclaration(name, "the action " + name, Access.COMPENSABLE_WRITE, null, result -> false);
+    }
+
+    static StepDeclaration ofCompensation(String action) {
+        return new StepDeclaration(action, "the compensation of " + action, Access.FINAL_WRITE, action,
+                result -> false);
+    }
+
+    static StepDeclaration ofTccPhaseTwo(String action) {
+        return new StepDeclaration(action, "the phase 2 of " + action, Access.UNCHECKED, null, result -> false);
+    }
+
+    boolean needsFence() {
+        return access != Access.READ && access != Access.UNCHECKED && !Waiver.NO_FENCE.lists(name);
+    }
+}
