@@ -148,7 +148,7 @@ final class Execution {
                     "the client can consume its RETURNING rows as keys. Request the generated keys instead, or read the row FOR UPDATE");
             write.verify(attempt);
             Unverifiable.require(
-                    !(result instanceof Boolean) || ((Statement) statement).getUpdateCount() == attempt.counts[0],
+                    !Objects.equals(result, false) || ((Statement) statement).getUpdateCount() == attempt.counts[0],
                     "the client has discarded its update count. Request the generated keys");
         } catch (Exception e) {
             SQLException refusal = refusal(e);

@@ -4,6 +4,7 @@ import io.holdfast.agent.hook.Members;
 import io.holdfast.agent.hook.Seata;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** What the driver and the client have reported for one attempt at a write. Confined to its thread. */
 final class Outcome {
@@ -47,13 +49,20 @@ final class Outcome {
                 throw e.getTargetException();
             }
             mayHaveWritten = true;
-            counts = result instanceof int[]
-                    ? (int[]) result
-                    : new int[]{result instanceof Integer
-                            ? (Integer) result
-                            : ((Statement) arguments[0]).getUpdateCount()};
+            counts = result instanceof int[] ? (int[]) result : new int[]{countOf(result, (Statement) arguments[0])};
             return result;
         });
+    }
+
+    /** The rows of PostgreSQL's {@code RETURNING} replace the count, and cannot be counted without consuming them. */
+    private int countOf(@Nullable Object result, Statement statement) throws SQLException {
+        if (result instanceof Integer) {
+            return (Integer) result;
+        }
+        Object rows = Objects.equals(result, true) ? statement.getResultSet() : result;
+        return table.isPostgres && rows instanceof ResultSet && !((ResultSet) rows).isBeforeFirst()
+                ? 0
+                : statement.getUpdateCount();
     }
 
     /** A driver can also throw after a successful write, as when it has expected rows. */

@@ -27,10 +27,11 @@ final class TargetTable {
     private static final String UNKNOWN_LOCK = "it has matched no row, and an undecided deletion of a key with that value cannot be ruled out."
             + " Use a key of numbers, dates, UUIDs or plain strings, with parameters of its types";
 
+    final boolean isPostgres;
+
     private final Object executor;
     private final Object connectionProxy;
     private final Connection connection;
-    private final boolean isPostgres;
 
     TargetTable(Object executor, Object connectionProxy, boolean isPostgres) {
         this.executor = executor;

@@ -167,6 +167,16 @@ class SeataAgentStatementsIT {
         refusedStatementHasNoEffectAndPreventsTheCommit(byCode.replace("code", "amount"), "1=10 run", "other rows");
     }
 
+    @ParameterizedTest
+    @CsvSource({"5, 55", "50, 60"})
+    void guardedUpdateCanReturnItsRows(int amount, String sum) throws Exception {
+        assumeTrue(dialect == Dialect.POSTGRESQL, "MariaDB has no UPDATE ... RETURNING");
+        acceptedStatementIsUndone(
+                "update purse set amount = amount - %d where id = ? and amount >= %<d returning amount"
+                        .formatted(amount),
+                "1=901 run", sum);
+    }
+
     @Test
     void limitNeedsAnOperandOfTheTypeOfItsKey() throws Exception {
         assumeTrue(dialect == Dialect.MARIADB, "PostgreSQL does not convert the column");
