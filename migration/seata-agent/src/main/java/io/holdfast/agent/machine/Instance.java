@@ -55,6 +55,10 @@ final class Instance {
         return hasBegunCompensation() || Members.call(target, "getCompensationStatus") != null;
     }
 
+    boolean hasSucceeded() {
+        return hasStatus(target, "SU") && !isCancelled();
+    }
+
     /** The name of a state that may have written, and that has no {@code CompensateState}. */
     Optional<String> irreversibleState() {
         return states().stream()

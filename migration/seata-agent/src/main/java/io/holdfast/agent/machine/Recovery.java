@@ -104,6 +104,8 @@ final class Recovery {
         review.require(direction == Direction.BACKWARD || !instance.isCancelled(),
                 instance.id() + " has begun its compensation. Call compensate(), and start a new instance");
         if (direction == Direction.BACKWARD) {
+            review.require(!instance.hasSucceeded() || !isForServer(), instance.id()
+                    + " has succeeded, and only its report was lost. Run holdfast tx settle, or call compensate() to undo it");
             // The engine would store a failed compensation, which prevents any later forward().
             instance.irreversibleState().ifPresent(state -> {
                 throw review.refusal(instance.id() + " has run " + state

@@ -335,6 +335,14 @@ class SeataAgentMachineIT {
     }
 
     @Test
+    void serverCannotCompensateASuccess() throws Exception {
+        start("sale");
+
+        assertThat(call("recover", xid())).endsWith("PhaseTwo_RollbackFailed_Retryable");
+        assertThat(order.effects()).containsExactly("reserve", "pay");
+    }
+
+    @Test
     void instanceOfAnotherLogIsNotReportedAsRecovered() {
         assertThat(call("recover", "127.0.0.1:1:1"))
                 .isEqualTo("PhaseTwo_CommitFailed_Retryable PhaseTwo_RollbackFailed_Retryable");
