@@ -103,7 +103,7 @@ final class DriverStatements {
             } else if (effect == Effect.NONE && ForwardedXid.isIgnored()) {
                 XaVisibility.checkOutsideBranch(connection, ForwardedXid.unbound().get(), sql);
             }
-            Optional.ofNullable(FencedWork.countRows(call, connection, statements, effect))
+            Optional.ofNullable(FencedWork.countRows(call, connection, text, effect, isPostgres))
                     .ifPresent(resultChecks::add);
             // The row of the fence has a check of its own.
             boolean isFenced = FencedWork.isOn(connection);

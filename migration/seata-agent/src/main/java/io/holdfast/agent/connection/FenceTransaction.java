@@ -75,18 +75,11 @@ final class FenceTransaction {
                     + " and list a procedure that never begins or ends a transaction in "
                     + Waiver.PROCEDURES.property()));
         }
-        if (!isPostgres && isCall(sql)) {
-            Scope.INTERNAL.push();
-            try {
-                if (ProcedureBodies.endTransaction(sql, connection)) {
-                    throw new SQLException(
-                            Veto.refuse(owner + " calls a procedure that begins or ends a transaction, although "
-                                    + Waiver.PROCEDURES.property()
-                                    + " lists it. Remove those statements and any DDL, and let its handlers RESIGNAL"));
-                }
-            } finally {
-                Scope.pop();
-            }
+        if (!isPostgres && isCall(sql)
+                && Scope.INTERNAL.inspect(() -> ProcedureBodies.endTransaction(sql, connection))) {
+            throw new SQLException(Veto.refuse(owner + " calls a procedure that begins or ends a transaction, although "
+                    + Waiver.PROCEDURES.property()
+                    + " lists it. Remove those statements and any DDL, and let its handlers RESIGNAL"));
         }
     }
 

@@ -11,6 +11,7 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
+import io.holdfast.agent.statement.RowSelection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -276,9 +277,15 @@ final class FencedWork {
     }
 
     /** Call this before {@link #check}. Returns the code that notes the result of a statement of the method. */
-    static @Nullable Completion countRows(Call call, Connection connection, List<Tokens> statements, Effect effect) {
+    static @Nullable Completion countRows(Call call, Connection connection, String text, Effect effect,
+            boolean isPostgres) {
         FencedWork current = running();
-        return current == null || !current.uses(connection) ? null : current.changes.count(call, statements, effect);
+        if (current == null || !current.uses(connection)) {
+            return null;
+        }
+        List<Tokens> statements = Tokens.split(text, isPostgres);
+        return current.changes.count(call, statements, effect, () -> statements.get(0).contains("and")
+                && Scope.INTERNAL.inspect(() -> RowSelection.isGuarded(text, connection, isPostgres)));
     }
 
     private void checkWrite(Connection connection, Tokens sql) throws SQLException {

@@ -3,6 +3,7 @@ package io.holdfast.agent.connection;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
+import io.holdfast.agent.sql.RecentVerdicts.Inspection;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.Upsert;
 import java.sql.SQLException;
@@ -25,7 +26,8 @@ final class MissedWrites {
     /** Tables that may already have the row of an insertion. An update can change it instead. */
     private final Set<String> duplicated = new LinkedHashSet<>();
 
-    void note(Call write, Tokens sql) throws SQLException {
+    /** @param guardsItsKey whether the condition has more than a unique key */
+    void note(Call write, Tokens sql, Inspection<Boolean> guardsItsKey) throws SQLException {
         List<String> named = Tables.of(sql);
         // The count of a query does not tell what its functions have written.
         if (named.isEmpty() || sql.is(0, "with") && !sql.hasWriteKeyword()) {
@@ -37,7 +39,9 @@ final class MissedWrites {
         if (isUpsert || sql.is(0, "update", "delete", "merge", "with")) {
             // A batch without counts may have missed, too.
             if (hasFailed || RowCounts.of(write).anyMatch(count -> count <= 0)) {
-                (hasFailed || isUpsert || GUARDS.stream().anyMatch(sql::contains) ? declined : incomplete).add(table);
+                boolean mayExist = hasFailed || isUpsert || GUARDS.stream().anyMatch(sql::contains)
+                        || guardsItsKey.run();
+                (mayExist ? declined : incomplete).add(table);
             } else if (!sql.is(0, "delete")) {
                 duplicated.remove(table);
             }

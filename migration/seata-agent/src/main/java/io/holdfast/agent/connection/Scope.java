@@ -1,6 +1,8 @@
 package io.holdfast.agent.connection;
 
 import io.holdfast.agent.hook.Completion;
+import io.holdfast.agent.sql.RecentVerdicts.Inspection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,6 +32,15 @@ enum Scope {
     Completion enter() {
         push();
         return Scope::pop;
+    }
+
+    <V> V inspect(Inspection<V> inspection) throws SQLException {
+        push();
+        try {
+            return inspection.run();
+        } finally {
+            pop();
+        }
     }
 
     void push() {

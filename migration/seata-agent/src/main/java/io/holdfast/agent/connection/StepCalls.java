@@ -89,7 +89,8 @@ public final class StepCalls {
         if (calls.depth == 0 && calls.declared.needsFence() && !Tables.areUnmanaged(sql)) {
             throw new SQLException(Veto.refuse(calls.declared.description
                     + " writes outside the Saga fence, so a retry could repeat its work, and a compensation undo what it has not done."
-                    + " Use SagaFence. If it has a fence of its own, list it in " + Waiver.NO_FENCE.property()));
+                    + " Use SagaFence. If it has a fence of its own, list " + calls.declared.name + " in "
+                    + Waiver.NO_FENCE.property()));
         }
     }
 
@@ -176,7 +177,8 @@ public final class StepCalls {
         if (completed.isEmpty() && declared.needsFence()) {
             return Optional
                     .of("it has returned without calling the Saga fence, so its result can ignore an earlier attempt."
-                            + " Decide within the fence. If it calls a service that has the fence, list it in "
+                            + " Decide within the fence. If it calls a service that has the fence, list "
+                            + declared.name + " in "
                             + Waiver.NO_FENCE.property());
         }
         if (declared.compensated != null && !compensated.isEmpty()

@@ -16,7 +16,7 @@ public final class StepDeclaration {
         UNCHECKED
     }
 
-    /** That by which waivers list it. */
+    /** That by which waivers list it. A state's begins with that of its state machine. */
     final String name;
     /** Such as {@code the state Debit}. */
     final String description;
@@ -35,9 +35,10 @@ public final class StepDeclaration {
         this.isFailure = isFailure;
     }
 
-    public static StepDeclaration ofState(String name, Access access, @Nullable String compensated,
+    public static StepDeclaration ofState(String machine, String state, Access access, @Nullable String compensated,
             Predicate<Object> isFailure) {
-        return new StepDeclaration(name, "the state " + name, access, compensated, isFailure);
+        return new StepDeclaration(machine + "." + state, "the state " + state, access,
+                compensated == null ? null : machine + "." + compensated, isFailure);
     }
 
     public static StepDeclaration ofSagaAction(String name) {

@@ -94,7 +94,7 @@ final class Review {
         if (access == Access.READ && (compensated != null || writingStates.contains(state))) {
             access = Access.FINAL_WRITE;
         }
-        return StepDeclaration.ofState(state, isStrict() ? access : Access.UNCHECKED, compensated,
+        return StepDeclaration.ofState(name, state, isStrict() ? access : Access.UNCHECKED, compensated,
                 result -> definition != null && !new ResultPaths(definition, state, result).canSucceed());
     }
 

@@ -39,6 +39,7 @@ final class Condition {
     private final List<Operand> operands = new ArrayList<>();
     private final boolean isSimple;
     private final boolean isLimited;
+    private int termCount;
 
     Condition(@Nullable Expression where, boolean isLimited) {
         this.isLimited = isLimited;
@@ -69,6 +70,10 @@ final class Condition {
 
     boolean selectsOneRow(List<String> key) {
         return key.stream().allMatch(column -> equalities.containsKey(column) || castEqualities.contains(column));
+    }
+
+    boolean hasTermsBeyond(List<String> key) {
+        return termCount > key.size();
     }
 
     boolean equatesColumn(Pattern name) {
@@ -111,6 +116,7 @@ final class Condition {
             boolean isLeftSimple = collect(((AndExpression) expression).getLeftExpression());
             return collect(((AndExpression) expression).getRightExpression()) && isLeftSimple;
         }
+        termCount++;
         if (expression instanceof ComparisonOperator) {
             Expression left = ((ComparisonOperator) expression).getLeftExpression();
             Expression right = ((ComparisonOperator) expression).getRightExpression();

@@ -44,6 +44,16 @@ public final class RowSelection {
                 .anyMatch(selection::determines);
     }
 
+    /** Whether the statement names such a key and further conditions, so that it can miss a row that exists. */
+    public static boolean isGuarded(String sql, Connection connection, boolean isPostgres) throws SQLException {
+        RowSelection selection = of(sql, isPostgres).orElse(null);
+        return selection != null && selection.isGuardedBy(UniqueKeys.of(selection.table, connection, isPostgres));
+    }
+
+    boolean isGuardedBy(List<List<String>> uniqueKeys) {
+        return uniqueKeys.stream().filter(this::determines).anyMatch(condition::hasTermsBeyond);
+    }
+
     boolean determines(List<String> key) {
         return condition.selectsOneRow(key);
     }

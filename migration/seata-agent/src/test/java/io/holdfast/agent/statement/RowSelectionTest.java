@@ -29,4 +29,18 @@ class RowSelectionTest {
         assertThat(RowSelection.of(sql, true).filter(rows -> rows.determines(List.of("id"))).isPresent())
                 .as(sql).isEqualTo(isByKey);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            update t set a = 1 where (id = ?)                      | false
+            update t set a = 1 where shop = ? and code = ?         | false
+            update t set a = 1 where shop = ? and state = 1        | false
+            update t set a = 1 where id = ? and state = 1          | true
+            delete from t where id = ? and (a is null or a like ?) | true
+            """)
+    void recognizesAGuardBesideAKey(String sql, boolean isGuarded) {
+        assertThat(
+                RowSelection.of(sql, true).orElseThrow().isGuardedBy(List.of(List.of("id"), List.of("code", "shop"))))
+                .isEqualTo(isGuarded);
+    }
 }

@@ -205,10 +205,11 @@ class SeataAgentFenceIT {
                     insertion);
             assertThat(strict.commit(created)).isEqualTo("Committed");
 
-            assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute",
-                    account.update(-500) + " and balance >= 500",
-                    "insert into account values ('" + Database.newId() + "', 500)"))
-                    .hasMessageContaining("a write of account has failed or changed no row");
+            for (String guard : List.of(" and balance >= 500", " and balance = 500")) {
+                assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute", account.update(-500) + guard,
+                        "insert into account values ('" + Database.newId() + "', 500)"))
+                        .hasMessageContaining("a write of account has failed or changed no row");
+            }
             assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute",
                     "delete from voucher where id = 'spent'", account.update(10)))
                     .hasMessageContaining("a write of voucher has failed or changed no row");

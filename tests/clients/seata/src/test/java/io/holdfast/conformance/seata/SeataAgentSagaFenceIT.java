@@ -53,7 +53,8 @@ class SeataAgentSagaFenceIT {
                         : "modifies sql data begin " + debit));
         dialect.database("billing");
         shop = new Application(ClientVersion.SELECTED, "shop", dialect, List.of(server), Application.WITH_AGENT,
-                "driver.actions=" + (HAS_SAGA_ACTIONS ? "Debit" : ""), "holdfast.agent.actionsWithoutFence=",
+                "driver.actions=" + (HAS_SAGA_ACTIONS ? "Debit" : ""),
+                "holdfast.agent.actionsWithoutFence=other.Debit,pay.Charge",
                 "holdfast.agent.unlockedTables=");
         shop.scenario("", "FencedSagas.createTable");
     }
@@ -98,7 +99,7 @@ class SeataAgentSagaFenceIT {
         }
         Database billing = dialect.database("billing");
         billing.execute("insert into account (id, balance) values ('" + account.id() + "', 100)");
-        deployWith(mistake);
+        deploy(definitionWith(mistake));
         int earlierOutput = server.output().length();
 
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("UN/SU");
@@ -150,12 +151,20 @@ class SeataAgentSagaFenceIT {
     }
 
     @Test
+    void waiverNamesAStateWithItsMachine() throws Exception {
+        deploy(definitionWith("noFence").replace("Debit", "Charge"));
+
+        assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("SU/null");
+        assertThat(account.balance()).isEqualTo(60);
+    }
+
+    @Test
     void compensationOfAnotherStepFails() throws Exception {
-        deployWith("otherStep");
+        deploy(definitionWith("otherStep"));
 
         assertThat(shop.scenario("", "Machines.startPayment", account.id(), "40")).startsWith("UN/UN");
 
-        eventually(() -> assertThat(server.output()).contains("has not passed the sagaId and each step of Debit"));
+        eventually(() -> assertThat(server.output()).contains("has not passed the sagaId and each step of pay.Debit"));
     }
 
     @Test
@@ -351,10 +360,10 @@ class SeataAgentSagaFenceIT {
         assertThatThrownBy(() -> call("debit", 10)).hasMessageContaining("collation");
     }
 
-    private static void deployWith(String mistake) throws Exception {
-        deploy(definitionOfManual()
+    private static String definitionWith(String mistake) throws Exception {
+        return definitionOfManual()
                 .replace("\"accounts\", \"ServiceMethod\": \"debit\"", "\"shop\", \"ServiceMethod\": \"debitWrongly\"")
-                .replaceFirst("\"Input\": \\[", "$0\"" + mistake + "\", "));
+                .replaceFirst("\"Input\": \\[", "$0\"" + mistake + "\", ");
     }
 
     private static String definitionOfManual() throws Exception {
