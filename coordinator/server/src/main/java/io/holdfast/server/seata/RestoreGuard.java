@@ -137,11 +137,14 @@ public final class RestoreGuard {
         String cursor = "";
         do {
             Coordinator.Page page = await(coordinator.list(new Coordinator.ListQuery(
-                    List.of(State.TRYING, State.CANCELLING), null, "", 0, 0, cursor, PAGE_SIZE)));
+                    List.of(State.TRYING, State.CANCELLING, State.CANCELLED), null, "", 0, 0, cursor, PAGE_SIZE)));
             for (Transaction transaction : page.transactions()) {
-                if (transaction.terms().kindTerms() instanceof KindTerms.Managed && Incident.of(transaction).isEmpty()
-                        && !pause(transaction)) {
-                    return false;
+                if (isInDoubt(transaction)) {
+                    await(Incident.recorder(coordinator).record(Incident.RESTORED_TRANSACTION, transaction.gid(),
+                            "restore", SERVER, Payload.EMPTY));
+                    if (!transaction.state().isFinished() && !pause(transaction)) {
+                        return false;
+                    }
                 }
             }
             cursor = page.nextCursor();
@@ -149,11 +152,16 @@ public final class RestoreGuard {
         return true;
     }
 
+    /** Without a branch to call, a timeout ends a transaction despite the suspension. The time of the backup is not stored. */
+    private static boolean isInDoubt(Transaction transaction) {
+        return transaction.terms().kindTerms() instanceof KindTerms.Managed managed
+                && Incident.of(transaction).isEmpty()
+                && (!transaction.state().isFinished() || managed.hasExpired() && transaction.branches().isEmpty());
+    }
+
     /** A rollback could undo half of a later commit. It is decided all the same, because a commit would omit later branches. */
     private boolean pause(Transaction transaction) {
         String xid = transaction.gid();
-        await(Incident.recorder(coordinator).record(Incident.RESTORED_TRANSACTION, xid, "restore", SERVER,
-                Payload.EMPTY));
         if (!transaction.isPaused() && !applies(new Command.Operate(xid, Command.OperatorAction.PAUSE,
                 SERVER.application(), "it may have committed after the backup"))) {
             return false;

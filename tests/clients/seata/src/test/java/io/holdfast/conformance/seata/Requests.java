@@ -36,7 +36,11 @@ final class Requests {
     }
 
     static byte[] begin() {
-        return body(1, 300_000, "raw");
+        return begin(300_000);
+    }
+
+    static byte[] begin(int timeoutMillis) {
+        return body(1, timeoutMillis, "raw");
     }
 
     static byte[] beginStateMachine(int timeoutMillis) {
