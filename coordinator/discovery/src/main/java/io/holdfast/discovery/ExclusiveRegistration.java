@@ -62,7 +62,7 @@ public final class ExclusiveRegistration implements AutoCloseable {
             mayBeRegistered = false;
         }
         throw new IOException("another coordinator is registered in the same cluster, at " + otherInstance
-                + ": stop it, or register in another cluster");
+                + ": let it finish its transactions and stop it, or register in another cluster");
     }
 
     /** The address of another coordinator that was in the cluster at the last check; empty for none. */

@@ -209,8 +209,7 @@ public final class HttpServer implements AutoCloseable {
         backups = new BackupEndpoints(config);
         backups.bind(builder, traffic, metrics);
         TokenUsage tokens = new TokenUsage(settings);
-        monitoring = new Monitoring(lifecycle, metrics.registry(), settings, tokens, config.token(),
-                config.workers().isPaused());
+        monitoring = new Monitoring(lifecycle, metrics.registry(), settings, tokens, config);
         NativeApi api = new NativeApi(lifecycle, guard, config.limits().maxBranches(),
                 new Consequences(workers.workflowSteps()::mayBeWorkflow, monitoring::mayPredateRestore));
         new RestEndpoints(entrance, api, config.workers().isPaused()).bind(builder);

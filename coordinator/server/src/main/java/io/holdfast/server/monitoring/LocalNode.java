@@ -3,6 +3,7 @@ package io.holdfast.server.monitoring;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.engine.EngineFigures;
 import io.holdfast.protocol.Answers;
+import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.identity.TokenUsage;
 import io.holdfast.server.process.Version;
@@ -28,10 +29,12 @@ final class LocalNode {
     private final TokenUsage tokens;
     private final Statistics statistics;
     private final boolean isPaused;
+    private final boolean servesSeata;
 
     LocalNode(Lifecycle lifecycle, MeterRegistry registry, LiveSettings settings, TokenUsage tokens,
-            Statistics statistics, boolean isPaused) {
-        this.isPaused = isPaused;
+            Statistics statistics, ServerConfig config) {
+        this.isPaused = config.workers().isPaused();
+        this.servesSeata = config.seata() != null;
         this.lifecycle = lifecycle;
         this.registry = registry;
         this.settings = settings;
@@ -57,7 +60,7 @@ final class LocalNode {
 
     private void putProcess(ObjectNode json) {
         Runtime runtime = Runtime.getRuntime();
-        json.put("version", Version.CURRENT).put("paused", isPaused)
+        json.put("version", Version.CURRENT).put("paused", isPaused).put("seata", servesSeata)
                 .put("uptimeSeconds", ManagementFactory.getRuntimeMXBean().getUptime() / 1_000)
                 .put("heapBytes", runtime.totalMemory() - runtime.freeMemory())
                 .put("maxHeapBytes", runtime.maxMemory());

@@ -9,6 +9,7 @@ import io.holdfast.engine.Coordinator;
 import io.holdfast.engine.EngineFigures;
 import io.holdfast.protocol.Answers;
 import io.holdfast.server.cluster.ClusterPart;
+import io.holdfast.server.config.ServerConfig;
 import io.holdfast.server.http.Lifecycle;
 import io.holdfast.server.identity.TokenUsage;
 import io.holdfast.server.settings.LiveSettings;
@@ -52,13 +53,12 @@ public final class Monitoring implements AutoCloseable {
     public record Sources(Supplier<CompletableFuture<EngineFigures>> figures, Supplier<CallHistory> calls,
             @Nullable ClusterPart cluster) {}
 
-    /** @param token for other nodes; null for none */
     public Monitoring(Lifecycle lifecycle, MeterRegistry registry, LiveSettings settings, TokenUsage tokens,
-            @Nullable AccessToken token, boolean isPaused) {
+            ServerConfig config) {
         this.lifecycle = lifecycle;
         this.registry = registry;
-        this.token = token;
-        this.local = new LocalNode(lifecycle, registry, settings, tokens, statistics, isPaused);
+        this.token = config.token();
+        this.local = new LocalNode(lifecycle, registry, settings, tokens, statistics, config);
     }
 
     /** Starts sampling. Until then, queries fail with {@link Coordinator.EngineUnavailable}. */

@@ -32,7 +32,7 @@ final class PredecessorWatch {
                 .orElse("");
         if (!found.isEmpty() && running.isEmpty()) {
             LOG.atError().addKeyValue("address", found)
-                    .log("AT branches are refused while a server in seata.predecessors is running: stop it");
+                    .log("AT branches are refused while a server in seata.predecessors is running. Let it finish its transactions, as holdfast seata check --before-stop shows, and then stop it");
         } else if (found.isEmpty() && !running.isEmpty()) {
             LOG.info("the servers in seata.predecessors have stopped: AT branches are accepted");
         }

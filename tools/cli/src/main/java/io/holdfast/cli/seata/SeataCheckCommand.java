@@ -135,7 +135,9 @@ final class SeataCheckCommand implements Callable<Integer> {
 
     private List<Finding> checkHoldfast() throws InterruptedException {
         try (ServerClient client = server.open()) {
-            return List.of(HoldfastTransactions.check(client));
+            List<Finding> findings = new ArrayList<>(beforeStop ? List.of() : HoldfastNodes.checkStopped(client));
+            findings.add(HoldfastTransactions.check(client));
+            return findings;
         } catch (ClientException e) {
             return List.of(new Finding(Status.ERROR, "Holdfast: " + e.getMessage()));
         }

@@ -80,7 +80,19 @@ class SeataCheckCommandTest {
                 .output()).contains("ERROR   Holdfast: ");
     }
 
+    @Test
+    void rollbackFindsANodeThatWasNotNamed() throws IOException {
+        assertThat(rollback("--old-server " + closed, 200,
+                request -> """
+                        {"transactions": [], "nodes": [{"id": "n1", "seata": false}, {"id": "n2", "seata": true}, {"id": "n3"}]}"""))
+                .contains("OK      Holdfast node n1", "BLOCKED Holdfast node n2", "NOTE    Holdfast node n3");
+    }
+
     private String rollback(int status, UnaryOperator<String> responses) throws IOException {
+        return rollback("--before-stop", status, responses);
+    }
+
+    private String rollback(String options, int status, UnaryOperator<String> responses) throws IOException {
         HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         http.createContext("/", exchange -> {
             try (exchange) {
@@ -91,7 +103,7 @@ class SeataCheckCommandTest {
         });
         http.start();
         try {
-            return CheckRun.of("--to seata --before-stop --database " + database + " --server http://127.0.0.1:"
+            return CheckRun.of("--to seata " + options + " --database " + database + " --server http://127.0.0.1:"
                     + http.getAddress().getPort()).output();
         } finally {
             http.stop(0);

@@ -62,6 +62,24 @@ class SeataRestoreIT {
     }
 
     @Test
+    void transactionThatTimesOutWithoutABranchIsAnIncident() throws Exception {
+        try (Server server = Server.launch("{}").awaitReady()) {
+            String xid;
+            try (RawClient client = RawClient.java(server, "bank")) {
+                xid = client.call(Requests.begin(5_000)).xid();
+            }
+            server.restartFromBackup();
+            eventually(() -> assertThat(stateOf(server, xid)).isEqualTo("CANCELLED"));
+
+            settle(server, "restore-1:late:1");
+
+            eventually(() -> assertThat(stateOf(server, xid + ":late:restore")).isEqualTo("CANCELLING"));
+            eventually(() -> assertThat(begins(server)).isTrue());
+            assertThat(server.get("nodes").findValuesAsText("seata")).containsExactly("true");
+        }
+    }
+
+    @Test
     void restoreSuspendsAlthoughItsLogIsReplaced() throws Exception {
         try (Server server = Server.launch("{}").awaitReady()) {
             for (int restore = 1; restore <= 2; restore++) {
