@@ -158,6 +158,7 @@ public final class MachineRules {
         require(task.json().path("Catch").valueStream().allMatch(rule -> rule.path("Exceptions").has(0)), task,
                 "list Exceptions in each Catch, or it never applies");
         checkEffects(task);
+        checkDeclines(task, ofResults);
         checkVariables(task);
         task.fenceKey().ifPresent(key -> checkFenceKey(task, key));
     }
@@ -192,6 +193,27 @@ public final class MachineRules {
                 && machine.after(task).stream().noneMatch(next -> machine.hasType(next, Type.COMPENSATION_TRIGGER)),
                 task,
                 "a compensation would leave its writes. Add a CompensateState, or use the RecoverStrategy Forward and no later CompensationTrigger");
+    }
+
+    /** After a write, the engine ends any failure without a compensation as UN. Its recovery then repeats the state that has declined. */
+    private void checkDeclines(MachineState task, List<String> statuses) {
+        task.json().path("Status").properties().forEach(rule -> require(
+                !ResultPaths.ofStatus(machine, task.name(), rule.getKey()).filter(ResultPaths::ignoresFailure)
+                        .isPresent(),
+                task, "route " + rule.getKey()
+                        + " to a CompensationTrigger or a Fail state. For a fallback, return a string with the status SU"));
+        if (!task.compensation().isEmpty()) {
+            require(machine.reachable(task.regularSuccessors(),
+                    state -> state.type() == Type.COMPENSATION_TRIGGER || state.writesFinally()
+                            ? Collections.emptyList()
+                            : state.regularSuccessors())
+                    .stream().noneMatch(next -> machine.hasType(next, Type.FAIL)), task,
+                    "a later Fail state would leave its writes. Put a CompensationTrigger before that");
+        } else if (!task.declaresWrites() && !statuses.stream().allMatch("SU"::equals)) {
+            require(machine.states().values().stream()
+                    .noneMatch(other -> other.writesFinally() && machine.after(other).contains(task.name())), task,
+                    "map its declines to SU and choose by its result, or a recovery would repeat it until it approves");
+        }
     }
 
     /** A fence skips a call with the key of another state. */

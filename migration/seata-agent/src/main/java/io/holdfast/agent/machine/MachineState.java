@@ -77,6 +77,10 @@ final class MachineState {
         return !compensation().isEmpty() || json.path("IsForUpdate").booleanValue();
     }
 
+    boolean writesFinally() {
+        return declaresWrites() && compensation().isEmpty();
+    }
+
     /** The states that can follow without an exception. */
     List<String> regularSuccessors() {
         return Stream

@@ -5,12 +5,16 @@ import io.holdfast.agent.machine.MachineState.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Where a supported definition can lead after a state has returned a given result. Immutable. */
+/** Where a definition can lead after a state has returned a given result. Immutable. */
 final class ResultPaths {
 
+    private static final String STATUS_PREFIX = "#root *== *";
     private static final Pattern COMPARISON = Pattern
             .compile("(?<or>\\|\\|| or )? *\\['?(?<variable>\\w+)'?] *(?<operator>[=!])= *(?<literal>'[^']*'|\\w+)");
 
@@ -26,9 +30,24 @@ final class ResultPaths {
         literal = result instanceof String ? "'" + result + "'" : String.valueOf(result);
     }
 
+    /** For the literal of a rule in the state's {@code Status}. Empty for a rule without a string or boolean. */
+    static Optional<ResultPaths> ofStatus(MachineDefinition machine, String state, String rule) {
+        String literal = rule.replaceFirst(STATUS_PREFIX, "");
+        return Optional.of(literal).filter(text -> text.matches("true|false|'[^']*'")).map(text -> new ResultPaths(
+                machine, state, text.startsWith("'") ? text.replace("'", "") : (Object) Boolean.valueOf(text)));
+    }
+
     boolean canSucceed() {
-        return status().equals("SU") && (isEnd(task) || machine.reachable(task.regularSuccessors(), this::successors)
-                .stream().map(machine::state).anyMatch(ResultPaths::isEnd));
+        return status().equals("SU") && (isEnd(task) || laterStates().anyMatch(ResultPaths::isEnd));
+    }
+
+    /** Whether the engine can go on as if the state had succeeded, although its status says otherwise. */
+    boolean ignoresFailure() {
+        return !status().equals("SU") && laterStates().anyMatch(state -> isEnd(state) || state.declaresWrites());
+    }
+
+    private Stream<MachineState> laterStates() {
+        return machine.reachable(task.regularSuccessors(), this::successors).stream().map(machine::state);
     }
 
     /** The first match wins. Empty if there is none. */
@@ -40,7 +59,7 @@ final class ResultPaths {
     private boolean matches(String status) {
         return status.startsWith("#root instanceof")
                 ? result instanceof String
-                : status.replaceFirst("#root *== *", "").equals(literal);
+                : status.replaceFirst(STATUS_PREFIX, "").equals(literal);
     }
 
     private static boolean isEnd(MachineState state) {
@@ -51,11 +70,16 @@ final class ResultPaths {
         if (state.type() != Type.CHOICE) {
             return state.regularSuccessors();
         }
+        // The rules report a missing Next or Default.
+        return branchesOf(state).stream().filter(next -> !next.isEmpty()).collect(Collectors.toList());
+    }
+
+    private List<String> branchesOf(MachineState state) {
         List<String> next = new ArrayList<>();
         for (JsonNode choice : state.json().path("Choices")) {
             String condition = choice.path("Expression").asText();
             if (holds(condition, true)) {
-                next.add(choice.path("Next").asText());
+                next.add(choice.path("Next").asText(""));
             }
             if (holds(condition, false)) {
                 return next;

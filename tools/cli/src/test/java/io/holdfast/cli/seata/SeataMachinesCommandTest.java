@@ -32,7 +32,7 @@ class SeataMachinesCommandTest {
     void exampleIsSupportedWithCommentsAndDefaults() throws IOException {
         assertThat(check(example).code()).isZero();
         assertThat(
-                check(example.replace("[paid] == true", "[paid]==true and ['order'] != 'x y' || [a] == null")).code())
+                check(example.replace("[paid] == true", "[paid]==true and ['order'] != 'x y' || [paid] == null")).code())
                 .isZero();
         assertThat(check("\uFEFF// payment\r\n" + example.replace("\"Name\"", "IsPersist: true, 'Name'")).code())
                 .isZero();
@@ -69,6 +69,8 @@ class SeataMachinesCommandTest {
             /States/Paid   | {"Default": "Debit"}                            | remove the cycle
             /States/Paid   | {"Default": "Refund"}                           | only as a CompensateState
             /States/Paid   | {"Default": null}                               | add a Default
+            /States/Paid   | {"Default": "Failed"}                           | Put a CompensationTrigger before
+            /States/Paid   | {"Default": "Done"}                             | route #root == false to
             /States/Undo   | {"Next": "Done"}                                | make a Fail state
             /States/Debit  | {"Input": ["$Sequence.key"]}                    | replace the expression
             /States/Debit  | {"Input": ["[order]"]}                          | replace the expression
@@ -126,6 +128,15 @@ class SeataMachinesCommandTest {
                         {"Type": "Choice", "Choices": [{"Expression": "[free] == true", "Next": "Paid"}], "Default": "Debit"}"""));
 
         assertThat(check(definition.toString()).output()).contains("reads 'paid', which Debit may not have assigned");
+    }
+
+    @Test
+    void checkThatARecoveryWouldRepeatIsRejected() throws IOException {
+        assertThat(check("""
+                {"Name": "pay", "RecoverStrategy": "Forward", "StartState": "Debit", "States": {
+                  "Debit": {"Type": "ServiceTask", "IsForUpdate": true, "Next": "Risk"},
+                  "Risk": {"Type": "ServiceTask", "IsForUpdate": false, "Status": {"#root == false": "FA"}}}}""")
+                .output()).contains("Risk: map its declines to SU");
     }
 
     @Test
