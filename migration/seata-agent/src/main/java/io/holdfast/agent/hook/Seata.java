@@ -37,7 +37,8 @@ public final class Seata {
             try {
                 type = Class.forName(prefix + className, false, loader);
             } catch (ClassNotFoundException e) {
-                throw new IllegalStateException("Holdfast agent: this Seata client is not supported", e);
+                throw new IllegalStateException(
+                        "Holdfast agent: Seata's client is missing, or its version is not supported", e);
             }
             TYPES.put(className, type);
         }
