@@ -5,7 +5,6 @@ import io.holdfast.agent.hook.Completion;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
-import io.holdfast.agent.sql.RecentVerdicts.Inspection;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.Upsert;
 import java.util.List;
@@ -40,7 +39,8 @@ final class FencedChanges {
 
     /** Returns the code that notes the result of a statement. */
     @Nullable
-    Completion count(Call call, List<Tokens> statements, Effect effect, Inspection<Boolean> guardsItsKey) {
+    Completion count(Call call, FencedStatement statement, Effect effect) {
+        List<Tokens> statements = statement.parts;
         if (effect != Effect.WRITE) {
             // JPA looks for a row before it changes it.
             return phase.isSecond() && Tables.isBusinessQuery(statements.get(0))
@@ -57,7 +57,7 @@ final class FencedChanges {
             boolean isChange = call.failure() == null && RowCounts.indicateChange(call, statements)
                     && (phase.isSecond() || !Upsert.of(statements.get(0)).hidesDuplicate());
             hasChangedRows |= isChange;
-            missedWrites.note(call, statements.get(0), guardsItsKey);
+            missedWrites.note(call, statement);
             hasMissedRows |= !isChange
                     && statements.stream().anyMatch(sql -> sql.is(0, "update", "delete", "merge", "with")
                             || sql.is(0, "insert") && sql.contains("select") && !sql.skipsDuplicates());

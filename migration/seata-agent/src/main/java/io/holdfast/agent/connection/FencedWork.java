@@ -11,7 +11,6 @@ import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
 import io.holdfast.agent.sql.Effect;
 import io.holdfast.agent.sql.Tokens;
-import io.holdfast.agent.statement.RowSelection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -280,12 +279,9 @@ final class FencedWork {
     static @Nullable Completion countRows(Call call, Connection connection, String text, Effect effect,
             boolean isPostgres) {
         FencedWork current = running();
-        if (current == null || !current.uses(connection)) {
-            return null;
-        }
-        List<Tokens> statements = Tokens.split(text, isPostgres);
-        return current.changes.count(call, statements, effect, () -> statements.get(0).contains("and")
-                && Scope.INTERNAL.inspect(() -> RowSelection.isGuarded(text, connection, isPostgres)));
+        return current == null || !current.uses(connection)
+                ? null
+                : current.changes.count(call, new FencedStatement(connection, text, isPostgres), effect);
     }
 
     private void checkWrite(Connection connection, Tokens sql) throws SQLException {

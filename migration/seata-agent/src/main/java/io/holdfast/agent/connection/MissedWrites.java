@@ -3,7 +3,6 @@ package io.holdfast.agent.connection;
 import io.holdfast.agent.hook.Call;
 import io.holdfast.agent.protocol.Veto;
 import io.holdfast.agent.setting.Waiver;
-import io.holdfast.agent.sql.RecentVerdicts.Inspection;
 import io.holdfast.agent.sql.Tokens;
 import io.holdfast.agent.sql.Upsert;
 import java.sql.SQLException;
@@ -26,8 +25,10 @@ final class MissedWrites {
     /** Tables that may already have the row of an insertion. An update can change it instead. */
     private final Set<String> duplicated = new LinkedHashSet<>();
 
-    /** @param guardsItsKey whether the condition has more than a unique key */
-    void note(Call write, Tokens sql, Inspection<Boolean> guardsItsKey) throws SQLException {
+    void note(Call write, FencedStatement statement) throws SQLException {
+        statement.parts.stream().skip(1).filter(MissedWrites::canMiss)
+                .forEach(uncounted -> Tables.of(uncounted).stream().limit(1).forEach(declined::add));
+        Tokens sql = statement.parts.get(0);
         List<String> named = Tables.of(sql);
         // The count of a query does not tell what its functions have written.
         if (named.isEmpty() || sql.is(0, "with") && !sql.hasWriteKeyword()) {
@@ -37,17 +38,19 @@ final class MissedWrites {
         boolean hasFailed = write.failure() != null;
         boolean isUpsert = Upsert.of(sql).isConditional();
         if (isUpsert || sql.is(0, "update", "delete", "merge", "with")) {
-            // A batch without counts may have missed, too.
-            if (hasFailed || RowCounts.of(write).anyMatch(count -> count <= 0)) {
-                boolean mayExist = hasFailed || isUpsert || GUARDS.stream().anyMatch(sql::contains)
-                        || guardsItsKey.run();
+            // A batch without counts may have missed, too. The count of UPDATE IGNORE includes the rows that it skips.
+            if (hasFailed || sql.skipsDuplicates() || RowCounts.fallShortOf(statement.expectedCount(), write)) {
+                boolean mayExist = hasFailed || isUpsert || sql.skipsDuplicates()
+                        || GUARDS.stream().anyMatch(sql::contains) || statement.guardsItsKey();
                 (mayExist ? declined : incomplete).add(table);
             } else if (!sql.is(0, "delete")) {
                 duplicated.remove(table);
             }
         } else if (sql.is(0, "insert")) {
             if (hasFailed || Upsert.of(sql).keepsDuplicate()
-                    || RowCounts.of(write).anyMatch(count -> count == 0 || count < 0 && sql.skipsDuplicates())) {
+                    || (sql.skipsDuplicates()
+                            ? RowCounts.fallShortOf(statement.expectedCount(), write)
+                            : RowCounts.of(write).anyMatch(count -> count == 0))) {
                 duplicated.add(table);
             } else {
                 incomplete.remove(table);
@@ -55,12 +58,18 @@ final class MissedWrites {
         }
     }
 
+    private static boolean canMiss(Tokens sql) {
+        return sql.is(0, "update", "delete", "merge") || sql.is(0, "with") && sql.hasWriteKeyword()
+                || sql.is(0, "insert") && (sql.skipsDuplicates() || sql.contains("select")
+                        || Upsert.of(sql).isConditional() || Upsert.of(sql).keepsDuplicate());
+    }
+
     void requireNone(FencedPhase phase, String action) {
         Optional<String> table = Stream.of(declined, incomplete, duplicated).flatMap(Set::stream).findFirst();
         if (table.isPresent() && !Waiver.OPTIONAL_UPDATES.lists(action) && !Waiver.PARTIAL_FENCE.lists(action)) {
             throw new IllegalStateException(Veto.refuse(phase.describe(action)
                     + " has succeeded, although a write of " + table.get()
-                    + " has failed or changed no row. Check its count, and throw or return false. A batch needs a driver that counts its rows."
+                    + " has failed or changed no row. Check its count, and throw or return false. Send one statement at a time, without IGNORE in an update, and batches only with a driver that counts their rows."
                     + " If the write is optional or has a fallback, list " + action + " in "
                     + Waiver.OPTIONAL_UPDATES.property()));
         }

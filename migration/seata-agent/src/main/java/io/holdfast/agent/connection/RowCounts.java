@@ -41,6 +41,11 @@ final class RowCounts {
         return LongStream.of(result instanceof Number ? ((Number) result).longValue() : 0);
     }
 
+    /** Includes an unknown count. */
+    static boolean fallShortOf(int expected, Call write) throws SQLException {
+        return of(write).anyMatch(count -> count < expected);
+    }
+
     /** For a write. The count of a routine or block does not tell whether it has changed a row. */
     static boolean areUnknown(List<Tokens> statements) {
         return statements.stream().anyMatch(sql -> Effect.of(sql) == Effect.WRITE

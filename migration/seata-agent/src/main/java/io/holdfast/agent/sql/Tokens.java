@@ -149,6 +149,19 @@ public final class Tokens {
         return is(1, "ignore") || is(2, "ignore") || contains("do", "nothing");
     }
 
+    /** The number of rows in the {@code VALUES} of an insertion, and at least 1. */
+    public int countValueRows() {
+        int rows = 1;
+        int depth = 0;
+        for (int i = 0; i < size() && !(depth == 0 && is(i, "on", "returning", "select")); i++) {
+            depth += is(i, "(") ? 1 : is(i, ")") ? -1 : 0;
+            if (depth == 0 && is(i, ")") && is(i + 1, ",") && is(i + 2, "(")) {
+                rows++;
+            }
+        }
+        return rows;
+    }
+
     /** Whether its result would change if another statement preceded it. */
     public boolean readsDiagnostics() {
         return is(0, "show") && is(1, "count") || is(0, "get") && contains("diagnostics") || contains("row_count", "(")

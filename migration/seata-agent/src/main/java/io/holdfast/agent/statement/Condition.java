@@ -4,6 +4,7 @@ import io.holdfast.agent.sql.RecentVerdicts.Inspection;
 import java.sql.SQLException;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import net.sf.jsqlparser.expression.CastExpression;
 import net.sf.jsqlparser.expression.Expression;
 import net.sf.jsqlparser.expression.Parenthesis;
@@ -39,6 +41,8 @@ final class Condition {
     private final List<Operand> operands = new ArrayList<>();
     private final boolean isSimple;
     private final boolean isLimited;
+    /** The length of the list of each {@code column IN (...)}. */
+    private final Map<String, Integer> listSizes = new HashMap<>();
     private int termCount;
 
     Condition(@Nullable Expression where, boolean isLimited) {
@@ -70,6 +74,13 @@ final class Condition {
 
     boolean selectsOneRow(List<String> key) {
         return key.stream().allMatch(column -> equalities.containsKey(column) || castEqualities.contains(column));
+    }
+
+    /** How many values of the key it names with a list for one column. Otherwise 1. */
+    int countNamedRows(List<String> key) {
+        List<String> open = key.stream().filter(column -> !selectsOneRow(Collections.singletonList(column)))
+                .collect(Collectors.toList());
+        return open.size() == 1 ? listSizes.getOrDefault(open.get(0), 1) : 1;
     }
 
     boolean hasTermsBeyond(List<String> key) {
@@ -104,6 +115,7 @@ final class Condition {
                 && collectAlternatives(((OrExpression) expression).getRightExpression());
         equalities.clear();
         castEqualities.clear();
+        listSizes.clear();
         return areSimple;
     }
 
@@ -128,6 +140,11 @@ final class Condition {
         }
         if (expression instanceof InExpression) {
             InExpression in = (InExpression) expression;
+            if (!in.isNot() && in.getLeftExpression() instanceof Column
+                    && in.getRightExpression() instanceof ExpressionList) {
+                listSizes.put(SqlText.columnName(((Column) in.getLeftExpression()).getColumnName()),
+                        ((ExpressionList<?>) in.getRightExpression()).size());
+            }
             return collectTerm(in.getLeftExpression()) && collectTerm(in.getRightExpression());
         }
         if (expression instanceof Between) {

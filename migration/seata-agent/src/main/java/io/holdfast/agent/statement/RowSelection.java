@@ -50,6 +50,18 @@ public final class RowSelection {
         return selection != null && selection.isGuardedBy(UniqueKeys.of(selection.table, connection, isPostgres));
     }
 
+    /** The number of keys in the statement's {@code IN} list, or 1 if it has none. */
+    public static int countNamedRows(String sql, Connection connection, boolean isPostgres) throws SQLException {
+        RowSelection selection = of(sql, isPostgres).orElse(null);
+        return selection == null ? 1 : selection.countNamedRows(UniqueKeys.of(selection.table, connection, isPostgres));
+    }
+
+    int countNamedRows(List<List<String>> uniqueKeys) {
+        return uniqueKeys.stream().anyMatch(this::determines)
+                ? 1
+                : uniqueKeys.stream().mapToInt(condition::countNamedRows).max().orElse(1);
+    }
+
     boolean isGuardedBy(List<List<String>> uniqueKeys) {
         return uniqueKeys.stream().filter(this::determines).anyMatch(condition::hasTermsBeyond);
     }

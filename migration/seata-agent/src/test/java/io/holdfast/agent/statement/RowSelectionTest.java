@@ -43,4 +43,18 @@ class RowSelectionTest {
                 RowSelection.of(sql, true).orElseThrow().isGuardedBy(List.of(List.of("id"), List.of("code", "shop"))))
                 .isEqualTo(isGuarded);
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            update t set a = 1 where id in (?, ?, ?) and a > 0        | 3
+            update t set a = 1 where code in (1, 2) and shop = ?      | 2
+            update t set a = 1 where code in (1, 2)                   | 1
+            update t set a = 1 where id = ? and state in (1, 2)       | 1
+            delete from t where id not in (1, 2)                      | 1
+            """)
+    void countsTheKeysOfAList(String sql, int rows) {
+        assertThat(RowSelection.of(sql, true).orElseThrow()
+                .countNamedRows(List.of(List.of("id"), List.of("code", "shop"))))
+                .isEqualTo(rows);
+    }
 }

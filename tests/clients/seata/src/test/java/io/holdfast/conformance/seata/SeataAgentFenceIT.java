@@ -218,6 +218,16 @@ class SeataAgentFenceIT {
                     : insertion.replace("insert", "insert ignore");
             assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute", account.update(-10), duplicate))
                     .hasMessageContaining("a write of allotment has failed or changed no row");
+            String fresh = "('" + Database.newId() + "')";
+            String pair = "update account set balance = 0 where id in ('" + account.id() + "', 'closed')";
+            for (String partial : List.of(pair, duplicate.replace("values ", "values " + fresh + ", "),
+                    dialect == Dialect.POSTGRESQL
+                            ? "insert into allotment (id) values " + fresh + "; " + account.update(-500)
+                                    + " and balance >= 500"
+                            : account.update(-1).replace("update", "update ignore"))) {
+                assertThatThrownBy(() -> strict.scenario(strict.begin(), "Fenced.execute", partial))
+                        .hasMessageContaining("has failed or changed no row");
+            }
             String ensured = strict.begin();
             strict.scenario(ensured, "Fenced.execute", duplicate,
                     "update allotment set owner = 'y' where id = '" + account.id() + "'");
