@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -189,7 +190,7 @@ public final class MachineRules {
         }
         JsonNode writes = task.json().path("IsForUpdate");
         require(writes.isBoolean(), task, "add a CompensateState, or state in IsForUpdate whether it writes");
-        require(!writes.booleanValue() || machine.json().path("RecoverStrategy").asText().equals("Forward")
+        require(!writes.booleanValue() || recoversForward()
                 && machine.after(task).stream().noneMatch(next -> machine.hasType(next, Type.COMPENSATION_TRIGGER)),
                 task,
                 "a compensation would leave its writes. Add a CompensateState, or use the RecoverStrategy Forward and no later CompensationTrigger");
@@ -203,17 +204,30 @@ public final class MachineRules {
                 task, "route " + rule.getKey()
                         + " to a CompensationTrigger or a Fail state. For a fallback, return a string with the status SU"));
         if (!task.compensation().isEmpty()) {
-            require(machine.reachable(task.regularSuccessors(),
-                    state -> state.type() == Type.COMPENSATION_TRIGGER || state.writesFinally()
-                            ? Collections.emptyList()
-                            : state.regularSuccessors())
-                    .stream().noneMatch(next -> machine.hasType(next, Type.FAIL)), task,
+            require(!failsUncompensated(task), task,
                     "a later Fail state would leave its writes. Put a CompensationTrigger before that");
-        } else if (!task.declaresWrites() && !statuses.stream().allMatch("SU"::equals)) {
-            require(machine.states().values().stream()
-                    .noneMatch(other -> other.writesFinally() && machine.after(other).contains(task.name())), task,
+        } else if (!task.declaresWrites()) {
+            boolean followsFinalWrite = machine.states().values().stream()
+                    .anyMatch(other -> other.writesFinally() && machine.after(other).contains(task.name()));
+            require(!statuses.contains("UN") && !(followsFinalWrite && statuses.contains("FA")), task,
                     "map its declines to SU and choose by its result, or a recovery would repeat it until it approves");
         }
+    }
+
+    /** With the strategy Forward, the repetition after an exception is intended. */
+    private boolean failsUncompensated(MachineState task) {
+        Function<MachineState, List<String>> edges = recoversForward()
+                ? MachineState::regularSuccessors
+                : MachineState::successors;
+        return machine.reachable(edges.apply(task),
+                state -> state.type() == Type.COMPENSATION_TRIGGER || state.writesFinally()
+                        ? Collections.emptyList()
+                        : edges.apply(state))
+                .stream().anyMatch(next -> machine.hasType(next, Type.FAIL));
+    }
+
+    private boolean recoversForward() {
+        return machine.json().path("RecoverStrategy").asText().equals("Forward");
     }
 
     /** A fence skips a call with the key of another state. */

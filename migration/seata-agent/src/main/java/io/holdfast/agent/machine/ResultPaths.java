@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 final class ResultPaths {
 
     private static final String STATUS_PREFIX = "#root *== *";
+    private static final String ANY_STRING = "#root instanceof";
+    /** No supported expression can have it. */
+    private static final String UNNAMED_STRING = "'$'";
     private static final Pattern COMPARISON = Pattern
             .compile("(?<or>\\|\\|| or )? *\\['?(?<variable>\\w+)'?] *(?<operator>[=!])= *(?<literal>'[^']*'|\\w+)");
 
@@ -30,9 +33,9 @@ final class ResultPaths {
         literal = result instanceof String ? "'" + result + "'" : String.valueOf(result);
     }
 
-    /** For the literal of a rule in the state's {@code Status}. Empty for a rule without a string or boolean. */
+    /** For a result that a rule in the state's {@code Status} matches. Empty for a rule without a string or boolean. */
     static Optional<ResultPaths> ofStatus(MachineDefinition machine, String state, String rule) {
-        String literal = rule.replaceFirst(STATUS_PREFIX, "");
+        String literal = rule.startsWith(ANY_STRING) ? UNNAMED_STRING : rule.replaceFirst(STATUS_PREFIX, "");
         return Optional.of(literal).filter(text -> text.matches("true|false|'[^']*'")).map(text -> new ResultPaths(
                 machine, state, text.startsWith("'") ? text.replace("'", "") : (Object) Boolean.valueOf(text)));
     }
@@ -57,7 +60,7 @@ final class ResultPaths {
     }
 
     private boolean matches(String status) {
-        return status.startsWith("#root instanceof")
+        return status.startsWith(ANY_STRING)
                 ? result instanceof String
                 : status.replaceFirst(STATUS_PREFIX, "").equals(literal);
     }

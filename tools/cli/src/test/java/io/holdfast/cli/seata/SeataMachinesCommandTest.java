@@ -32,7 +32,8 @@ class SeataMachinesCommandTest {
     void exampleIsSupportedWithCommentsAndDefaults() throws IOException {
         assertThat(check(example).code()).isZero();
         assertThat(
-                check(example.replace("[paid] == true", "[paid]==true and ['order'] != 'x y' || [paid] == null")).code())
+                check(example.replace("[paid] == true", "[paid]==true and ['order'] != 'x y' || [paid] == null"))
+                        .code())
                 .isZero();
         assertThat(check("\uFEFF// payment\r\n" + example.replace("\"Name\"", "IsPersist: true, 'Name'")).code())
                 .isZero();
@@ -71,6 +72,9 @@ class SeataMachinesCommandTest {
             /States/Paid   | {"Default": null}                               | add a Default
             /States/Paid   | {"Default": "Failed"}                           | Put a CompensationTrigger before
             /States/Paid   | {"Default": "Done"}                             | route #root == false to
+            /States/Debit  | {"Catch": [{"Next": "Failed"}]}                 | Put a CompensationTrigger before
+            /States/Debit  | {"Status": {"#root instanceof T(String)": "UN"}, "Next": "Done"} | route #root instanceof
+            /States/Debit  | {"CompensateState": null, "IsForUpdate": false} | map its declines to SU
             /States/Undo   | {"Next": "Done"}                                | make a Fail state
             /States/Debit  | {"Input": ["$Sequence.key"]}                    | replace the expression
             /States/Debit  | {"Input": ["[order]"]}                          | replace the expression
